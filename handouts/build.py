@@ -310,6 +310,8 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
     metadata = [f"course={escape(course.title)}"]
     if due := course.due.get(lab.id):
         metadata.append(f"due={course_file.due_text(due)}")
+    if points := course.checkoff_points.get(lab.id):
+        metadata.append(f"checkoff={points:g}")
     metadata.append(f"policy={policy.to_html(course.policy)}")
     return frozen.apply(lab, record), metadata
 
@@ -337,6 +339,9 @@ def build(lab: Lab, options: argparse.Namespace, metadata: Sequence[str] = ()) -
         if options.course:  # the course itself records the edition
             for name, data in package.starters(lab).items():
                 generated[name] = data.replace(EDITION_COMMENT.encode(), b"")
+            course = course_file.load(options.course / course_file.NAME)
+            if (agents := course.agents_file()) is not None:
+                generated[package.AGENTS] = agents
         for pair in options.compiled:
             machine, _, folder = pair.partition("=")
             generated |= package.compiled(lab, Path(folder), machine)

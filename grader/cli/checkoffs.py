@@ -3,15 +3,21 @@
 from __future__ import annotations
 
 import argparse
+from collections.abc import Sequence
 from itertools import cycle
+from pathlib import Path
 
 from grader.cli import arguments, installed
 from grader.cli.arguments import FAILED
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, one_line
-from grader.report import class_results
+from grader.report import class_results, decision_files
+from grader.report.class_results import LabResults, Row
+from grader.report.marks import CHECKOFF
+from grader.report.pages.marks_table import table_to_paste
 from grader.report.roster import TEST_STUDENT
 from grader.results.folders import out_folder
+from grader.results.result import write_shared
 from labs.course.file_url import file_url
 
 
@@ -45,6 +51,7 @@ def checkoffs(args: argparse.Namespace) -> int:
         drawn = class_sheets.draw_class(plan, missing, records) if missing else []
         requested = kept | {record.file: record for record, _ in drawn}
         paths = printouts.write(records, lab.label, everybody, requested, not args.only)
+        marks_file = prepare_marks(lab_results, enrolled)
     if again := [each.sheet.student for record, each in drawn if record.number]:
         print(
             f"New sheets to print for {format_names(again)}. The earlier sheets and "
@@ -52,6 +59,8 @@ def checkoffs(args: argparse.Namespace) -> int:
         )
     for label, path in zip(cycle(("Sheets", "Keys")), paths):
         print(f"{label}: {file_url(path)}")
+    if marks_file:
+        print(f"Enter the marks in {marks_file}")
     failed = [each for _, each in drawn if each.error]
     for each in failed:
         print(
@@ -59,6 +68,18 @@ def checkoffs(args: argparse.Namespace) -> int:
             f"is based on the reference: {one_line(each.error, 400)}"
         )
     return FAILED if failed else 0
+
+
+def prepare_marks(lab_results: LabResults, rows: Sequence[Row]) -> Path | None:
+    """Writes a blank marks file if course.toml gives the check-off points and marking
+    has not begun. Returns its path if it exists. Never overwrites the file."""
+    path = lab_results.folder / decision_files.FOLDER / f"{CHECKOFF}.toml"
+    for table in lab_results.adjustments.tables:
+        if table.blank.upcoming and not path.exists():
+            text = '# Replace each "" with a mark. Write 0 for a missed check-off.\n'
+            text += table_to_paste(CHECKOFF, table.blank.max, rows)
+            write_shared(path, text.encode())
+    return path if path.exists() else None
 
 
 def _seed(text: str | None) -> int:

@@ -52,6 +52,10 @@ def _fingerprint(course: Course, lab_id: str) -> str:
     if record is not None:
         shown += [record.syllabus.track, record.parts, record.checksum, record.puzzles]
         shown += [question.text for question in record.questions or ()]
+    if lab_id in course.checkoff_points:
+        shown.append(course.checkoff_points[lab_id])
+    if (agents := course.agents_file()) is not None:
+        shown.append(agents.hex())
     return sha256(json.dumps(shown).encode()).hexdigest()[:16]
 
 

@@ -168,6 +168,8 @@ def init(args: argparse.Namespace) -> int:
         known = [path.with_name(secret.name) for path in adopted.values()]
         kept = next((path.read_bytes() for path in known if path.is_file()), b"")
         write_shared(secret, kept or secrets.token_hex(32).encode())
+    if (agents := template.agents_file()) is not None and course.agents_file() is None:
+        write_shared(folder / course_file.AGENTS, agents)
     write_shared(course.path, course_file.to_toml(course).encode())
     print(f"Created {course.path}:")
     print(*(f"  {lab}  {each}" for lab, each in course.labs.items()), sep="\n")
@@ -176,5 +178,10 @@ def init(args: argparse.Namespace) -> int:
     command = (
         f"cd {quoted} && {handout}" if INSTALLED else f"{handout} --course {quoted}"
     )
+    if not course.checkoff_points:
+        print(
+            "A coding assistant can earn every point for code. We recommend enabling "
+            "checkoff = 40 for each lab, which adds 40 points for a supervised quiz."
+        )
     print(f"Fill in the name, term, time zone and due dates. Then run: {command}")
     return 0

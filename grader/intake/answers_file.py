@@ -37,8 +37,8 @@ NOT_KEPT_HASH = sha256(NOT_KEPT).hexdigest()
 _PACKAGE_PATH = re.compile(
     r"(^|/)(build|handouts|tests|venv|node_modules|\.[^/]+)/"
     r"|(^|/)labs/(experiments|framework)/"
-    r"|(^|/)((readme|contributing|license|cmakelists|compile_flags)(-\d+)?\.(md|txt)"
-    r"|guide\.html)$",
+    r"|(^|/)((readme|agents|contributing|license|cmakelists|compile_flags)(-\d+)?"
+    r"\.(md|txt)|guide\.html)$",
     re.I,
 )
 _FIRST_QUESTION = re.compile(rb"^[ #*]{0,9}(question |q)1\b", re.I | re.M)

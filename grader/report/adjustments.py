@@ -178,6 +178,13 @@ def _class_due(course: Course, out: Path, line: Line | None) -> datetime | None:
     return course.due.get(lab, typed)
 
 
+def _checkoff_points(course: Course, out: Path) -> Line | None:
+    for lab, points in course.checkoff_points.items():
+        if course.results(lab).resolve() == out.resolve():
+            return Line(points, course.path)
+    return None
+
+
 def _check_consistent(who: str, own: Adjustment, lines: dict[Key, Line]) -> None:
     if own.excused and (own.score is not None or own.bonus):
         name = "bonus" if own.score is None else "score"
@@ -190,7 +197,7 @@ def _check_consistent(who: str, own: Adjustment, lines: dict[Key, Line]) -> None
 def load(course: Course, out: Path) -> Adjustments:
     """Reads a lab's adjustments and marks. Its files need not exist."""
     lines = decision_files.read(out)
-    tables = marks.take_tables(lines, [*_KEYS, "due"])
+    tables = marks.take_tables(lines, [*_KEYS, "due"], _checkoff_points(course, out))
     lines = {key: line for key, line in lines.items() if not line.is_blank}
     sources = {key[0]: line.path for key, line in reversed(lines.items())}
     due = _class_due(course, out, lines.pop(("due",), None))

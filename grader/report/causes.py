@@ -198,7 +198,7 @@ def _other_causes(entry: Entry) -> Iterator[Cause]:
         yield Cause(title, score.code_max)
     yield Cause("Adjustment by the instructor", total([tested, -score.code]))
     for mark in entry.marks:
-        if mark.value is not None:
+        if mark.value is not None and not mark.upcoming:
             yield Cause(f"{mark.title}: {mark.text}", total([mark.max, -mark.value]))
 
 
@@ -207,7 +207,7 @@ def points_lost(entry: Entry) -> float | None:
     score. Marks that are still missing cost nothing."""
     if entry.code_score is None:
         return None
-    marks = (mark.max if mark.value is None else mark.value for mark in entry.marks)
+    marks = (m.max if m.value is None or m.upcoming else m.value for m in entry.marks)
     score = total([entry.code_score, *marks])
     return total([float(number(entry.max)), -float(number(score))])
 

@@ -19,7 +19,6 @@ from typing import Sequence
 from grader.common.text import cell, number
 from grader.report import class_results
 from grader.report.class_results import Entry, LabResults, Row
-from grader.report.marks import UNMARKED
 from grader.results import settings
 from labs.course.lab import total
 
@@ -47,10 +46,10 @@ def _mark_cells(entry: Entry) -> list[str]:
     """Returns the cells that a lab's score is the sum of, if the lab has marks."""
     if not entry.marks:
         return []
-    values = [entry.code_score, *(mark.value for mark in entry.marks)]
+    values = [entry.code_score, *(None if m.upcoming else m.value for m in entry.marks)]
     if entry.adjustment.excused:
         return ["EX"] * len(values)
-    empty = ["", *[UNMARKED] * len(entry.marks)]
+    empty = ["", *(mark.text for mark in entry.marks)]
     return [text if v is None else number(v) for v, text in zip(values, empty)]
 
 

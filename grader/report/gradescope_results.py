@@ -103,7 +103,12 @@ def _other_items(entry: Entry, suffix: str, earned: float) -> list[dict[str, Any
         notes = " ".join(entry.adjustment_notes)
         items.append(_item(f"Adjustment{suffix}", change, notes))
     return items + [
-        _item(mark.title + suffix, mark.value, "Marked by hand.", mark.max)
+        _item(
+            mark.title + suffix,
+            mark.value,
+            "Not held yet." if mark.upcoming else "Marked by hand.",
+            mark.max,
+        )
         for mark in entry.marks
         if mark.value is not None and score.score is not None
     ]

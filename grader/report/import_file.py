@@ -271,6 +271,11 @@ class _Writer:
                 f"worth {number(maximum)}. The scores were "
                 + ("scaled." if scale else "not scaled.")
             )
+        if any(table.blank.upcoming for table in lab_results.adjustments.tables):
+            self.filled.notes.append(
+                f"The check-off of {lab.id} has no marks yet, so the grades do not "
+                "include its points. Run collect again after you have entered them."
+            )
         stored = lab_results.roster
         assert stored is not None
         # The stored copy starts with the same students, followed by other sections.

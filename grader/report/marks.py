@@ -29,7 +29,7 @@ TITLES = {
     **{f"{WRITTEN}.{n}": f"Written question {n}" for n in (1, 2, 3)},
     CHECKOFF: "Check-off",
 }
-UNMARKED = "not marked"
+UNMARKED, UPCOMING = "not marked", "not held yet"
 TABLE_NAMES = "[written.1], [written.2], [written.3] or [checkoff]"
 
 
@@ -45,10 +45,15 @@ class Mark:
     stale: bool = field(default=False, compare=False)  # that answer has been replaced
     withheld: float | None = None  # a value that does not count until it is confirmed
     pending: bool = field(default=False, compare=False)  # the marker left it blank
+    # True for a check-off from course.toml that has no marks yet. It counts as 0 for
+    # the whole class, so that the code's grades can be returned first.
+    upcoming: bool = False
 
     @property
     def typed(self) -> float | None:
         """The value that the marker gave, whether or not it counts."""
+        if self.upcoming:
+            return None
         return self.withheld if self.value is None else self.value
 
     @property
@@ -62,6 +67,8 @@ class Mark:
 
     @property
     def text(self) -> str:
+        if self.upcoming:
+            return UPCOMING
         if self.value is None:
             return UNMARKED
         return f"{number(self.value)} of {number(self.max)}"
@@ -96,11 +103,11 @@ def split_key(key: str) -> tuple[str, str]:
 
 
 def take_tables(
-    lines: dict[Key, Line], student_keys: Collection[str]
+    lines: dict[Key, Line], student_keys: Collection[str], checkoff: Line | None = None
 ) -> tuple[Table, ...]:
     """Removes the tables of marks from `lines`, and returns them. A section with only
     `student_keys` is kept, because it belongs to a student whose name happens to match
-    the name of a marks table."""
+    the name of a marks table. `checkoff` has the points from course.toml, if any."""
     found: dict[str, dict[Key, Line]] = {}
     for key, line in list(lines.items()):
         size = 2 if key[0] == WRITTEN and key[2:] else 1
@@ -120,8 +127,23 @@ def take_tables(
             table[key[size:]] = line
         elif first != line and not line.is_blank:
             raise GraderError(f"{line.path} has two [{name}] tables; merge them")
+    scheduled = [_scheduled(found.pop(CHECKOFF, {}), checkoff)] if checkoff else []
     used = {name for name in found if not all(e.is_blank for e in found[name].values())}
-    return tuple(_table(name, found[name]) for name in TITLES if name in used)
+    return (*(_table(name, found[name]) for name in TITLES if name in used), *scheduled)
+
+
+def _scheduled(lines: dict[Key, Line], points: Line) -> Table:
+    """Returns the table of a check-off whose points are set in course.toml."""
+    typed = lines.get((POINTS,), points)
+    if not typed.is_blank and typed.value != points.value:
+        raise GraderError(
+            f"{points.path} has checkoff = {points.value}, but {typed.path} has points "
+            f"= {typed.value!r} in [{CHECKOFF}]; correct one of these lines"
+        )
+    table = _table(CHECKOFF, {**lines, (POINTS,): points})
+    if table.lines or table.blank.default is not None:
+        return table
+    return Table(Mark(CHECKOFF, table.blank.max, default=0, upcoming=True), {})
 
 
 def _is_number(value: Any) -> bool:

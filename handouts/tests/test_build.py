@@ -174,6 +174,15 @@ def test_the_package_contains_only_listed_files(lab: Lab, tmp_path: Path) -> Non
     assert "tests/lab1-ring/hidden_test.cc" not in found
 
 
+def test_agents_md_can_be_replaced_or_omitted(lab: Lab, tmp_path: Path) -> None:
+    def packaged(generated: dict[str, bytes]) -> dict[str, bytes]:
+        return members(package.write(lab, generated, tmp_path / "o"))
+
+    assert b"tutor" in packaged({})["AGENTS.md"]
+    assert packaged({"AGENTS.md": b"Ours"})["AGENTS.md"] == b"Ours"
+    assert "AGENTS.md" not in packaged({"AGENTS.md": b"\n"})
+
+
 def test_a_lab_without_questions_has_no_answers_file(lab: Lab, tmp_path: Path) -> None:
     found = members(package.write(lab, {}, tmp_path / "o"))
     assert not [name for name in found if "answers.md" in name]

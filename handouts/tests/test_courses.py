@@ -49,7 +49,7 @@ def test_the_handout_has_the_parts_of_the_course(name: str, tmp_path: Path) -> N
 def test_a_rebuilt_handout_shows_the_course_and_its_frozen_lab(tmp_path: Path) -> None:
     (tmp_path / "course.toml").write_text(
         'name = "CS <244b>"\npolicy = "Work alone."\n'
-        '[lab1]\ntrack = "full"\ndue = 2030-09-30\n'
+        '[lab1]\ntrack = "full"\ndue = 2030-09-30\ncheckoff = 40\n'
     )
     kit = lab_of("lab1")
     record, kept = frozen.freeze(kit, parse("full", "")), kit.of("public", "A")[0].name
@@ -65,6 +65,7 @@ def test_a_rebuilt_handout_shows_the_course_and_its_frozen_lab(tmp_path: Path) -
     page = " ".join((tmp_path / "lab1.html").read_text("utf-8").split())
     for text in ("CS &lt;244b&gt;", "Work alone.", "30 September 2030", "(9 points)"):
         assert text in page
+    assert "check-off</a> is worth 40 points" in page
     lab, _ = build.of_course(kit, tmp_path)
     assert "Question 1: Marmalade" in questions.blank_file(lab)
     packaged = tomllib.loads(package.public_lab_toml(lab).decode())

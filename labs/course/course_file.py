@@ -18,6 +18,8 @@ from labs.course.lab import ROOT, Lab, Reader, lab_of
 from labs.course.syllabus import Syllabus, chosen, parse, toml_value
 
 NAME = "course.toml"
+# Not named AGENTS.md, which the instructor's own coding assistant would follow.
+AGENTS = "student-AGENTS.md"
 RECOMMENDED = Path(__file__).with_name("recommended")
 DEFAULT = "ten-weeks"
 _TEXTS = ("name", "term", "policy")
@@ -31,10 +33,13 @@ policy = {policy}  # for example, your rules on collaboration and language model
 timezone = {timezone}
 
 # One table for each lab that you assign.
-#   track    "core" (the central algorithms) or "full" (students write everything)
-#   parts    "all", or a list of names or letters, such as "voting,register"
-#   due      optional; later submissions are listed as late, without a penalty
-#   puzzles  optional, in labs 2 to 4; the points for each of the lab's puzzles
+#   track     "core" (the central algorithms) or "full" (students write everything)
+#   parts     "all", or a list of names or letters, such as "voting,register"
+#   due       optional; later submissions are listed as late, without a penalty
+#   puzzles   optional, in labs 2 to 4; the points for each of the lab's puzzles
+#   checkoff  optional; the points for a supervised five-minute quiz, in addition to the
+#             code's 100. A coding assistant can earn all other points, so we recommend
+#             checkoff = 40.
 """
 _LAB = """
 [{lab}]
@@ -57,6 +62,7 @@ class Course:
     # True for the course that the grader uses outside a course folder. It has no file
     # and lists no labs, so the options and the stored results select the parts.
     is_implicit: bool = False
+    checkoff_points: dict[str, float] = field(default_factory=dict)  # by lab ID
 
     @property
     def folder(self) -> Path:
@@ -69,6 +75,11 @@ class Course:
     def results(self, lab_id: str) -> Path:
         """Returns a lab's results folder."""
         return self.folder / "grades" / lab_id
+
+    def agents_file(self) -> bytes | None:
+        """Returns the instructor's replacement for the packages' AGENTS.md, if any."""
+        path = self.folder / AGENTS
+        return path.read_bytes() if path.is_file() else None
 
     def chosen_labs(self) -> list[Lab]:
         """Returns the kit's current labs with this course's tracks and parts."""
@@ -116,10 +127,10 @@ def load(path: Path) -> Course:
     ids = sorted(p.parent.name.split("-")[0] for p in ROOT.glob("labs/*/lab.toml"))
     _check_keys(top, [*_TEXTS, "timezone", *ids])
     zone = _zone(top)
-    labs, due, puzzle_points = {}, {}, {}
+    labs, due, puzzle_points, checkoffs = {}, {}, {}, {}
     for lab in (each for each in ids if each in table):
         reader = Reader(path, f"[{lab}]", table[lab])
-        _check_keys(reader, ("track", "parts", "due", "puzzles"))
+        _check_keys(reader, ("track", "parts", "due", "puzzles", "checkoff"))
         labs[lab] = _syllabus(reader, lab)
         if "due" in table[lab]:
             typed = typed_toml.due_date(f"{path}: in [{lab}],", table[lab]["due"])
@@ -128,10 +139,22 @@ def load(path: Path) -> Course:
             if not puzzles.paths(lab_of(lab)):
                 raise reader.error("has no puzzles; remove that line")
             puzzle_points[lab] = points
+        if points := reader.other_points("checkoff", "for the check-off"):
+            checkoffs[lab] = points
     if not labs:
         raise top.error("lists no labs; add a table such as [lab1]")
     name, term, policy = (top.text(key, "").strip() for key in _TEXTS)
-    return Course(path, labs, name, term, policy, due, puzzle_points, zone)
+    return Course(
+        path,
+        labs,
+        name,
+        term,
+        policy,
+        due,
+        puzzle_points,
+        zone,
+        checkoff_points=checkoffs,
+    )
 
 
 def recommended() -> dict[str, Course]:
@@ -148,4 +171,6 @@ def to_toml(course: Course) -> str:
         text += _LAB.format(lab=lab, track=each.track, parts=parts)
         if lab in course.puzzle_points:
             text += f"puzzles = {course.puzzle_points[lab]}\n"
+        points = course.checkoff_points.get(lab)
+        text += f"checkoff = {points}\n" if points else "# checkoff = 40\n"
     return text

@@ -34,7 +34,8 @@ def table_to_paste(
             continue
         teams.add((entry.team, mark.value))
         points, file = mark.max, row.student.file
-        value = '""' if mark.value is None or file in stale else f"{mark.value:g}"
+        is_blank = mark.value is None or mark.upcoming or file in stale
+        value = '""' if is_blank else f"{mark.value:g}"
         comment = "" if who == row.name else f"  # {one_line(describe(row.student))}"
         key = join_key(who, codes[file] if codes else "")
         lines[who] = f"{toml_value(key)} = {value}{comment}"

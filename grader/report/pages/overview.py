@@ -142,7 +142,7 @@ class MarkSummary:
 def _mark_summaries(lab_results: LabResults, entries: list[Entry]) -> list[MarkSummary]:
     if not lab_results.marks:
         return []
-    marks = [mark for entry in entries for mark in entry.marks]
+    marks = [mark for entry in entries for mark in entry.marks if not mark.upcoming]
     found = [
         MarkSummary(
             blank.title,
