@@ -68,6 +68,13 @@ const Verdict *FailureList::Best() const
     for (const Verdict &failure : failures_)
         if (best == nullptr || key(failure) < key(*best))
             best = &failure;
+    // Among the directed tests of one rule, the shortest run is easiest to follow.
+    for (const Verdict &failure : failures_)
+        if (failure.stopped_by_monitor && HaveSameCause(failure, *best) &&
+            !failure.random_run &&
+            failure.passes_without_monitors == best->passes_without_monitors &&
+            failure.events < best->events)
+            best = &failure;
     return best;
 }
 
