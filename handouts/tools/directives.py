@@ -15,7 +15,7 @@ A directive is an HTML comment that is replaced by text generated from another s
     <!-- reference-size -->              a sentence with the size of the whole solution
     <!-- failure-example -->             the contents of examples/LAB-failure.txt
     <!-- failure-example: lab2 -->       the same for another lab
-    <!-- story-example: lab2 -->         only the timeline from that file
+    <!-- story-example: lab2 -->         only the story from that file
     <!-- allowed-functions -->           a link to the list of allowed library functions
     <!-- index -->                       a link to the header reference
     <!-- files -->                       a paragraph on what to submit or compare
@@ -191,13 +191,11 @@ def failure_example(lab: Lab, of: str) -> str:
     return f"``````text\n{example.strip()}\n``````"
 
 
-def timeline_example(lab: Lab, of: str) -> str:
-    """Returns only the timeline of the example. The rest of the report names a test and
+def story_example(lab: Lab, of: str) -> str:
+    """Returns only the story of the example. The rest of the report names a test and
     commands that other labs' packages do not have."""
-    timeline = re.search(
-        r"(?m)^  What happened\n(?:   .*\n)+", failure_example(lab, of)
-    )
-    return f"``````text\n{timeline[0]}``````" if timeline else ""
+    story = re.search(r"(?m)^  What happened.*\n(?:   .*\n)+", failure_example(lab, of))
+    return f"``````text\n{story[0]}``````" if story else ""
 
 
 def allowed_functions(_: Lab, __: str) -> str:
@@ -331,7 +329,7 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
     "lines": lines_of,
     "reference-size": reference_size,
     "failure-example": failure_example,
-    "story-example": timeline_example,
+    "story-example": story_example,
     "allowed-functions": allowed_functions,
     "index": index,
     "files": files,

@@ -34,8 +34,8 @@ std::string AdminCommandText(node_id who, uint32_t weight)
 {
     const std::string node = std::to_string(who);
 
-    return weight == 0 ? "administrator command: " + node + " leaves"
-                       : "administrator command: " + node + " joins, weight " +
+    return weight == 0 ? kAdminCommand + node + " leaves"
+                       : kAdminCommand + node + " joins, weight " +
                              std::to_string(weight);
 }
 

@@ -26,7 +26,8 @@ StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
 
     shows_versions = !Match(text, "version [0-9]|<[0-9]+[:/]|actor").empty();
     shows_numbers =
-        !Match(text, "(as |with |\\()operation [0-9]|number[^=]|no counter")
+        !Match(text,
+               "(as |with |\\()operation [0-9]|number[^=]|(no|the) counter")
              .empty();
     is_about_forwarding = !Match(text, "forward|operation [0-9]+ from").empty();
     shows_timers =
@@ -124,7 +125,32 @@ void StoryScope::FindHandlers()
     handlers.insert(stray_replies.begin(), stray_replies.end());
     if (trace.run.tested)
         handlers.insert(SuspectHandler(trace, links));
+    else if (faulty != kNoEvent)
+        FindCrashDemo();
     handlers.erase(handlers.lower_bound(end), handlers.end());
+}
+
+// A monitor may end the run by crashing and restarting the faulty node, without
+// advancing the time. Finds the node's last messages before and after that crash.
+void StoryScope::FindCrashDemo()
+{
+    size_t last_sender = kNoEvent;
+    bool has_crashed = false;
+
+    for (size_t i = 0; i < end; i++) {
+        const TraceEvent &event = trace.events[i];
+
+        if (event.n != violation.n || event.time_us != violation.time_us)
+            continue;
+        if (event.kind == "send" && event.key)
+            last_sender = links.events[i].handler;
+        if (event.kind == "crash") {
+            has_crashed = true;
+            handlers.insert(last_sender);
+        }
+    }
+    if (has_crashed)
+        handlers.insert(last_sender);
 }
 
 // Finds the replies to other requests that either completed `op`, or carry an

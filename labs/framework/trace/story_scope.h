@@ -43,6 +43,7 @@ struct StoryScope {
   private:
     void FindOperations();
     void FindHandlers();
+    void FindCrashDemo();
     void FindStrayReplies(uint64_t op);
     void FindKeys();
 

@@ -127,7 +127,7 @@ def test_every_step_is_backed_by_events(name):
         "Node 9 stores it.",
         "Node 1 crashes.",
         'It reads "zz".',
-        "The get returns nothing.",
+        "The put is abandoned.",
     ],
 )
 def test_an_invented_sentence_is_detected(invention):
