@@ -69,27 +69,6 @@ size_t LastHandlerOfOperation(const Trace &trace, const TraceLinks &links,
     return last;
 }
 
-// Returns the previous handler on the same node that received a message of the
-// same kind, from the same sender and with the same key and operation number.
-size_t EarlierDelivery(const Trace &trace, const TraceLinks &links,
-                       size_t handler)
-{
-    const TraceEvent *message = MessageReceivedBy(trace, links, handler);
-
-    if (message == nullptr || !message->key)
-        return kNoEvent;
-    for (size_t i = handler; i-- > 0;) {
-        const TraceEvent *other = MessageReceivedBy(trace, links, i);
-
-        if (trace.events[i].kind == "recv" && other != nullptr &&
-            other->n == message->n && other->to == message->to &&
-            other->label == message->label && other->key == message->key &&
-            other->operation == message->operation)
-            return i;
-    }
-    return kNoEvent;
-}
-
 // Returns the previous write to each of the first few store keys that `handler`
 // writes.
 std::vector<size_t> ReplacedWrites(const Trace &trace, const TraceLinks &links,
@@ -232,6 +211,25 @@ size_t RequestAnsweredBy(const Trace &trace, const TraceLinks &links,
         latest = latest == kNoEvent ? i : latest;
     }
     return latest;
+}
+
+size_t EarlierDelivery(const Trace &trace, const TraceLinks &links,
+                       size_t handler)
+{
+    const TraceEvent *message = MessageReceivedBy(trace, links, handler);
+
+    if (message == nullptr || !message->key)
+        return kNoEvent;
+    for (size_t i = handler; i-- > 0;) {
+        const TraceEvent *other = MessageReceivedBy(trace, links, i);
+
+        if (trace.events[i].kind == "recv" && other != nullptr &&
+            other->n == message->n && other->to == message->to &&
+            other->label == message->label && other->key == message->key &&
+            other->operation == message->operation)
+            return i;
+    }
+    return kNoEvent;
 }
 
 std::vector<size_t> EventsLeadingTo(const Trace &trace, const TraceLinks &links,

@@ -52,6 +52,11 @@ size_t TriggerOf(const Trace &trace, const TraceLinks &links, size_t handler);
 size_t RequestAnsweredBy(const Trace &trace, const TraceLinks &links,
                          size_t handler);
 
+// Returns the previous handler on the same node that received a message of the
+// same kind, from the same sender and with the same key and operation number.
+size_t EarlierDelivery(const Trace &trace, const TraceLinks &links,
+                       size_t handler);
+
 // Returns the events that explain why `handler` ran: the most recent part of
 // its chain of triggers, the request that its message answers, any earlier
 // delivery of the same message, and the writes that its own writes replace.

@@ -151,7 +151,7 @@ std::string InStoryTerms(const StoryScope &scope, const Story &story,
         if (length > 0) {
             // Avoid "the get in step 2 returned "a" in step 2".
             if (words.rfind("in step", 0) == 0 &&
-                out.find(words + " ") != std::string::npos) {
+                !Match(out, (words + "[^0-9]").c_str()).empty()) {
                 out.pop_back();
                 words.clear();
             } else if (at >= 2 && text[at - 2] == '.')

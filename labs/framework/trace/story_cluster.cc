@@ -54,10 +54,11 @@ class ClusterNarrator
                     OperationStep(scope_, *group.op, group.events, first));
                 first = first == 0 ? steps.size() : first;
             }
-        for (const uint64_t op : scope_.ops)
-            if (links_.operations.at(op).end > scope_.end &&
-                (scope_.faulty == kNoEvent || scope_.shows_timers))
-                steps.push_back(UnfinishedStep(op));
+        // If the latest named operation is still open, it is probably stuck.
+        if (!scope_.ops.empty() &&
+            links_.operations.at(*scope_.ops.rbegin()).end > scope_.end &&
+            (scope_.faulty == kNoEvent || scope_.shows_timers))
+            steps.push_back(UnfinishedStep(*scope_.ops.rbegin()));
         return steps;
     }
 
@@ -177,6 +178,10 @@ class ClusterNarrator
         if (!op)
             return;
         const OperationLink &operation = links_.operations.at(*op);
+        // A coordinator's crash implies that its clients get no reply.
+        if (kind == "abandon" && index != scope_.faulty && !groups_.empty() &&
+            events_[groups_.back().events.back()].kind == "crash")
+            return;
         if (index == operation.invoke || index == operation.end)
             return AddToOperation(*op, index);
         if (kind == "send" && IsForwardLabel(*events_[index].label) &&
@@ -203,7 +208,7 @@ class ClusterNarrator
         const bool is_late = recv > operation.reply;
         const bool is_relevant =
             IsPut(scope_.trace, operation)
-                ? label == "version" && !is_late &&
+                ? label == "version" && !is_late && scope_.shows_versions &&
                       (is_named || SendsFaultyWrite(op))
                 : *QuorumOf(label) == 'R' && (is_named || !is_late);
 
@@ -230,7 +235,7 @@ class ClusterNarrator
         const bool is_write =
             !IsReplyLabel(*message->label) && !IsQueryLabel(*message->label);
         const bool is_stuck =
-            op && scope_.ops.count(*op) > 0 &&
+            op && !scope_.ops.empty() && *op == *scope_.ops.rbegin() &&
             (scope_.faulty == kNoEvent || scope_.shows_timers) &&
             (links_.operations.at(*op).reply == kNoEvent ||
              events_[links_.operations.at(*op).reply].code != 0);
@@ -308,12 +313,8 @@ class ClusterNarrator
             names.insert(name.empty() ? "custom" : name);
             step.events.push_back(index);
         }
-        const uint64_t waited_us =
-            scope_.violation.time_us - events_[invoke].time_us;
         AppendSentence(&step.text, OperationPhrase(scope_, op) +
-                                       " is still waiting after " +
-                                       std::to_string(waited_us / 1000) +
-                                       " ms");
+                                       " is still waiting when the run ends");
         AppendSentence(&step.text,
                        names.empty()
                            ? NodesPhrase({node}) + " has no pending timer"

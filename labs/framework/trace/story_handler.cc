@@ -59,7 +59,8 @@ std::string DeliveryRemark(const StoryScope &scope, size_t recv)
     if (request != kNoEvent &&
         scope.trace.events[request].operation != message.operation)
         return " (with the wrong operation number)";
-    if (request != kNoEvent && IsSuperseded(scope.trace, request, recv))
+    if (request != kNoEvent && scope.trace.run.tested &&
+        IsSuperseded(scope.trace, request, recv))
         return " (a reply to an older request)";
     if (link.relation.rfind("duplicate", 0) == 0)
         return " (a duplicate)";
@@ -179,9 +180,8 @@ std::vector<std::string> EffectPredicates(const StoryScope &scope,
             predicates.push_back(text);
     }
     if (omitted > 0)
-        predicates.push_back(
-            "has " + std::to_string(omitted) +
-            (omitted == 1 ? " other effect" : " other effects"));
+        predicates.push_back("takes " + std::to_string(omitted) +
+                             (omitted == 1 ? " more action" : " more actions"));
     if (IsLastFiring(scope, handler))
         predicates.push_back("does not set that timer again");
     return predicates;

@@ -7,6 +7,8 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <tuple>
+#include <utility>
 
 namespace judge
 {
@@ -45,9 +47,17 @@ std::string LossPredicate(const StoryScope &scope, size_t index)
 {
     const TraceEvent &message = *scope.MessageOf(index);
 
+    const auto sends = std::count_if(
+        scope.trace.events.begin(), scope.trace.events.end(),
+        [&](const TraceEvent &it) {
+            return std::tie(it.n, it.to, it.operation, it.label, it.key) ==
+                   std::tie(message.n, message.to, message.operation,
+                            message.label, message.key);
+        });
+
     return "misses a \"" + *message.label + "\" from " +
-           NodesPhrase({*message.n}) +
-           (scope.trace.events[index].why == "loss" ? " (message lost)" : "");
+           NodesPhrase({*message.n}) + ", which is sent " +
+           (sends == 1 ? "only once" : std::to_string(sends) + " times");
 }
 
 class OperationWriter
@@ -177,7 +187,8 @@ class OperationWriter
 
         if (!is_put_)
             text += events_[index].holds ? " by read repair" : " by write-back";
-        else if (name_.empty() && text.rfind(repeated, 0) == 0 &&
+        else if (name_.empty() && reads_.empty() &&
+                 text.rfind(repeated, 0) == 0 &&
                  text.find('"', repeated.size()) == std::string::npos)
             text.replace(0, repeated.size(), "stores it");
         AddToGroup(&changes_, text, *events_[index].n);
@@ -217,7 +228,7 @@ class OperationWriter
                     dyn_error_name(static_cast<int>(*end.code));
         else
             text += is_put_ ? " succeeds" : " returns " + ResultPhrase(end);
-        if (is_named_ && end.code != 0)
+        if (is_named_ && end.code.value_or(0) != 0)
             text += " after " +
                     std::to_string((end.time_us - invoke_.time_us) / 1000) +
                     " ms";
@@ -239,8 +250,8 @@ class OperationWriter
             events_[operation_.reply].values.empty())
             return false;
         for (size_t i = operation_.invoke; i < operation_.reply; i++)
-            if (events_[i].kind == "put" && scope_.Follows(i) &&
-                scope_.links.events[i].op == op_)
+            if ((events_[i].kind == "put" || events_[i].label == "store") &&
+                events_[i].n == invoke_.n && scope_.Follows(i))
                 return false;
         return true;
     }

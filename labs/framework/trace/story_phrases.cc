@@ -226,10 +226,11 @@ std::string MessagePhrase(const StoryScope &scope, size_t send)
         fields.push_back(dyn_error_name(static_cast<int>(*message.code)));
     for (const std::string name :
          {"context", "owner", "disk", "view", "path", "tree"})
-        if (const auto value = OtherField(message, name);
-            value && (name != "context" || scope.shows_versions))
+        if (const auto value = OtherField(message, name); value == "the same")
+            fields.push_back("no differences");
+        else if (value && (name != "context" || scope.shows_versions))
             fields.push_back((name == message.label ? "" : name + " ") +
-                             Shortened(*value, kMaxPhraseColumns));
+                             Shortened(*value, kColumns));
     if (ShowsNumberOf(scope, send))
         fields.push_back(NumberPhrase(*message.operation));
     return "\"" + *message.label + (payload.empty() ? "" : ":" + payload) +

@@ -24,7 +24,7 @@ StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
 {
     const std::string text = *violation.rule + " " + *violation.text;
 
-    shows_versions = !Match(text, "version [0-9]|<[0-9]+[:/]|actor").empty();
+    shows_versions = !Match(text, "version [(0-9]|<[0-9]+[:/]|actor").empty();
     shows_numbers =
         !Match(text,
                "(as |with |\\()operation [0-9]|number[^=]|(no|the) counter")

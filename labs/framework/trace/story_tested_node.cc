@@ -10,6 +10,12 @@ namespace judge
 namespace
 {
 
+bool IsProbe(const TraceEvent *message)
+{
+    return message != nullptr &&
+           (message->label == "ping" || message->label == "pong");
+}
+
 // Returns whether a tested node's handler adds nothing to the story: a check
 // that the test accepted, a probe, a retransmission or an idle timer.
 bool IsRoutine(const StoryScope &scope, size_t handler)
@@ -19,8 +25,7 @@ bool IsRoutine(const StoryScope &scope, size_t handler)
     const bool is_check = IsQuery(scope.trace, scope.links, handler);
 
     if (event.kind == "note" || IsLastFiring(scope, handler) ||
-        (message != nullptr && !is_check && message->label != "ping" &&
-         message->label != "pong"))
+        (message != nullptr && !is_check && !IsProbe(message)))
         return false;
     for (const size_t index : scope.EffectsOf(handler)) {
         const TraceEvent &effect = scope.trace.events[index];
@@ -63,7 +68,7 @@ StoryStep CountingStep(const StoryScope &scope,
 
         counts[message != nullptr     ? "\"" + *message->label + "\" message"
                : event.kind == "fire" ? "timer"
-               : event.kind == "note" ? "request"
+               : event.kind == "note" ? "other input"
                : event.kind == "open" ? "restart"
                                       : "fault"]++;
         total.events.push_back(step.events[0]);
@@ -71,29 +76,31 @@ StoryStep CountingStep(const StoryScope &scope,
     for (const auto &[noun, count] : counts)
         items.push_back(std::to_string(count) + " " + noun +
                         (count == 1 ? "" : "s"));
-    AppendSentence(&total.text, NodesPhrase({*total.node}) + " goes through " +
+    AppendSentence(&total.text, NodesPhrase({*total.node}) + " handles " +
                                     ListPhrase(items));
     total.rank = StoryStep::kState;
     return total;
 }
 
 // Replaces runs of steps about other keys with counts. In a very long story,
-// only the evidence, the last fault and the last few steps remain.
+// only the evidence, the last fault, the last write of the key and the last few steps remain.
 std::vector<StoryStep> FoldSteps(const StoryScope &scope,
                                  const std::vector<StoryStep> &steps)
 {
     constexpr size_t kLong = 8, kVeryLong = 30, kRecent = 3;
     std::vector<StoryStep> folded, run;
-    size_t last_fault = kNoEvent;
+    size_t last_fault = kNoEvent, last_write = kNoEvent;
 
     for (size_t i = 0; i < steps.size(); i++)
         if (steps[i].kind == "fault")
             last_fault = i;
+        else if (!steps[i].holds.empty() && !IsAboutOtherKeys(scope, steps[i]))
+            last_write = i;
     for (size_t i = 0; i < steps.size(); i++) {
         const StoryStep &step = steps[i];
-        const bool is_kept = steps.size() <= kLong ||
-                             step.rank == StoryStep::kEvidence ||
-                             i == last_fault || i + kRecent >= steps.size();
+        const bool is_kept =
+            steps.size() <= kLong || step.rank == StoryStep::kEvidence ||
+            i == last_fault || i == last_write || i + kRecent >= steps.size();
 
         if (!is_kept &&
             (steps.size() > kVeryLong || IsAboutOtherKeys(scope, step))) {
@@ -120,6 +127,12 @@ std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
 
     if (suspect != kNoEvent)
         causes = EventsLeadingTo(scope.trace, scope.links, suspect);
+    // If the suspect is a duplicate, its very first delivery matters too.
+    size_t first = suspect;
+    for (size_t at = suspect; at != kNoEvent;
+         at = EarlierDelivery(scope.trace, scope.links, at))
+        first = at;
+    causes.push_back(first);
     for (size_t i = 0; i < scope.end; i++)
         if (scope.trace.events[i].n == scope.trace.run.tested &&
             (BeginsHandler(scope.trace.events[i]) || faults.count(i) > 0))
@@ -127,7 +140,9 @@ std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
     for (const size_t index : handlers) {
         const TraceEvent &event = scope.trace.events[index];
         const bool is_evidence =
-            index == handlers.back() || scope.handlers.count(index) > 0;
+            (index == handlers.back() || scope.handlers.count(index) > 0) &&
+            (!IsProbe(scope.MessageOf(index)) || scope.keys.empty() ||
+             index == scope.faulty);
 
         if (faults.count(index) > 0 &&
             (event.kind != "open" || IsRoutine(scope, index))) {

@@ -138,8 +138,7 @@ TEST(FaultyEventTest, ALongStoryKeepsTheCrashAndTheFirstDelivery)
 
     EXPECT_EQ(Times(story, "\"forward\" with number 13 "), 2u) << story;
     EXPECT_EQ(Times(story, "crashes, then restarts"), 1u) << story;
-    EXPECT_EQ(Times(story, "goes through 40 \"forward\" messages"), 2u)
-        << story;
+    EXPECT_EQ(Times(story, "handles 40 \"forward\" messages"), 2u) << story;
     EXPECT_EQ(Times(story, "stores 13"), 1u) << story;
 }
 

@@ -57,8 +57,8 @@ TEST(StoryTest, HasOperationsFaultsAndChanges)
     EXPECT_EQ(
         StepTexts(StoryOfTrace(kStaleGet)),
         (Sentences{"Client 0 puts \"b\" at node 1. Node 1 stores a new value. "
-                   "Node 2 misses a \"store\" from node 1 (message lost). The "
-                   "put succeeds, acknowledged by node 1.",
+                   "Node 2 misses a \"store\" from node 1, which is sent only "
+                   "once. The put succeeds, acknowledged by node 1.",
                    "Node 1 crashes.",
                    "Client 1's get at node 2 reads nothing from node 2, and "
                    "returns nothing."}));
@@ -114,9 +114,9 @@ TEST(StoryTest, OmitsRetransmissionsAndReportsAStuckOperation)
     events.push_back(kGetFails);
     EXPECT_EQ(StepTexts(StoryOfEvents(events)),
               (Sentences{"Client 0 starts a get at node 1. Node 2 misses a "
-                         "\"read?\" from node 1 (message lost).",
-                         "The get at node 1 is still waiting after 202 ms. "
-                         "Node 1 has no pending timer."}));
+                         "\"read?\" from node 1, which is sent 50 times.",
+                         "The get at node 1 is still waiting when the run "
+                         "ends. Node 1 has no pending timer."}));
 }
 
 // 0 is a valid operation number.

@@ -70,8 +70,8 @@ def test_a_rule_is_reported_once(tmp_path: Path) -> None:
     assert f"{SIMULATED}\n\n  Expected  " in output
 
 
-def test_repairs_after_the_reply_are_in_the_timeline(tmp_path: Path) -> None:
+def test_repairs_after_the_reply_are_in_the_story(tmp_path: Path) -> None:
     mutant = load("lab3-monitor-repairs-each-replica-once")
     build(edited(mutant)["coordinator.c"], tmp_path)
     (report,) = reports(tmp_path, [mutant.caught_by[0]])
-    assert re.search(r"<- n\d+ merge ", report.rpartition(" ends (op ")[2]), report
+    assert "by read repair" in report.rpartition(" returns ")[2], report

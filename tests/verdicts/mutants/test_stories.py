@@ -50,7 +50,7 @@ EVENT_CLAIMS = [
     ("is abandoned", {"e": "abandon"}),
     ("all stored data", {"e": "wipe"}),
     ("then restart", {"e": "open"}),
-    ("message lost", {"e": "lose", "why": "loss"}),
+    (" miss(es)? a ", {"e": "lose"}),
     ("It stores|The node stores", {"e": "put"}),
     ("handles .* timer", {"e": "fire"}),
 ]
