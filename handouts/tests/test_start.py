@@ -12,11 +12,13 @@ from pathlib import Path
 import pytest
 
 from handouts import start
+from handouts.build import self_study_labs
 from handouts.tests.course_packages import shortcuts
 from handouts.tests.links import dead_links
 from handouts.tests.test_class_folder import LABS
 from handouts.tools import package
 from labs.course import puzzles
+from labs.course.starter import partly_solved
 from tests.support import ROOT, git, make
 
 pytestmark = pytest.mark.xdist_group("start")
@@ -80,11 +82,38 @@ def test_lab_1_compiles_nothing_of_later_labs(home: Path, tmp_path: Path) -> Non
     outputs = " ".join(re.findall(r" -o \S*?/(?:judge|kit)/(\S+)", plan))
     assert "lab1-ring/unit_hidden.o" in outputs
     assert not re.search(r"lab[2-5]|simulator\.o|launcher", outputs)
+    assert not re.search(r"processes|runtime/|trace\.o", outputs)
+
+
+@pytest.mark.parametrize(
+    ("solved", "command", "judge", "deferred"),
+    [
+        (False, "test-lab1", "functions", True),
+        (False, "test-lab1 PART=tokens", "functions", True),
+        (False, "test-lab1 T=*.LosesOnly*", "public", False),
+        (False, "test", "public", False),
+        (True, "test-lab1", "public", False),
+        (True, "test-lab1 PART=tokens", "public", False),
+        (True, "test-lab1 T=RingLookup.*", "functions", False),
+    ],
+)
+def test_real_tests_are_deferred_until_the_store_can_start(
+    home: Path, solved: bool, command: str, judge: str, deferred: bool
+) -> None:
+    if solved:  # the other parts still have their stubs
+        (home / "starter/ring.c").write_text(
+            partly_solved(self_study_labs()[0], "ring.c", {"A"})
+        )
+    plan = make(home, "-n", *command.split())
+    assert re.findall(r"run-judges.sh \S+ \S+/lab1-(\w+) --", plan) == [judge]
+    assert ("The RealRing tests will run once" in plan) == deferred
+    assert not (deferred and "next-step.sh test" in plan)
 
 
 def test_the_folder_has_the_sources_of_every_command(home: Path) -> None:
     for name in LABS:
         reuse_objects(home, f"test-{name}", f"figures-{name}", "cluster", "step")
+    reuse_objects(home, "test", "LAB=lab1")
     reuse_objects(home, "shop", "measure-lab5")
     store = puzzles.store_object(min(puzzles.paths(LABS["lab2"])))
     make(home, "build/hosts/starter/lab2/host", f"build/judge/{store}")

@@ -1,5 +1,6 @@
 // story_handler.cc: describes one handler call as a step of a story.
 #include "dynamo/timers.h"
+#include "judge/support/columns.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/format.h"

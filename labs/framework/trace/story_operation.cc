@@ -1,4 +1,5 @@
 // story_operation.cc: describes client operations and background changes.
+#include "judge/support/columns.h"
 #include "judge/support/contract.h"
 #include "trace/event_text.h"
 #include "trace/replica_replies.h"

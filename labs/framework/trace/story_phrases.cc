@@ -78,22 +78,6 @@ std::string NumberPhrase(uint64_t operation)
 
 } // namespace
 
-std::string Abbreviated(std::string text)
-{
-    constexpr size_t kKept = 8; // a multiple of the length of an escape
-
-    for (size_t at = 0; (at = text.find("...(", at)) != std::string::npos;) {
-        const size_t start = text.find_last_of("\" ", at) + 1;
-
-        if (at > start + kKept) {
-            text.erase(start + kKept, at - start - kKept);
-            at = start + kKept;
-        }
-        at++;
-    }
-    return text;
-}
-
 void AppendSentence(std::string *text, std::string clause)
 {
     if (clause.empty())

@@ -10,9 +10,6 @@
 namespace judge
 {
 
-// Further shortens each truncated key or value (schema.md) in `text`.
-std::string Abbreviated(std::string text);
-
 // Capitalises `clause`, and appends it to `text` as a sentence.
 void AppendSentence(std::string *text, std::string clause);
 

@@ -1,5 +1,6 @@
 #include "trace/story_scope.h"
 
+#include "judge/support/columns.h"
 #include "judge/support/regex.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"

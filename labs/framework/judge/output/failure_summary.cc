@@ -1,7 +1,6 @@
 #include "judge/output/failure_summary.h"
 
 #include "judge/support/columns.h"
-#include "trace/story_phrases.h"
 
 #include <algorithm>
 #include <sstream>

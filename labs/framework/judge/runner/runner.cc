@@ -511,7 +511,7 @@ class Runner
         outcome.step_starts = trial.StepStarts();
         outcome.session = trial.TheSession();
         outcome.trace = trial.TheTrace();
-        if (outcome.violation)
+        if (outcome.violation && !outcome.trace.empty())
             outcome.trace =
                 WithViolation(outcome.trace, EventFor(*outcome.violation));
         if (recorder)

@@ -30,4 +30,7 @@ size_t ScreenLines(const std::string &text);
 std::string Paragraph(const std::string &first, std::string text,
                       size_t columns = kColumns);
 
+// Further shortens each truncated key or value (trace/schema.md) in `text`.
+std::string Abbreviated(std::string text);
+
 } // namespace judge

@@ -1,0 +1,47 @@
+// no_traces.cc: replaces trace/ in a judge whose tests only call functions, and
+// so never record a trace. This shortens a self-learner's first build.
+#include "judge/support/violation.h"
+#include "trace/html_page.h"
+#include "trace/reader.h"
+#include "trace/story.h"
+#include "trace/timeline.h"
+#include "trace/violation_event.h"
+
+namespace judge
+{
+
+constexpr char kNoTraces[] = "this judge was built without support for traces";
+
+Trace ReadTrace(const std::string &)
+{
+    Infra(kNoTraces);
+}
+
+std::string WithViolation(const std::string &, const ViolationEvent &)
+{
+    Infra(kNoTraces);
+}
+
+FailureTimeline BuildFailureTimeline(const std::string &, const std::string &,
+                                     size_t)
+{
+    Infra(kNoTraces);
+}
+
+std::string FormatStory(const Story &)
+{
+    Infra(kNoTraces);
+}
+
+std::string FormatShortStory(const Story &, size_t)
+{
+    Infra(kNoTraces);
+}
+
+std::string TracePage(const std::string &, const std::string &,
+                      const std::string &)
+{
+    Infra(kNoTraces);
+}
+
+} // namespace judge
