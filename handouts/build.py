@@ -53,6 +53,9 @@ from labs.course.merged_source import EDITION_COMMENT
 HANDOUTS = Path(__file__).resolve().parent
 ROOT = HANDOUTS.parent
 GUIDE = "guide.html"
+DEFAULT_NOTE = """\
+Without a course folder, the default is the full track with all parts. To set up the
+recommended course instead, run: make init DIR=~/fall COURSE=six-weeks"""
 # Matches the path of an SVG image in Markdown's ![text](path) or HTML's <img
 # src="path">.
 SVG_PATH = re.compile(r'(?:(?<=\]\()|(?<=\bsrc="))[\w./-]+\.svg(?=[)" ])')
@@ -351,6 +354,8 @@ def build(lab: Lab, options: argparse.Namespace, metadata: Sequence[str] = ()) -
 def main(argv: list[str] | None = None) -> int:
     options = parse(argv)
     built = []
+    if not (options.course or options.track or options.parts):
+        print(DEFAULT_NOTE, file=sys.stderr)
     try:
         for lab_id in options.lab.split(","):
             lab = load_lab(find_lab(lab_id))

@@ -5,10 +5,11 @@ from __future__ import annotations
 import argparse
 import sys
 import tempfile
+from itertools import groupby
 from pathlib import Path
 
 from handouts import build
-from handouts.tools import directives, reading
+from handouts.tools import directives, reading, steps
 from labs.course import starter, syllabus
 from labs.course.errors import UserError
 from labs.course.lab import Lab, all_labs, lab_of
@@ -71,6 +72,42 @@ def reading_table(labs: list[Lab], with_pages: bool) -> str:
     return "\n".join(lines)
 
 
+def step_sizes(lab: Lab) -> list[tuple[steps.Step, int, int]]:
+    """Returns each step, with the words to read and the lines to write."""
+    sizes = []
+    for _, group in groupby(directives.steps_of(lab), lambda step: step.part):
+        of_part = list(group)
+        for step, lines in zip(of_part, steps.lines(lab, of_part)):
+            words = reading.words_in_markdown(directives.for_counting(lab, step.text))
+            sizes.append((step, words, lines))
+    return sizes
+
+
+def words_before_cluster(lab: Lab) -> int:
+    text = directives.expand(lab).partition("$ make cluster")[0]
+    return reading.of_lab(lab, text).total
+
+
+def path_table(labs: list[Lab]) -> str:
+    """Formats the sizes of a self-learner's steps."""
+    rows = []
+    for lab in labs:
+        sizes = step_sizes(lab)
+        lines, words = directives.work_of(lab, "")
+        rows.append((lab.label, words, lines))
+        for number, (step, step_words, step_lines) in enumerate(sizes, 1):
+            rows.append((f"{number:4}  {step.title}", step_words, step_lines))
+            words, lines = words - step_words, lines - step_lines
+        rows.append(("      outside the steps", words, lines))
+    lines, words = map(sum, zip(*(directives.work_of(lab, "") for lab in labs)))
+    rows.append((f"The path, {reading.hours(lines, words)}", words, lines))
+    table = [f"{'The path of make start':48}{'words':>8}{'lines':>8}"]
+    table += [f"{name:48}{words:8,}{lines:8,}" for name, words, lines in rows]
+    first = words_before_cluster(labs[0])
+    table.append(f"{'Before the first make cluster':48}{first:8,}")
+    return "\n".join(table)
+
+
 def main(arguments: list[str]) -> int:
     parser = argparse.ArgumentParser(prog="python3 -m handouts.effort")
     parser.add_argument("--lab", help="comma-separated lab IDs (default: all)")
@@ -86,6 +123,8 @@ def main(arguments: list[str]) -> int:
         ]
         print(writing_table(labs), end="\n\n", flush=True)
         print(reading_table(labs, given.pages))
+        if not (given.lab or given.parts):
+            print(f"\n{path_table(build.self_study_labs())}")
     except UserError as error:
         print(f"effort: {error}.", file=sys.stderr)
         return 1

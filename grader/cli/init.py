@@ -173,6 +173,11 @@ def init(args: argparse.Namespace) -> int:
     write_shared(course.path, course_file.to_toml(course).encode())
     print(f"Created {course.path}:")
     print(*(f"  {lab}  {each}" for lab, each in course.labs.items()), sep="\n")
+    if not args.template and not adopted:
+        print(
+            f"This is the default course, {course_file.DEFAULT}. The recommended one "
+            "is shorter: --course six-weeks."
+        )
     quoted = shlex.quote(str(folder))
     handout = f"{' '.join(COMMAND)} handout --lab {min(course.labs)}"
     command = (

@@ -13,6 +13,7 @@ from handouts.tools import directives, headers, package
 from handouts.tools.directives import HandoutError
 from labs.course.lab import Lab, lab_of
 from labs.course.merged_source import whole
+from labs.experiments.program import STUB_STATUS
 from tests.support import PYTHON, ROOT
 
 LABS = sorted(path.parent.name[:4] for path in ROOT.glob("labs/*/lab.toml"))
@@ -139,11 +140,13 @@ def test_help_lists_every_command_in_the_readme(
 
 
 def test_a_partial_solution_gets_its_figures(tmp_path: Path) -> None:
-    """If only one of lab 5's experiments works, the others show a placeholder."""
+    """If only one of lab 5's experiments works, the others show a placeholder, unless
+    they only reached a stub."""
     program = tmp_path / "figures"
     real = ROOT / "build/hosts/solution/lab5-figures"
     program.write_text(
-        f'#!/bin/sh\n[ "$1" = --only=stall ] || exit 1\nexec {real} "$@"\n'
+        f'#!/bin/sh\n[ "$1" != --only=repair ] || exit {STUB_STATUS}\n'
+        f'[ "$1" = --only=stall ] || exit 1\nexec {real} "$@"\n'
     )
     program.chmod(0o755)
     command: list[str | Path] = [PYTHON]
@@ -152,5 +155,6 @@ def test_a_partial_solution_gets_its_figures(tmp_path: Path) -> None:
     subprocess.run(command, check=True)
     page = (tmp_path / "index.html").read_text()
     assert page.count("<svg") == 1
-    assert page.count("Skipped: the code for this experiment") == 6
+    assert page.count("Skipped: the code for this experiment") == 5
+    assert "Admission control" not in page
     assert subprocess.run([*command, "--check"]).returncode == 1

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from handouts.build import self_study_labs
-from handouts.tools import package
+from handouts.tools import directives, package
 from labs.course.lab import ROOT, Lab, all_labs, lab_of
 from labs.course.syllabus import Syllabus, chosen
 
@@ -142,21 +142,26 @@ def test_puzzles_are_suggested_by_level_and_can_be_skipped(folder: Folder) -> No
     assert folder.after("puzzles", "lab2", 1) == rest
 
 
-def test_the_short_path_offers_side_trips_instead_of_their_steps(
+def test_the_short_path_never_leads_to_a_side_trip(
     tmp_path: Path,
 ) -> None:
     (tmp_path / ".self-study").touch()
     folder = Folder(tmp_path, self_study_labs())
     assert folder.follow("lab1") == (
-        "test-lab1 warmup-lab2 test-lab2 test-lab3 figures-lab3 puzzles test-lab4 "
-        "test-lab5 shop"
+        "test-lab1 warmup-lab2 test-lab2 test-lab3 test-lab4 test-lab5 shop"
     )
-    assert re.findall(r"interest you: (.*) \(", folder.output) == [
-        "metrics",
-        "register, masking, staleness",
-        "outages",
-        "histogram, load, client, hedging, fanout",
-    ]
+    assert "PART=" not in folder.output
+
+
+def test_each_step_leads_to_the_next_one(tmp_path: Path) -> None:
+    lab = self_study_labs()[2]  # it has a side trip between two parts of the path
+    folder, passed = Folder(tmp_path, [lab]), ""
+    folder.write("starter/lab3.c", "int work;")
+    for step in directives.steps_of(lab):
+        folder.write("build/failures/last-run", passed)
+        assert f"test-lab3 PART={step.part.name}" in folder.after("selection", "lab3")
+        assert re.findall(r"lab3.html#(.*)", folder.output)[-1] == step.anchor
+        passed += "".join(f"{name} passed 1\n" for name in step.tests)
 
 
 @pytest.mark.parametrize(

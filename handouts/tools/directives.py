@@ -3,6 +3,13 @@
 A directive is an HTML comment that is replaced by text generated from another source:
 
     <!-- contract: ring.h#Placement -->  a sentence with a link to a header or a section
+    <!-- quote: env.h env_send -->       contracts from a header; see quotes.py
+    <!-- write: ring.h ring_join -->     the same, for functions that students write
+    <!-- check: Ring.* Table.* -->       the tests that pass after a step
+    <!-- check: A -->                    the same for the last step of part A
+    <!-- code: serve -->                 nothing; the reference's private functions that
+                                         `make effort` counts towards this step
+    <!-- side-trip -->                   nothing; self-learners may skip this section
     <!-- points -->                      the table of parts and points
     <!-- points: A -->                   the points for part A, as a whole number
     <!-- worth: A -->                    the same for a heading, as in "(20 points)"
@@ -10,7 +17,7 @@ A directive is an HTML comment that is replaced by text generated from another s
     <!-- paper -->                       a link to the Dynamo paper
     <!-- tests: A -->                    the list of part A's public tests
     <!-- hours: A -->                    the estimated hours for part A
-    <!-- hours -->                       the estimated hours for the lab
+    <!-- hours -->                       the same for the lab, without side trips
     <!-- lines: A -->                    the size of part A in the reference solution
     <!-- reference-size -->              a sentence with the size of the whole solution
     <!-- failure-example -->             the contents of examples/LAB-failure.txt
@@ -64,15 +71,16 @@ import re
 import subprocess
 import sys
 from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from string import ascii_uppercase
 
-from handouts.tools import headers, reading
+from handouts.tools import headers, quotes, reading, side_trips, steps
 from handouts.tools.errors import HandoutError
-from labs.course import puzzles, questions
+from labs.course import puzzles, questions, short_path
 from labs.course.lab import Lab, all_labs, load_lab
-from labs.course.starter import effort, has_provided_code
+from labs.course.starter import effort, has_provided_code, to_write
 
 ROOT = Path(__file__).resolve().parents[2]
 DIRECTIVE = re.compile(r"<!--\s*([a-z][a-z-]*)(?::\s*(.*?))?\s*-->")
@@ -112,10 +120,11 @@ def points(lab: Lab, part: str) -> str:
     if lab.self_study:
         unit, counts = "tests", {p.id: len(lab.of(part=p.id)) for p in lab.parts}
     rows = [f"| part | topic | {unit} |", "|:--|:--|--:|"]
-    rows += [
-        f"| {each.name} | [{each.title}](#{each.anchor}) | {counts[each.id]} |"
-        for each in lab.parts
-    ]
+    trips = short_path.side_trips(lab)
+    for each in sorted(lab.parts, key=lambda each: each in trips):
+        note = " (side trip)" if each in trips else ""
+        topic = f"[{each.title}](#{each.anchor}){note}"
+        rows.append(f"| {each.name} | {topic} | {counts[each.id]} |")
     rows.append(f"| | total | **{sum(counts.values())}** |")
     if not lab.self_study:
         rows.append(f"\nThis lab is on the [{lab.track} track](guide.html#tracks).")
@@ -149,19 +158,28 @@ def size(lab: Lab, part: str) -> int:
     return lines[part] if part else sum(lines.values())
 
 
+def for_counting(lab: Lab, text: str) -> str:
+    """Expands all directives except `hours`, which depends on the word count."""
+    text = DIRECTIVE.sub(lambda each: "" if each[1] == "hours" else each[0], text)
+    return replace_directives(lab, text_of(lab), text)
+
+
 @cache  # every part's hours depend on it
 def reading_of(lab: Lab) -> reading.Reading:
-    text = filter_for_course(lab, read(text_of(lab)))
-    # Drop the `hours` directives, because expanding them requires this word count.
-    text = DIRECTIVE.sub(lambda each: "" if each[1] == "hours" else each[0], text)
-    return reading.of_lab(lab, replace_directives(lab, text_of(lab), text))
+    """Returns the lab's required reading, which excludes side trips."""
+    text = for_counting(lab, side_trips.path_of(source_of(lab)))
+    if trips := {part.id for part in short_path.side_trips(lab)}:
+        needed = (name for name in lab.files if to_write(lab, name).keys() - trips)
+        lab = replace(lab, files=tuple(needed))
+    return reading.of_lab(lab, text)
 
 
 def work_of(lab: Lab, part: str) -> tuple[int, int]:
-    """Returns the number of lines to write and words to read for a part. The lab's
-    reading is divided among the parts in proportion to their lines of code."""
-    lines = size(lab, part)
-    return lines, reading_of(lab).total * lines // (size(lab, "") or 1)
+    """Returns the number of lines to write and words to read for a part, or for the lab
+    without its side trips. A part's words are estimated from its lines of code."""
+    required = size(lab, "") - sum(size(lab, p.id) for p in short_path.side_trips(lab))
+    lines = size(lab, part) if part else required
+    return lines, reading_of(lab).total * lines // (required or 1)
 
 
 def hours_of(lab: Lab, part: str) -> str:
@@ -320,6 +338,10 @@ def commands(lab: Lab, _: str) -> str:
 
 DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
     "contract": contract,
+    "quote": quotes.quote,
+    "write": quotes.write,
+    "check": steps.check,
+    "code": lambda lab, functions: "",
     "points": points,
     "worth": worth,
     "source": source,
@@ -363,7 +385,6 @@ CONDITION_NAME = re.compile(
     r"[A-Z]\w*|lab\d+|puzzle_\w+"
     r"|core|full|provided|nodes|written|shop|disks|self|common"
 )
-PART = re.compile(r"^# .*?\{#([\w-]+)\}$.*?(?=^# .*\{#[\w-]+\}$|\Z)", re.DOTALL | re.M)
 
 
 def true_names(lab: Lab) -> set[str]:
@@ -422,7 +443,7 @@ def filter_for_course(lab: Lab, markdown: str) -> str:
         return text
     has = {part.anchor for part in lab.parts}
     omitted = {p.anchor for p in load_lab(lab.origin).parts} - has
-    text = PART.sub(lambda part: "" if part[1] in omitted else part[0], text)
+    text = steps.SECTION.sub(lambda part: "" if part[1] in omitted else part[0], text)
     anchors = set(re.findall(r"\{#([\w-]+)\}", text))
     return re.sub(
         r"\[([^]]+)\]\(#([\w-]+)\)",
@@ -439,17 +460,17 @@ def read(path: Path) -> str:
 
 
 def replace_directives(lab: Lab, path: Path, text: str) -> str:
-    def replace(match: re.Match[str]) -> str:
+    def expansion(match: re.Match[str]) -> str:
         handler = DIRECTIVES.get(match.group(1))
         if handler is None:
             raise HandoutError(f"{path.name}: unknown directive {match.group(0)}")
         return handler(lab, match.group(2) or "")
 
-    return DIRECTIVE.sub(replace, text)
+    return DIRECTIVE.sub(expansion, text)
 
 
 def fill(lab: Lab, path: Path) -> str:
-    """Expands a handout, the guide or the README for the lab's course."""
+    """Expands the guide or the README for the lab's course."""
     return replace_directives(lab, path, filter_for_course(lab, read(path)))
 
 
@@ -458,9 +479,18 @@ def fill_file(lab: Lab, path: Path) -> str:
     return replace_directives(lab, path, select(read(path), true_names(lab)))
 
 
+def source_of(lab: Lab) -> str:
+    """Returns the course's sections of the handout, with their directives."""
+    return side_trips.moved_to_end(lab, filter_for_course(lab, read(text_of(lab))))
+
+
+def steps_of(lab: Lab) -> list[steps.Step]:
+    return steps.find(lab, source_of(lab)) if lab.handout else []
+
+
 def expand(lab: Lab) -> str:
     """Returns the handout's expanded Markdown."""
-    return fill(lab, text_of(lab))
+    return replace_directives(lab, text_of(lab), steps.numbered(source_of(lab)))
 
 
 def expand_guide(lab: Lab) -> str:

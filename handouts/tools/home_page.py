@@ -68,12 +68,7 @@ def topics(lab: Lab) -> str:
 
 
 def short_path_hours(labs: Sequence[Lab]) -> str:
-    work = [
-        directives.work_of(lab, part.id)
-        for lab in labs
-        for part in lab.parts
-        if part not in side_trips(lab)
-    ]
+    work = [directives.work_of(lab, "") for lab in labs]
     return reading.hours(
         sum(lines for lines, _ in work), sum(words for _, words in work)
     )

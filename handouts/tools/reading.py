@@ -15,7 +15,7 @@ SLOW, QUICK = 40, 50
 WORDS_PER_HOUR = 6000  # a specification is read at less than half the usual speed
 # The anchors of the header sections that core students do not have to read.
 FULL_TRACK_ONLY = ("robustness", "polling")
-MARKUP = re.compile(r"(?<=\])\([^)\s]*\)|\{[#.][^}\n]*\}|</?[a-z][^>\n]*>|```+\w*")
+MARKUP = re.compile(r"(?<=\])\([^)\s]*\)|\{[#.=][^}\n]*\}|</?[a-z][^>\n]*>|```+\w*")
 
 
 @dataclass(frozen=True)
@@ -37,7 +37,7 @@ def count_words(text: str) -> int:
 
 def words_in_markdown(markdown: str) -> int:
     """Counts all words, including collapsed text, code blocks, tables and captions."""
-    return count_words(MARKUP.sub("", markdown))
+    return count_words(MARKUP.sub("", markdown.replace("><", "> <")))
 
 
 def words_in_comments(code: str) -> int:
@@ -46,12 +46,14 @@ def words_in_comments(code: str) -> int:
 
 def required_sections(lab: Lab, markdown: str) -> dict[tuple[str, str], int]:
     """Returns the word count of each required header section. Students must read the
-    headers that they implement, and any section that `markdown` links to."""
+    headers that they implement, and any section that `markdown` links to. If it
+    quotes from a header, the quotes replace that header."""
     known = headers.find(lab.root, [lab])
+    quoted = re.findall(r'data-header="(.*?)"', markdown)
     links = [(f"{Path(name).stem}.h", "") for name in lab.files]
     found = {}
     for name, target in links + headers.LINK.findall(markdown):
-        if name not in known:
+        if name not in known or name in quoted:
             continue
         for anchor, text in known[name].sections.items():
             if lab.track == "core" and anchor in FULL_TRACK_ONLY:

@@ -57,7 +57,8 @@ class Reference:
 
     def link_handout(self, page: str) -> str:
         """Rewrites an HTML page so that header links, and names in inline code, point
-        to the header reference."""
+        to the header reference. A function that the page quotes links to the quote."""
+        quoted = set(re.findall(r'<span id="(\w+)">', page))
 
         def explicit(link: re.Match[str]) -> str:
             name, anchor = link["name"], link["anchor"]
@@ -76,6 +77,8 @@ class Reference:
             return f'href="{FOLDER}/{header.page}#{anchor}"'
 
         def automatic(code: re.Match[str]) -> str:
+            if code["name"] in quoted:
+                return f'<a href="#{code["name"]}">{code[0]}</a>'
             target = self.targets.get(code["name"])
             return f'<a href="{FOLDER}/{target}">{code[0]}</a>' if target else code[0]
 
@@ -142,12 +145,16 @@ class Reference:
             title, _, text = text.removeprefix("---- ").partition(" ----")
             heading = escape(title).replace("full track", FULL_TRACK_LINK)
             yield f'<h2 id="{anchor_of(section[1])}">{heading}</h2>'
+        yield from self.paragraphs(text)
+
+    def paragraphs(self, text: str) -> Iterator[str]:
+        """Converts the text of a comment to HTML."""
         # An indented table is a paragraph of its own, so the prose around it can wrap.
         for paragraph in TABLE.sub(r"\1\n\2\n", text).split("\n\n"):
             if paragraph.strip():
                 yield self._paragraph(paragraph.strip("\n"))
 
-    def _code(self, code: str) -> str:
+    def code(self, code: str) -> str:
         text = self._linked(re.sub(r"\n{3,}", "\n\n", code.strip("\n")))
         text = re.sub(r"(?s)/\*.*?\*/", r'<span class="co">\g<0></span>', text)
         return f"<pre><code>{text}</code></pre>" if text.strip() else ""
@@ -158,7 +165,7 @@ class Reference:
         for comment, code in zip(pieces[::2], pieces[1::2]):
             blocks.append('<div class="declaration">')
             blocks += [f'<span id="{n}"></span>' for n in declared_functions(code)]
-            blocks += [*self._comment(comment), self._code(code), "</div>"]
+            blocks += [*self._comment(comment), self.code(code), "</div>"]
         subtitle = f'<code>{header.path}</code> · <a href="{INDEX}">All headers</a>'
         return plain_page.render(header.name, subtitle, "\n".join(blocks))
 

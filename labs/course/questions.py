@@ -19,6 +19,7 @@ from statistics import mean
 
 from labs.course.errors import UserError
 from labs.course.lab import Lab, Question
+from labs.course.short_path import side_trips
 
 FILE_NAME = "answers.md"
 FOLDER = "grader/answers"
@@ -123,9 +124,13 @@ def blank_file(lab: Lab) -> str:
     blocks = [INTRODUCTION, HOURS_PROMPT]
     if lab.self_study:
         blocks = [SELF_STUDY_INTRODUCTION.format(lab=lab.id)]
+    trips = {part.id for part in side_trips(lab)}
     for number, question in enumerate(assigned(lab), 1):
-        blocks += [f"## Question {number}: {question.title}", question.text]
-        blocks.append(f"{PROMPT}\n\n")
+        blocks.append(f"## Question {number}: {question.title}")
+        # The benchmark runs the code of several side trips.
+        if trips and (trips & question.parts or "make measure-" in question.text):
+            blocks.append("*This question is about a side trip, so you can skip it.*")
+        blocks += [question.text, f"{PROMPT}\n\n"]
     body = "\n\n".join(blocks)
     return f"{TITLE.format(lab=lab.id, checksum=_checksum(body))}\n\n{body}"
 

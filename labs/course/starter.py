@@ -162,10 +162,10 @@ def to_write(lab: Lab, name: str) -> dict[str, str]:
         part.id: "".join(text for owner, text in pieces if owner == part.id)
         for part in lab.parts
     }
-    return {part: text for part, text in texts.items() if _code_lines(text)}
+    return {part: text for part, text in texts.items() if code_lines(text)}
 
 
-def _code_lines(text: str) -> Counter[str]:
+def code_lines(text: str) -> Counter[str]:
     """Returns the lines of C code, excluding blank lines, comments and directives."""
     text = re.sub(r"/\*.*?\*/|//[^\n]*", "", text, flags=re.DOTALL)
     # Students do not have to write the reference's assertions.
@@ -183,7 +183,7 @@ def effort(lab: Lab) -> dict[str, int]:
         )
         for part, text in to_write(lab, name).items():
             stubs = given.get(_PREAMBLE, "") + given.get(part, "")
-            total[part] += sum((_code_lines(text) - _code_lines(stubs)).values())
+            total[part] += sum((code_lines(text) - code_lines(stubs)).values())
     return total
 
 

@@ -101,6 +101,8 @@ class Figures(Generic[Numbers]):
     data_files: Callable[[Numbers], dict[str, str]]  # contents by file name
     # returns the template values for the text outside the experiments' sections
     page_values: Callable[[Numbers], dict[str, object]] = lambda _: {}
+    # returns the experiments that reached a stub, which the page omits
+    unwritten: Callable[[Numbers], Collection[str]] = lambda _: ()
     # returns the experiments that the student's code could not run
     failed: Callable[[Numbers], Collection[str]] = lambda _: ()
     traces: tuple[tuple[str, str], ...] = ()  # NAME for --run=NAME, and a title
@@ -156,7 +158,7 @@ class Figures(Generic[Numbers]):
             (out / file).write_text(text, encoding="utf-8")
         template, values = template_of(self.lab), self.page_values(numbers)
         for experiment in self.experiments:
-            if experiment.name not in names:
+            if experiment.name not in set(names) - set(self.unwritten(numbers)):
                 template = without_section(template, experiment.name)
             elif experiment.name in self.failed(numbers):
                 template = with_section_skipped(template, experiment.name)

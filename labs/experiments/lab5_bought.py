@@ -16,7 +16,7 @@ Goals = dict[str, Any]
 # The keys are the names in labs/framework/shop/ablation.cc.
 MECHANISMS = {
     "": "the whole system",
-    "replication": "Lab 1: no replication (N = 1)",
+    "replication": "Lab 2: no replication (N = 1)",
     "write-quorum": "Lab 2: no write quorum (W = 1)",
     "siblings": "Lab 3: no merging of siblings",
     "sloppy-quorums": "Lab 4: no sloppy quorums",

@@ -14,7 +14,12 @@ from pathlib import Path
 from typing import Any
 
 from labs.experiments import lab5_bought
-from labs.experiments.program import FiguresError, ReportedFailure, run_program
+from labs.experiments.program import (
+    FiguresError,
+    ReachedStub,
+    ReportedFailure,
+    run_program,
+)
 
 FIGURES = ("stall", "stores", "ways", "hedges", "writes", "repair", "pages")
 CHECK_PAGES = 20000  # the seed is fixed
@@ -291,10 +296,13 @@ def measure(program: Path, pages: int | None, names: Collection[str]) -> Data:
     unfinished part of the lab does not affect the other figures."""
     arguments = [] if pages is None else [f"--pages={pages}"]
     raw: dict[str, Any] = {}
-    errors = []
+    errors, unwritten = [], []
     for figure in (name for name in names if name in FIGURES):
         try:
             text = run_program(program, [f"--only={figure}", *arguments], "test-lab5")
+        except ReachedStub:
+            unwritten.append(figure)
+            continue
         except ReportedFailure:
             continue
         except FiguresError as error:
@@ -306,6 +314,7 @@ def measure(program: Path, pages: int | None, names: Collection[str]) -> Data:
         raw |= {"bought": goals, "seed": 1}
     if not raw:
         raise ReportedFailure(1)
+    raw["unwritten"] = unwritten
     raw["error"] = {
         "most": max((error["most"] for error in errors), default=0),
         "compared": sum(error["compared"] for error in errors),

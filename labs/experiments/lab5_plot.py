@@ -528,6 +528,7 @@ FIGURES = Figures(
         "seed": data.raw["seed"],
         "histogram_verdict": histogram_verdict(data),
     },
+    unwritten=lambda data: list(data.raw["unwritten"]),
     failed=lambda data: [
         each.name for each in EXPERIMENTS if each.name not in data.raw
     ],

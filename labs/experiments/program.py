@@ -5,14 +5,19 @@ from __future__ import annotations
 import subprocess
 from pathlib import Path
 
+STUB_STATUS = 7  # -DYN_ETODO
+
 
 class FiguresError(Exception):
     """An error whose message is shown to the user."""
 
 
 class ReportedFailure(SystemExit):
-    """The measurement program exited with status 1 and has already reported why, for
-    example that a function is not implemented."""
+    """The measurement program has failed, and has already reported why."""
+
+
+class ReachedStub(ReportedFailure):
+    """The experiment needs a function that the student has not written."""
 
 
 def run_program(program: Path, arguments: list[str], test: str) -> str:
@@ -28,6 +33,8 @@ def run_program(program: Path, arguments: list[str], test: str) -> str:
         raise FiguresError(f"cannot run {program}: {error.strerror}") from error
     if result.returncode == 1:
         raise ReportedFailure(1)
+    if result.returncode == STUB_STATUS:
+        raise ReachedStub(1)
     if result.returncode < 0:
         raise FiguresError(
             f"your code was killed by signal {-result.returncode} during the "

@@ -38,6 +38,16 @@ static inline _Noreturn void fail(const char *function, const char *problem)
     exit(1);
 }
 
+/* The exit status tells labs/experiments/program.py that nothing is broken. */
+static inline _Noreturn void stop_at_stub(const char *function)
+{
+    (void)fprintf(stderr,
+                  "figures: %s is not implemented yet, so a figure is "
+                  "omitted.\n",
+                  function);
+    exit(-DYN_ETODO);
+}
+
 static inline bool uses_histograms(const char *function)
 {
     return strstr(function, "client_") != function &&
@@ -54,11 +64,13 @@ static inline void check(int rv, const char *function)
         const char *stub = first_histogram_stub(true);
 
         if (stub != NULL)
-            fail(stub, "is not implemented yet");
+            stop_at_stub(stub);
     }
+    if (rv == DYN_ETODO)
+        stop_at_stub(function);
     (void)snprintf(problem, sizeof problem, "returned %s (%s)",
                    dyn_error_name(rv), dyn_error_text(rv));
-    fail(function, rv == DYN_ETODO ? "is not implemented yet" : problem);
+    fail(function, problem);
 }
 
 static inline void *allocate(size_t count, size_t size)

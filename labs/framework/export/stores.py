@@ -14,6 +14,10 @@ from pathlib import Path
 from labs.course.errors import UserError
 
 FRAMEWORK = Path("labs/framework")
+# The store refers to these functions of side trips, but does not call them with its
+# default settings. Their stubs do not make a self-learner's file unfinished.
+SIDE_TRIP_FUNCTIONS = """join_partitions leave_partitions ring_owner ring_partition
+    vclock_truncate""".split()
 
 
 @dataclass(frozen=True)
@@ -186,6 +190,8 @@ def _problem(work: Workspace, store: Store, module: str) -> str:
         callers += filter(None, [work.reference(other)])
         callers += work.provided.glob(f"{other}_*.c")
     stubs = work.run(FRAMEWORK / "scripts/used-stubs.sh", path, *callers)
+    if Path(".self-study").exists():
+        stubs = [name for name in stubs if name not in SIDE_TRIP_FUNCTIONS]
     return f"{stubs[0]} is still a stub" if stubs else ""
 
 

@@ -54,6 +54,17 @@ unfinished_parts() {
 }
 unfinished_part() { unfinished_parts "$1" main "${2:-}" | head -n 1; }
 
+# unfinished_step LAB PART prints the anchor of the part's first step in the handout that
+# has such a test. A package lists its tests in the order of the steps.
+unfinished_step() {
+    tests_of "$1" | while read -r name _ part_name _; do
+        [ "$part_name" = "$2" ] || continue
+        grep -qs "^$name passed" "$hosts/failures/last-run" && continue
+        sed -n "/^name = \"$name\"/,/^\$/s/^step = \"\(.*\)\"/#\1/p" "labs/$1"-*/lab.toml
+        break
+    done
+}
+
 # Prints the easiest puzzle of the current lab that has no saved answer.
 unanswered_puzzle() {
     grep -sH '^level' "labs/$current"-*/puzzles/*.toml | sort -t= -k2n | sed 's|.*/||; s/[.]toml:.*//' |
@@ -83,7 +94,7 @@ suggest_tests() {
         suggest "continue with $1" "test-$1"
     elif [ -n "$part" ]; then
         case $part in [[:upper:]]*) title="part $part" ;; *) title="the $part part" ;; esac
-        suggest "continue with $title in handouts/$1.html" "test-$1 PART=$part"
+        suggest "continue with $title in handouts/$1.html$(unfinished_step "$1" "$part")" "test-$1 PART=$part"
     else
         # Some of the recorded results may be older than the last edit.
         suggest "check that all parts still pass together" "test-$1"
@@ -123,11 +134,8 @@ suggest_review() {
     [ ! -e "handouts/$current-answers.html" ] ||
         suggest "answer the questions in $(answers_file "$folder" "$current"), and check them in handouts/$current-answers.html"
     suggest "compare your code with the reference in labs/solution/"
-    trips=$(unfinished_parts "$current" side | xargs)
-    [ -z "$trips" ] ||
-        suggest "take any side trips that interest you: $(echo "$trips" | sed 's/ /, /g') (as in make test-$current PART=${trips%% *})"
     # Unlike the other experiments, this one works without the optional parts.
-    if [ -n "$trips" ] && [ "$ended" = shop ]; then
+    if [ -n "$(unfinished_parts "$current" side)" ] && [ "$ended" = shop ]; then
         suggest "see what each lab bought you" "figures-$current ONLY=bought"
     fi
 }

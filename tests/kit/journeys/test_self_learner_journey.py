@@ -68,8 +68,6 @@ def follow(learner, output):
             else:
                 do_the_work(learner, target)
                 output = learner(command)
-            if (lab := LABS.get(target.removeprefix("test-"))) and not side_trips(lab):
-                assert f"{len(lab.tests)} passed, 0 failed" in output
 
 
 def test_a_self_learner(tmp_path):
@@ -82,6 +80,10 @@ def test_a_self_learner(tmp_path):
 
     typed = follow(learner, f"Next:\n  {command}")
     assert list(learner.folder.glob("build/figures/lab5/bought/*.svg"))
+    for name in ("ring.c", "vclock.c"):  # the side trips in these files are still stubs
+        assert "DYN_ETODO" in (learner.folder / "starter" / name).read_text()
+    assert {f"make cluster LAB=lab{n}" for n in range(1, 5)} <= set(typed)
+    assert not [command for command in typed if "PART=" in command]
     learner("make shop DAY=crashes SEED=5")  # the export must not publish this run
     output = learner(typed[-1])
     assert "Warning" not in output
@@ -96,7 +98,6 @@ def test_a_self_learner(tmp_path):
         assert f"{len(lab.tests)} passed, 0 failed" in output  # with hidden tests
         typed += follow(learner, output)
     assert {f"make figures-{lab}" for lab in LABS} <= set(typed)
-    assert {f"make cluster LAB=lab{n}" for n in range(1, 5)} <= set(typed)
 
     export = tmp_path / "my-dynamo"
     for name in ("ring.c", "dvv.c", "antientropy.c"):

@@ -1,52 +1,78 @@
-"""Builds the solution of a student who has finished only some rows of a handout's
-table of steps."""
+"""Builds the solution of a student who has finished only some steps of a handout.
+
+The parts on the path have a section for each step, and the others have a table.
+"""
 
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import cache
 
-from handouts.tools import directives
-from labs.course import syllabus
+from handouts.tools import directives, steps
+from labs.course import short_path, starter, syllabus
 from labs.course.lab import ROOT, Lab
 from tests.verdicts.workbench import reference_text
 
 TABLE = re.compile(r"\| tests that should then pass \|\n\|.*\n((?:\|.*\n)+)")
 RETRY = "pending_set_retry(op, env, node->config.retry_ms);"
 DEADLINE = "pending_set_deadline(op, env, node->config.give_up_ms);"
-# Maps the start of a row that describes a feature to the edits that remove the feature
-# from the reference solution. The functions that a row names are replaced by stubs.
+COPY_RANGE = """struct slice key = {0}, set, name;
+while (message->tree.size > 0 &&
+       coordinator_next(antientropy->config.store, env, key, &key, &set) == DYN_OK)
+    if (sync_range_name(&antientropy->ranges, key, &name) == DYN_OK &&
+        sync_equal(name, message->range))
+        env_send(env, from, &(struct message){.kind = MESSAGE_MERGE,
+            .operation = message->operation, .key = key, .versions = set});
+if (false)"""
+# Maps a step's anchor, or the start of its row, to the edits that remove its feature
+# from the reference solution. The functions that a step names are replaced by stubs.
 REMOVALS: dict[tuple[str, str], dict[str, str]] = {
     ("ring.c", "the walk for strategy 2"): {
         "if (ring->config.strategy == RING_TOKENS_PARTITIONS)": "if (false)"
     },
-    ("register.c", "put and get"): {
-        "slice_assign(&op->value, request->value)": "DYN_ETODO"
+    ("register.c", "#replica"): {"serve(env, from, message);": ";"},
+    ("register.c", "#get"): {"begin_phase(op, QUERYING, node->config.r)": "DYN_ETODO"},
+    ("register.c", "#put"): {
+        "slice_assign(&op->value, request->value)": "op->kind == REQUEST_PUT ? "
+        "DYN_ETODO : DYN_OK"
     },
-    ("register.c", "retries"): {RETRY: "", DEADLINE: ""},
-    ("register.c", "the write-back"): {"needed > 0 &&": "false &&"},
-    ("register.c", "crash recovery"): {"counter_save(env, COUNTER, counter)": "DYN_OK"},
+    ("register.c", "#retries"): {RETRY: "", DEADLINE: ""},
+    ("register.c", "#by-hand"): {"needed > 0 &&": "false &&"},
+    ("register.c", "#recovery"): {
+        "counter_save(env, COUNTER, counter)": "DYN_OK",
+        "node->state->counter = counter;": "",
+    },
     ("masking.c", "`node_open`"): {"return register_open(": "return DYN_ETODO; ("},
-    ("coordinator.c", "put and get"): {
-        "begin_get(node, env, op);": "DYN_ETODO;",
-        "begin_put(node, env, op, request->context, request->value)": "DYN_ETODO",
+    ("coordinator.c", "#replica"): {"serve_read(node, env, from, message);": ";"},
+    ("coordinator.c", "#get"): {"begin_get(node, env, op);": "DYN_ETODO;"},
+    ("coordinator.c", "#put"): {
+        "begin_put(node, env, op, request->context, request->value)": "DYN_ETODO"
     },
-    ("coordinator.c", "retries"): {
-        RETRY: "",
-        DEADLINE: "",
-        "    repair(node, env, op);": "pending_close(op, env);",
+    ("coordinator.c", "#retries"): {RETRY: "", DEADLINE: ""},
+    ("coordinator.c", "#repair"): {
+        "    repair(node, env, op);": "pending_close(op, env);"
     },
-    ("coordinator.c", "forwarding"): {
+    ("coordinator.c", "#forwarding"): {
         "begin_seeking(node, env, op, request)": "DYN_ETODO",
         "on_forward(node, env, from, message);": ";",
     },
     ("load.c", "the measurements"): {"- answered->due_us": "- answered->sent_us"},
-    ("handoff.c", "switching to a new actor ID"): {"if (counter == 0)": "if (true)"},
-    ("antientropy.c", "the other ranges"): {"any_after = true;": ""},
-    ("antientropy.c", "lost messages"): {
+    ("handoff.c", "#actors"): {"if (counter == 0)": "if (true)"},
+    ("antientropy.c", "#exchange"): {"if (message->tree.size > 0)": COPY_RANGE},
+    ("antientropy.c", "#convergence"): {
+        "any_after = true;": "",
         "current->retries++;": "return;",
+        "current->active = current->range != NULL;": "current->active = current->range "
+        "&& current->range == sync_next_range(&antientropy->ranges, current->peer, 0);",
+    },
+    ("shop.c", "#failover"): {"ATTEMPTS_MAX = 8": "ATTEMPTS_MAX = 1"},
+    ("shop.c", "#sales-day"): {
+        "HEDGE_COST = 5": "HEDGE_COST = 0",
+        "shop->in_flight[node] < shop->in_flight[best]": "false",
+        "settings->retry_ms = 50;": "",
+        "settings->give_up_ms = SHOP_DEADLINE_MS;": "",
     },
 }
 
@@ -55,6 +81,26 @@ REMOVALS: dict[tuple[str, str], dict[str, str]] = {
 class Row:
     task: str
     tests: tuple[str, ...]
+
+
+def path(lab: Lab, track: str) -> list[Row]:
+    """Returns the steps of the path, and then a task that stands for the side trips."""
+    course = replace(syllabus.chosen(lab, syllabus.Syllabus(track)), self_study=True)
+    rows = []
+    for step in directives.steps_of(course):
+        names = (f"`{name}`" for name in steps.functions(course, step))
+        rows.append(Row(" ".join([f"#{step.anchor}", *names]), step.tests))
+    code = "".join(
+        starter.to_write(course, name).get(part.id, "")
+        for name in course.files
+        for part in short_path.side_trips(course)
+    )
+    names = (f"`{name}`" for name in prototypes() if defines(code, name))
+    return [*rows, Row(" ".join(["#side-trips", *names]), ())]
+
+
+def defines(code: str, function: str) -> bool:
+    return function in code and bool(re.search(rf"\n\w.*\b{function}\(", code))
 
 
 def tables(lab: Lab, track: str) -> list[list[Row]]:
@@ -111,7 +157,7 @@ def without(lab: Lab, tasks: tuple[str, ...]) -> dict[str, str]:
             for file, text in files.items():
                 if name == file:
                     files[file] = (ROOT / "starter" / file).read_text("utf-8")
-                elif name in prototypes() and re.search(rf"\n\w.*\b{name}\(", text):
+                elif name in prototypes() and defines(text, name):
                     files[file] = with_stub(text, name)
         assert files != before, f"add the step {task!r} to REMOVALS"
     return {name: text for name, text in files.items() if text != reference_text(name)}

@@ -1,5 +1,6 @@
-"""Checks that the tests in each row of a handout's table of steps pass before the later
-rows are implemented."""
+"""Checks that the tests of each step in a handout pass before the later steps are
+implemented. On the path, they must not all pass any earlier, or `Next:` would skip the
+step."""
 
 from __future__ import annotations
 
@@ -10,16 +11,18 @@ import pytest
 from labs.course.lab import TRACKS, lab_of
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import LABS, NO_ASSERTIONS
-from tests.verdicts.mutants.partial_solution import tables, without
+from tests.verdicts.mutants.partial_solution import path, tables, without
 
 Step = tuple[str, tuple[str, ...]]  # a lab, and the tasks that are not done yet
+PATHS = {lab: path(lab_of(lab), "core") for lab in LABS}
 
 
 def all_steps() -> dict[Step, set[str]]:
     """Maps each step to its tests. A table's last step is the reference solution."""
     steps: dict[Step, set[str]] = {}
     for lab in LABS:
-        for table in (each for track in TRACKS for each in tables(lab_of(lab), track)):
+        others = [each for track in TRACKS for each in tables(lab_of(lab), track)]
+        for table in (PATHS[lab], path(lab_of(lab), "full"), *others):
             for done, row in enumerate(table[:-1], 1):
                 left = tuple(later.task for later in table[done:])
                 steps.setdefault((lab, left), set()).update(row.tests)
@@ -27,8 +30,18 @@ def all_steps() -> dict[Step, set[str]]:
 
 
 STEPS = all_steps()
-# Monitors watch every test of these two tables, so a new rule can easily break them.
-QUICK = [s for s in STEPS if s[1][-1].startswith(("crash recovery", "forwarding"))]
+# Monitors watch the tests of the register and the coordinator, so a new rule can easily
+# break their steps.
+MONITORED = (
+    "#get",
+    "#put",
+    "#retries",
+    "#by-hand",
+    "#recovery",
+    "#repair",
+    "#forwarding",
+)
+QUICK = [step for step in STEPS if step[1][0] in MONITORED]
 
 
 def test_every_step_has_a_partial_solution() -> None:
@@ -53,3 +66,9 @@ def test_a_step_passes_without_the_later_ones(step: Step, tmp_path: Path) -> Non
     assert set(results) == STEPS[step]
     failed = [result for result in results.values() if result.verdict != "passed"]
     assert not failed, "\n".join(f"{each.test}\n{each.message}" for each in failed)
+    for row in PATHS[lab.id]:
+        if row.task == step[1][0] and row.tests:
+            early = (
+                workbench.judge(lab, tmp_path, [t], shrink_s=0)[t] for t in row.tests
+            )
+            assert any(each.verdict != "passed" for each in early), row.task

@@ -1,0 +1,131 @@
+"""Tests the handouts' steps, quoted contracts and side trips.
+
+tests/verdicts/mutants/test_handout_steps.py runs each step's tests.
+"""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from fnmatch import fnmatchcase
+
+import pytest
+
+from handouts import build, effort
+from handouts.tools import directives, headers, quotes, side_trips, steps
+from handouts.tools.errors import HandoutError
+from labs.course import course_file, short_path, starter
+from labs.course.lab import ROOT, Lab, all_labs, lab_of
+
+LABS = build.self_study_labs()
+HEADERS = headers.find(ROOT, LABS)
+FUNCTIONS = {name for header in HEADERS.values() for name in header.functions}
+# The reference calls these only to survive invalid input and failed allocations, or
+# for a side trip.
+NOT_NEEDED = """ring_config_is_valid ring_member_index ring_list_across_places
+    vclock_truncate siblings_open siblings_close siblings_swap dvv_open dvv_close
+    dvv_swap cart_reserve merkle_is_key merkle_is_node""".split()
+each_lab = pytest.mark.parametrize("lab", LABS, ids=lambda lab: lab.id)
+
+
+def quoted_functions(text: str) -> list[str]:
+    return re.findall(r'<span id="(\w+)">', text)
+
+
+@each_lab
+def test_the_steps_cover_the_tests_of_the_path(lab: Lab) -> None:
+    found = directives.steps_of(lab)
+    assert all(step.tests for step in found)
+    on_path = (t for t in lab.tests if lab.part_name(t.part) in short_path.PATH[lab.id])
+    assert sorted(name for step in found for name in step.tests) == sorted(
+        test.name for test in on_path
+    )
+
+
+@each_lab
+def test_a_check_runs_no_test_of_a_later_step(lab: Lab) -> None:
+    """T= also matches the tests of other parts, and the former names of tests."""
+    later = set(lab.by_name)
+    for step in directives.steps_of(lab):
+        later -= set(step.tests)
+        for pattern in re.findall(r"<!-- check: (.*) -->", step.text)[0].split():
+            names = (n for n in (*lab.by_name, *lab.renamed) if fnmatchcase(n, pattern))
+            assert not later & set(map(lab.current_name, names)), pattern
+
+
+@each_lab
+def test_the_path_quotes_every_function_that_the_reference_needs(lab: Lab) -> None:
+    known = set(quoted_functions(side_trips.path_of(directives.expand(lab))))
+    parts, needed = {step.part.id for step in directives.steps_of(lab)}, set()
+    for name in lab.files:
+        for part, code in starter.to_write(lab, name).items():
+            if part in parts:
+                given = starter.code_lines(starter.starter_of(lab, name))
+                added = "\n".join(starter.code_lines(code) - given)
+                needed |= set(re.findall(r"(\w+)\(", added)) & FUNCTIONS
+    assert sorted(needed - known - set(NOT_NEEDED)) == []
+
+
+@pytest.mark.parametrize("lab", [*LABS, *all_labs()], ids=lambda x: x.id + x.track)
+def test_a_handout_quotes_each_function_of_its_starters_once(lab: Lab) -> None:
+    text = directives.expand(lab)
+    for name in set(lab.files) - {"shop.c"}:  # its handlers already work
+        stubs = headers.declared_functions(starter.starter_of(lab, name))
+        assert set(stubs) & FUNCTIONS <= set(quoted_functions(text))
+    anchors = quoted_functions(text) + re.findall(r"\{#([\w-]+)\}", text)
+    assert [each for each in anchors if anchors.count(each) > 1] == []
+
+
+@pytest.mark.parametrize("name", ["register.h", "coordinator.h", "antientropy.h"])
+def test_the_steps_quote_every_guarantee(name: str) -> None:
+    text = "".join(map(directives.expand, LABS))
+    for passage in quotes.selected(HEADERS[name], ["#guarantees"]):
+        assert passage.html() in text, passage.prose
+
+
+def test_the_path_fits_its_reading_budget() -> None:
+    assert max(words for lab in LABS for _, words, _ in effort.step_sizes(lab)) <= 1500
+    assert effort.words_before_cluster(LABS[0]) <= 3000
+    assert sum(directives.reading_of(lab).total for lab in LABS) <= 30_000
+
+
+@each_lab
+def test_only_self_learners_get_the_side_trips_last(lab: Lab) -> None:
+    path, _, rest = directives.expand(lab).partition(side_trips.HEADING)
+    for part in short_path.side_trips(lab):
+        assert re.search(rf"(?m)^# Side trip: .*{{#{part.anchor}}}", rest)
+        assert f"PART={part.name}" not in path
+    assert "## Step" not in rest
+    in_class = directives.expand(replace(lab, self_study=False))
+    assert "side trip" not in in_class.lower()
+
+
+def test_the_recommended_course_has_the_same_steps() -> None:
+    def anchors(labs: list[Lab]) -> list[str]:
+        return [step.anchor for lab in labs for step in directives.steps_of(lab)]
+
+    assert anchors(course_file.recommended()["six-weeks"].chosen_labs()) == anchors(
+        LABS
+    )
+
+
+def test_a_quote_has_only_what_was_selected_for_the_track() -> None:
+    text = quotes.quote(LABS[0], "ring.h ring_leave")
+    assert "may join again" in text and quoted_functions(text) == ["ring_leave"]
+    assert "&lt;=" in quotes.quote(LABS[2], 'vclock.h "Vector clocks form"')
+    assert quotes.quote(LABS[0], "ring.h #robustness") == ""
+    assert "DYN_ENOMEM" in quotes.quote(lab_of("lab1"), "ring.h #robustness")
+
+
+@pytest.mark.parametrize(
+    "argument",
+    ["", "rong.h", "ring.h ring_jo", 'ring.h "No such"', "ring.h #no", "message.def X"],
+)
+def test_a_stale_quote_fails_the_build(argument: str) -> None:
+    with pytest.raises(HandoutError, match="quote"):
+        quotes.quote(LABS[0], argument)
+
+
+def test_a_step_needs_tests() -> None:
+    with pytest.raises(HandoutError, match="#walk needs"):
+        steps.find(LABS[0], "# Tokens {#part-a}\n\n## Step: Walk {#walk}\n")
