@@ -20,6 +20,8 @@ from labs.course.lab import ROOT, Lab
 
 SCRIPTS = ROOT / "labs/framework/scripts"
 MARKER = ".self-study"
+# The files that the Next: line depends on. An update empties the rest of build/.
+PROGRESS = ("current-lab", "hosts/*/finished/*", "hosts/*/failures/last-run")
 WHILE_WAITING = """
 While the first lab compiles, open the course in a browser, and read the first handout:
 
@@ -66,6 +68,8 @@ def remove_unedited_starters(folder: Path) -> None:
 
 def fill(folder: Path, labs: list[Lab]) -> None:
     print(f"Writing {len(labs)} labs to {folder}.", flush=True)
+    paths = (path for each in PROGRESS for path in (folder / "build").glob(each))
+    progress = {path: path.read_bytes() for path in paths}
     with tempfile.TemporaryDirectory() as scratch:
         with ThreadPoolExecutor(min(len(labs), len(os.sched_getaffinity(0)))) as pool:
             archives = list(pool.map(partial(write_package, out=Path(scratch)), labs))
@@ -74,6 +78,9 @@ def fill(folder: Path, labs: list[Lab]) -> None:
             subprocess.run(["sh", SCRIPTS / "add-lab.sh", each], cwd=folder, check=True)
     set_up = ["sh", str(SCRIPTS / "after-unpack.sh"), "build", "--quiet"]
     subprocess.run(set_up, cwd=folder, check=True)
+    for path, data in progress.items():
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(data)
 
 
 def page_url(folder: Path, name: str) -> str:

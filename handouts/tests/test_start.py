@@ -169,9 +169,12 @@ def test_a_folder_of_binary_packages_is_updated(tmp_path: Path) -> None:
         "starter/quorum.c",
         "tests/a.c",
         "build/figures/a.svg",
+        "build/current-lab",
+        "build/hosts/starter/finished/lab1-test",
+        "build/hosts/starter/failures/last-run",
     ]
     for name in (*work, "README.md"):
-        (home / name).parent.mkdir(exist_ok=True)
+        (home / name).parent.mkdir(parents=True, exist_ok=True)
         (home / name).write_text("mine")
 
     with shortcuts():
