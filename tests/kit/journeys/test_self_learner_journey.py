@@ -37,6 +37,9 @@ def solve(learner, lab, skipped=()):
             shutil.copy(next(d / name for d in SOURCES if (d / name).exists()), path)
         elif to_write(lab, name).keys() & parts:
             path.write_text(partly_solved(lab, name, parts))
+        if name == "siblings.c" and skipped:  # the handout says not to truncate yet
+            text = re.sub(r"vclock_truncate\([^()]*\)", "DYN_OK", path.read_text())
+            path.write_text(text)
 
 
 def do_the_work(learner, target):
