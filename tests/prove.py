@@ -55,7 +55,7 @@ GRADER_SYSTEM_TESTS = [
         earlier_packages failure_causes known_good lab5_editions legitimate_work markers
         marks migrate_names plugin provided_code random_terms sandbox scheduler
         score_properties setup sharding similarity slips slurm stored_files
-        stored_options term two_terms""".split()
+        stored_options term two_terms wrong_step""".split()
 ]
 # `make test` grades the class of forty only from a Canvas download.
 OTHER_PLATFORMS = [

@@ -9,6 +9,6 @@ folder           the secret from which the seeds are derived, and merging of fol
 workbench        builds and runs a submission and its variants in the sandbox
 removal          searches for lines whose removal makes a test fail
 candidates       ranks the statements that a student wrote
-statements       finds the functions and statements of a C file
-failure_summary  shortens a failure report for the answer key
+wrong_step       runs the flawed stores of flaws.toml, and finds the first wrong step
+schedules        generates the scenarios for those runs
 """

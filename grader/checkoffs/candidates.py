@@ -1,73 +1,18 @@
-"""Lists the statements that a student wrote, with the best topics for a question first.
-
-A good statement implements a rule of the protocol or algorithm, and its removal causes
-a wrong result. Every attempt costs a build, so the ranking also avoids statements whose
-removal is likely to go unnoticed, or to cause a leak, a crash or an endless loop.
-"""
+"""Tells the code that a student wrote from the provided code, and ranks it."""
 
 from __future__ import annotations
 
-import heapq
-import random
-import re
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Mapping
 from functools import cache
 
-from grader.checkoffs.statements import Function, Statement, Tokens, functions, lines_of
 from grader.intake.split_files import parent_file
 from grader.legacy import old_starters
 from grader.legacy.old_submissions import has_inline_provided_code
 from labs.course.lab import Lab
 from labs.course.merged_source import whole
 from labs.course.starter import provided_files, starter_of
-
-REMOVED_LINES_MAX = 6
-COLUMNS_MAX = 100
-MIN_SCORE, GOOD_SCORE = -2.0, 3.0
-# Students with similar code should get different questions. The best few candidates are
-# therefore treated as equals if they are good, and every score gets a random bonus.
-EQUALS, JITTER = 8, 2.0
-
-# Words in identifiers that suggest that code is about the subject of the labs.
-_TOPICS = re.compile(
-    r"ack|answered|asked|budget|bucket|clock|concurrent|context|counter|cover|credit"
-    r"|deadline|delay|descend|dirty|distinct|dominat|dot$|dup|durable|fresh|hash|heard"
-    r"|hedge|hint|late|merge|newe|olde|owner|partition|percentile|probe|quorum|rank"
-    r"|repair|replica|seen|share|sibling|stale|stamp|suspect|sync|token|version|vote"
-    r"|vouch|weight|wrap|yes"
-)
-_EFFECTS = frozenset(("env_send", "env_put", "env_delete", "env_timer"))
-# Words that suggest memory management, error handling or debugging.
-_CHORES = re.compile(
-    r"(.*alloc|.*printf|assert|abort|cap|capacity|close|debug|destroy|dispose|ecorrupt"
-    r"|einval|enomem|enospc|free|goto|grow|log|note|puts|release|reserve|room|void)$"
-)
-# Words in the names of functions that have little to do with the algorithm.
-_CHORE_FUNCTIONS = re.compile(
-    r"(.*alloc|check|clear|clone|close|copy|create|decode|destroy|dup|encode|free|grow"
-    r"|init|new|open|pack|parse|release|reserve|room|unpack|valid|[uib]e?(8|16|32|64))$"
-)
-_STATUS_NAMES = frozenset("DYN_OK NULL err error rc ret rv status".split())
-_WORD = re.compile(r"[A-Z]?[a-z0-9]+|[A-Z]+")
-_UPDATES = frozenset(("++", "--", "+=", "-=", "|=", "^=", "*=", "/=", ">>=", "<<="))
-_COMPARISONS = frozenset(("<", ">", "<=", ">=", "==", "!="))
-
-
-@dataclass(frozen=True)
-class Candidate:
-    file: str
-    function: Function
-    statement: Statement
-    score: float
-
-
-@dataclass(frozen=True)
-class _Provided:
-    """The starter code of one lab file."""
-
-    statements: frozenset[Tokens]
-    functions: frozenset[str]  # the functions that students do not have to edit
+from labs.framework.checkoff_questions.ranking import Candidate, Provided, rank
+from labs.framework.checkoff_questions.statements import functions
 
 
 def lab_file(lab: Lab, name: str) -> str | None:
@@ -83,22 +28,12 @@ def ranked(lab: Lab, files: Mapping[str, bytes], seed: int) -> list[Candidate]:
         if parent is None or not name.endswith(".c") or name in provided_files(lab):
             continue
         is_old = has_inline_provided_code(files.get(parent, source), lab)
-        provided = _provided(lab, parent, is_old)
-        for function, statement in _own_statements(source, provided):
-            score = _score(function, statement)
-            if score >= MIN_SCORE:
-                found.append(Candidate(name, function, statement, score))
-    best = heapq.nlargest(EQUALS, (each.score for each in found))
-    ceiling, rng = max([GOOD_SCORE, *best[-1:]]), random.Random(seed)
-    found = [
-        replace(each, score=min(each.score, ceiling) + rng.uniform(0, JITTER))
-        for each in found
-    ]
-    return sorted(found, key=lambda candidate: -candidate.score)
+        found.append((name, source, _provided(lab, parent, is_old)))
+    return rank(found, seed)
 
 
 @cache
-def _provided(lab: Lab, name: str, is_old: bool) -> _Provided:
+def _provided(lab: Lab, name: str, is_old: bool) -> Provided:
     starter, solved = starter_of(lab, name), whole(name, lab.root)
     if is_old and (old := old_starters.starter_of(lab, name)):
         starter, solved = old, old_starters.finished(name)
@@ -107,106 +42,7 @@ def _provided(lab: Lab, name: str, is_old: bool) -> _Provided:
         starter += "".join(data.decode() for n, data in files if parent_file(n, [name]))
     bodies = {function.name: function.body for function in functions(solved.encode())}
     given = functions(starter.encode())
-    return _Provided(
+    return Provided(
         frozenset(each.tokens for function in given for each in function.statements),
         frozenset(each.name for each in given if bodies.get(each.name) == each.body),
-    )
-
-
-def _own_statements(
-    source: bytes, provided: _Provided
-) -> Iterator[tuple[Function, Statement]]:
-    """Yields the statements that fit on a sheet and do not come from the starter.
-    Provided functions are skipped by name, because their text may be different in an
-    earlier package."""
-    lines = lines_of(source)
-    for function in functions(source):
-        if function.name in provided.functions:
-            continue
-        for statement in function.statements:
-            if (
-                len(statement.lines) <= REMOVED_LINES_MAX
-                and statement.tokens not in provided.statements
-                and all(_width(lines[n - 1]) <= COLUMNS_MAX for n in statement.lines)
-            ):
-                yield function, statement
-
-
-def _width(line: str) -> int:
-    return len(line.rstrip().expandtabs(4))
-
-
-def _words(tokens: Tokens) -> set[str]:
-    """Splits identifiers in snake case or camel case into lowercase words."""
-    return {word.lower() for token in tokens for word in _WORD.findall(token)}
-
-
-def _score(function: Function, statement: Statement) -> float:
-    tokens, words = statement.tokens, _words(statement.tokens)
-    name = _words((function.name,))
-    if (
-        tokens[0] in ("return", "{", ";")
-        or any(map(_CHORES.match, words))
-        or _initializes(function, tokens)
-        or _advances_loop(statement)
-    ):
-        return float("-inf")
-    score = 1.5 * min(2, sum(bool(_TOPICS.match(word)) for word in words))
-    score += any(map(_TOPICS.match, name))
-    score += 2 * (not _EFFECTS.isdisjoint(tokens))
-    score -= 5 * any(map(_CHORE_FUNCTIONS.match, name))
-    if tokens[0] == "if":
-        return score + _score_of_if(tokens)
-    if tokens[0] in ("for", "while", "do", "switch"):
-        return score - 1
-    if not _UPDATES.isdisjoint(tokens):
-        return score + 2
-    if tokens[0] in ("memcpy", "memmove", "memset", "env_cancel"):
-        return score - 3
-    return score
-
-
-def _score_of_if(tokens: Tokens) -> float:
-    depth = end = 0
-    for end, token in enumerate(tokens[1:], 1):
-        depth += (token == "(") - (token == ")")
-        if depth == 0:
-            break
-    condition, body = tokens[2:end], tokens[end + 1 :]
-    if condition[1:] == ("==", "DYN_OK"):  # an ordinary step in a chain of calls
-        return 0
-    score = 1.0 + (not _COMPARISONS.isdisjoint(condition))
-    # Checks for errors and null pointers.
-    if not _STATUS_NAMES.isdisjoint(condition) or condition[:-1] == ("!",):
-        score -= 6
-    # Removing both branches says little about the condition.
-    score -= 2 * ("else" in body)
-    # An early exit is often only an optimization, or guards a case that is rare.
-    if "break" in body or "return" in body:
-        return score - 1
-    return score + 1
-
-
-def _initializes(function: Function, tokens: Tokens) -> bool:
-    """Returns whether a variable may be uninitialized without this statement."""
-    return any(
-        token in function.uninitialized
-        and before not in (".", "->")
-        and (before == "&" or after == "=")
-        for before, token, after in zip(("", *tokens), tokens, tokens[1:])
-    )
-
-
-def _advances_loop(statement: Statement) -> bool:
-    """Returns whether the enclosing loop may never end without this statement."""
-    loop, tokens = statement.loop, statement.tokens
-    if loop is None or (loop[:1] == ("for",) and loop[-2] != ";"):
-        return False
-    names = {token for token in loop[1:] if token.isidentifier()} - {"true"}
-    if not names:
-        return "break" in tokens or "return" in tokens or tokens[0] != "if"
-    return any(
-        (token in names and (after == "=" or after in _UPDATES))
-        or (token in _UPDATES and after in names)
-        for token, after in zip(tokens, tokens[1:])
     )

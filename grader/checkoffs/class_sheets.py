@@ -12,10 +12,10 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from queue import SimpleQueue
 
-from grader.checkoffs import folder
+from grader.checkoffs import folder, wrong_step
 from grader.checkoffs.records import Record, Records, submission_of
 from grader.checkoffs.student_sheet import Drawn, draw_sheet
-from grader.checkoffs.workbench import Tools, workbench
+from grader.checkoffs.workbench import Tools, Workbench, workbench
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.submission import Submission
@@ -28,7 +28,8 @@ from grader.results.seeds import NAME as SEEDS_FILE
 from grader.results.statuses import BuildStatus
 from grader.sandbox.slot import Level, SlotConfig
 from labs.framework.checkoff_questions.page import key_page, sheet_page
-from labs.framework.checkoff_questions.questions import topics_of
+from labs.framework.checkoff_questions.questions import has_wrong_step, topics_of
+from labs.framework.checkoff_questions.sheet import WrongStep
 from labs.course.lab import ROOT, Lab
 from labs.course.merged_source import whole
 from labs.course.syllabus import describe_selection
@@ -83,6 +84,9 @@ class _Drawing:
             self.slots.put(SlotConfig(plan.options.confine, level, index, work))
         host = self._build_reference(SlotConfig(plan.options.confine, level, 0, work))
         self.reference_flags = [f"--host={host}"]
+        self.stores = host.parent
+        self.flawed_hosts: dict[wrong_step.Flaw, Path] = {}  # built on first use
+        self.building = threading.Lock()
 
     def _build_reference(self, slot_config: SlotConfig) -> Path:
         """Builds the reference solution, and copies its host to a folder that student
@@ -152,6 +156,20 @@ class _Drawing:
         )
         return records.add(record), drawn
 
+    def _wrong_step(self, bench: Workbench, seed: int) -> WrongStep | None:
+        lab = self.plan.lab
+        if not has_wrong_step(lab):
+            return None
+        flaw = wrong_step.choose_flaw(lab.id, seed)
+        with self.building:
+            if flaw not in self.flawed_hosts:
+                self.flawed_hosts[flaw] = wrong_step.build_store(
+                    lab.id, flaw, self.plan.options, self.stores / flaw.mutant
+                )
+        flawed = bench.runner("flawed", [f"--host={self.flawed_hosts[flaw]}"])
+        reference = bench.runner("reference", self.reference_flags)
+        return wrong_step.draw(flaw, seed, flawed, reference)
+
     def _draw(self, row: Row, redraws: int) -> tuple[Drawn, float]:
         plan, started = self.plan, time.monotonic()
         seed = folder.sheet_seed(
@@ -160,7 +178,10 @@ class _Drawing:
         slot_config = self.slots.get()
         try:
             with workbench(self.tools, slot_config) as bench:
-                drawn = draw_sheet(bench, plan.out, row, seed, self.reference_flags)
+                run = self._wrong_step(bench, seed)
+                drawn = draw_sheet(
+                    bench, plan.out, row, seed, self.reference_flags, run
+                )
         finally:
             self.slots.put(slot_config)
         return drawn, time.monotonic() - started

@@ -7,32 +7,25 @@ result does not depend on the speed of the machine.
 
 from __future__ import annotations
 
-import textwrap
 import time
-from collections import Counter
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
 
 from grader.checkoffs import candidates
-from grader.checkoffs.candidates import COLUMNS_MAX, Candidate
-from grader.checkoffs.failure_summary import summary
-from grader.checkoffs.statements import lines_of, without_lines
 from grader.checkoffs.workbench import Workbench
-from grader.common.text import visible
 from grader.run.judge_process import JudgeDied, JudgeTimeout, TestOutcome
 from grader.results.result import Result
 from grader.results.statuses import Kind, Verdict
+from labs.framework.checkoff_questions.missing_lines import code_question
+from labs.framework.checkoff_questions.ranking import Candidate, attempts
 from labs.framework.checkoff_questions.sheet import CodeQuestion
+from labs.framework.checkoff_questions.statements import without_lines
 from labs.course.lab import Lab
 from labs.course.starter import to_write
 
-ATTEMPTS = 8
 # After this many attempts, a crash is accepted in place of a wrong result.
 ATTEMPTS_FOR_WRONG_RESULT = 3
-QUOTED_LINES_MAX = 12
-# After a failed attempt, other candidates in the same function lose this much score.
-RETRY_PENALTY = 3.0
 # A test is assumed to hang if it uses this much more CPU time than the slowest test
 # took during grading. Waiting for the judge's own timeout would take much longer.
 HANG_FACTOR, HANG_MARGIN_S = 2, 1.0
@@ -53,19 +46,10 @@ def find_question(bench: Workbench, result: Result, seed: int) -> CodeQuestion |
     files = {name: bench.files[name] for name in result.files if name in bench.files}
     tests = {name: usable_tests(lab, result, name) for name in files or bench.files}
     tested = {name: bench.files[name] for name in tests if tests[name]}
-    remaining = candidates.ranked(lab, tested, seed)
-    tried: Counter[tuple[str, str]] = Counter()
     crash: _Failure | None = None
-
-    def priority(each: Candidate) -> float:
-        return each.score - RETRY_PENALTY * tried[each.file, each.function.name]
-
-    for attempt in range(min(ATTEMPTS, len(remaining))):
+    for attempt, candidate in enumerate(attempts(candidates.ranked(lab, tested, seed))):
         if bench.is_over() or (crash and attempt >= ATTEMPTS_FOR_WRONG_RESULT):
             break
-        candidate = max(remaining, key=priority)
-        remaining = [each for each in remaining if each is not candidate]
-        tried[candidate.file, candidate.function.name] += 1
         failure = _attempt(bench, candidate, tests[candidate.file], result.seed)
         if failure and failure.outcome.kind == Kind.EXPECTATION:
             return _question(bench, failure, result.seed)
@@ -138,31 +122,6 @@ def _run(
 
 
 def _question(bench: Workbench, failure: _Failure, seed: str) -> CodeQuestion:
-    candidate = failure.candidate
-    removed = candidate.statement.lines
-    shown = quoted_range(removed, candidate.function.lines)
-    lines = lines_of(bench.files[candidate.file])[shown.start - 1 : shown.stop - 1]
-    text = "\n".join(visible(line.rstrip().expandtabs(4)) for line in lines)
+    source, report = bench.files[failure.candidate.file], failure.outcome.message
     command = f"make test-{bench.lab.id} T={failure.test} SEED={seed}"
-    return CodeQuestion(
-        file=candidate.file,
-        function=candidate.function.name[:COLUMNS_MAX],
-        first_line=shown.start,
-        lines=tuple(map(_shortened, textwrap.dedent(text).split("\n"))),
-        removed=removed,
-        test=failure.test,
-        failure=summary(failure.outcome.message, command),
-    )
-
-
-def quoted_range(removed: range, function: range) -> range:
-    """Returns the lines to quote: the removed lines and as much of their function as
-    fits. Most of the context precedes the removed lines."""
-    context = QUOTED_LINES_MAX - len(removed)
-    stop = min(function.stop, removed.stop + context // 3)
-    start = max(function.start, stop - QUOTED_LINES_MAX)
-    return range(start, min(function.stop, start + QUOTED_LINES_MAX))
-
-
-def _shortened(line: str) -> str:
-    return line if len(line) <= COLUMNS_MAX else line[: COLUMNS_MAX - 3] + "..."
+    return code_question(failure.candidate, source, failure.test, report, command)

@@ -17,11 +17,10 @@ from grader.report.class_results import Row
 from grader.run import reference_files
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
-from labs.framework.checkoff_questions.questions import draw
+from labs.framework.checkoff_questions.questions import PER_SHEET, draw
 from labs.framework.checkoff_questions.runner import Runner
-from labs.framework.checkoff_questions.sheet import CodeQuestion, Sheet
+from labs.framework.checkoff_questions.sheet import CodeQuestion, Sheet, WrongStep
 
-QUESTIONS = 4
 NOTICE = (
     "This sheet is based on the reference solution, because {reason}. Predict what a "
     "correct solution does. You may read the headers, but not run anything."
@@ -37,7 +36,12 @@ class Drawn:
 
 
 def draw_sheet(
-    bench: Workbench, out: Path, row: Row, seed: int, reference_flags: Sequence[str]
+    bench: Workbench,
+    out: Path,
+    row: Row,
+    seed: int,
+    reference_flags: Sequence[str],
+    wrong_step: WrongStep | None,
 ) -> Drawn:
     """Returns a student's sheet. `out` is the lab's results folder."""
     result = row.entries[0].with_tests().result
@@ -45,8 +49,11 @@ def draw_sheet(
     reference = bench.runner("reference", reference_flags)
 
     def sheet(own: Runner | None, code: CodeQuestion | None, notice: str) -> Sheet:
-        questions = draw(lab, seed, own, reference, QUESTIONS - (code is not None))
-        return Sheet(lab.label, name, seed, questions, code, notice)
+        count = PER_SHEET - bool(code) - bool(wrong_step)
+        questions = draw(lab, seed, own, reference, count)
+        return Sheet(
+            lab.label, name, seed, questions, code, notice, wrong_step=wrong_step
+        )
 
     def from_reference(reason: str, error: str = "") -> Drawn:
         drawn = sheet(None, None, NOTICE.format(reason=reason))

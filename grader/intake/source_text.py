@@ -11,6 +11,7 @@ import re
 from collections.abc import Iterator
 
 from grader.intake.folder_reader import Refusal, quoted
+from labs.course.c_comments import COMMENT, COMMENTS, QUOTED
 
 _BOMS = (  # UTF-32 comes first, because its LE mark starts with that of UTF-16
     (b"\xff\xfe\0\0", "utf-32-le"),
@@ -108,13 +109,7 @@ def _not_text(name: str, reason: str) -> Refusal:
     )
 
 
-# Patterns for comments and for string and character literals. Literals must be matched
-# because they may contain comment markers. An unterminated comment or literal extends
-# to the end of the file or line, so matching takes linear time.
-_COMMENT = rb"//[^\n]*|/\*[^*]*(?:\*(?!/)[^*]*)*(?:\*/|\Z)"
-_QUOTED = rb"""("[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\\\n]*(?:\\.[^'\\\n]*)*'?)"""
-_TOKENS = re.compile(_COMMENT + rb"|\s+|" + _QUOTED, re.DOTALL)
-_COMMENTS = re.compile(_COMMENT + rb"|" + _QUOTED, re.DOTALL)
+_TOKENS = re.compile(COMMENT + rb"|\s+|" + QUOTED, re.DOTALL)
 _SPACE = b" \t\n\r\v\f"
 _LINE_CONTINUATION = re.compile(rb"\\\r?\n")
 
@@ -124,19 +119,10 @@ def canonical_form(data: bytes) -> bytes:
 
     released_starters.txt stores hashes of this form, so the output must not change.
     """
-    parts = _COMMENTS.split(_LINE_CONTINUATION.sub(b"", data))
+    parts = COMMENTS.split(_LINE_CONTINUATION.sub(b"", data))
     # Even elements are code. Odd elements are literals, or None for comments.
     parts[::2] = [part.translate(None, _SPACE) for part in parts[::2]]
     return b"".join(filter(None, parts))
-
-
-def without_comments(data: bytes) -> bytes:
-    """Removes comments and empties literals. Every line keeps its line number."""
-
-    def blank(match: re.Match[bytes]) -> bytes:
-        return (b'""' if match[1] else b" ") + b"\n" * match[0].count(b"\n")
-
-    return _COMMENTS.sub(blank, data)
 
 
 _FUNCTION_HEAD = re.compile(
@@ -168,7 +154,7 @@ def quoted_strings(data: bytes) -> set[str]:
 def required_headers(data: bytes) -> Iterator[str]:
     """Yields the headers that a C file includes with quotes, outside any #if block."""
     joined = _LINE_CONTINUATION.sub(b"", data)
-    bare = _COMMENTS.sub(lambda match: match[1] or b" ", joined)
+    bare = COMMENTS.sub(lambda match: match[1] or b" ", joined)
     depth = 0
     for word, header in _DIRECTIVE.findall(bare):
         depth += {b"if": 1, b"endif": -1}.get(word, 0)

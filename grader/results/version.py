@@ -48,6 +48,7 @@ _NOT_HASHED = (
 # Modules of labs/course/ that can change a grade. They define the default limits, and
 # the starter and reference files that submissions are compared with.
 _HASHED_COURSE_MODULES = (
+    "c_comments.py",
     "course_file.py",
     "frozen.py",
     "history.py",

@@ -12,8 +12,6 @@ from typing import Any
 import pytest
 
 from grader.checkoffs import candidates, class_sheets, folder, printouts, records
-from grader.checkoffs.candidates import Candidate
-from grader.checkoffs.statements import functions
 from grader.cli.parser import main
 from grader.legacy import old_starters
 from grader.report import class_results
@@ -25,7 +23,9 @@ from labs.course.merged_source import whole
 from labs.course.starter import starter_of
 from labs.course.syllabus import Syllabus, chosen
 from labs.framework.checkoff_questions import questions, runner
+from labs.framework.checkoff_questions.ranking import Candidate
 from labs.framework.checkoff_questions.runner import Runner
+from labs.framework.checkoff_questions.statements import functions
 from tests.support import write_files
 
 pytestmark = pytest.mark.xdist_group("checkoffs")  # grade the class only once
@@ -169,21 +169,29 @@ def judge(lab: Lab, host: Path, command: str) -> dict[str, Any]:
 
 
 def check_key(lab: Lab, place: Path, student: str, work: Path) -> str:
-    """Checks all four answers in a student's key. Returns the name of the test."""
+    """Checks the predictions and the missing lines in a student's key. Returns the
+    name of the test."""
     source = Path(shutil.copytree(place / "in" / student, work / "source"))
     sheet, key = page(place, f"sheets/{student}"), page(place, f"keys/{student}")
     host = build_host(lab, source, work / "host")
 
     own = Runner(lab, BUILD / "judge", [f"--host={host}"], work)
     seed = folder.sheet_seed(SECRET, lab.id, student, 0, 0)
-    drawn = questions.draw(lab, seed, own, None)
+    has_run = lab.id in ("lab2", "lab3", "lab4")
+    assert ("<ol>" in sheet) == ('"answer step"' in key) == has_run
+    assert ("The shop</h2>" in sheet) == (lab.id == "lab5")
+    drawn = questions.draw(lab, seed, own, None, 2 - has_run)
     answers = map(text_of, re.findall(r'<p class="answer">(.*?)</p>', key))
     assert list(answers) == [" ".join(q.prediction.answer.split()) for q in drawn]
 
-    (file,) = re.findall(r"<h2>4\. \w+ in (\w+\.c)</h2>", sheet)
+    (file,) = re.findall(r"<h2>3\. .* in (\w+\.c)\?</h2>", sheet)
     lines = (source / file).read_text("utf-8").split("\n")
-    marked = re.findall(r"<mark>▶ *(\d+)(.*?)</mark>", sheet)
-    assert marked and marked == re.findall(r"<mark>▶ *(\d+)(.*?)</mark>", key)
+    marked = re.findall(r"<mark>▶ *(\d+)(.*?)</mark>", key)
+    listing = re.findall(r"(?s)<pre>(.*?)</pre>", sheet)[0]
+    assert marked and not {n for n, _ in marked} & set(
+        re.findall(r"(?m)^ *(\d+)", listing)
+    )
+    assert "/*" not in listing and "//" not in listing and "Seen  " in sheet
     for number, text in reversed(marked):
         line = lines.pop(int(number) - 1)
         assert text_of(text).strip() == line.strip().removesuffix("\x1b[2J")
@@ -251,10 +259,11 @@ def test_an_earlier_package_is_not_asked_about_added_parts(
     topics = questions.TOPICS[lab.id]
     (added, *_) = (topic for topic in topics if topic.part == "E")
     older_topic = next(topic for topic in topics if topic.part == "A")
+    monkeypatch.delitem(questions.STORE_PARTS, lab.id)  # makes room for both
     monkeypatch.setitem(questions.TOPICS, lab.id, [added, older_topic])
     assert run("checkoffs", lab.id, tmp_path) == 0
     sheet = page(tmp_path, "sheets/student")
-    assert " in vclock.c</h2>" in sheet and "based on the reference" not in sheet
+    assert " in vclock.c?</h2>" in sheet and "based on the reference" not in sheet
     assert f". {added.title}</h2>" not in sheet
 
 
@@ -270,13 +279,13 @@ def test_an_earlier_package_is_not_asked_about_added_parts(
         ("absent", "there is no submission"),
     ],
 )
-def test_a_student_without_working_code_gets_four_scenarios(
+def test_a_student_without_working_code_gets_only_scenarios(
     graded: Path, student: str, reason: str
 ) -> None:
     for kind in ("sheets", "keys"):
         text = page(graded, f"{kind}/{student}")
         assert f"based on the reference solution, because {reason}" in text
-        assert text.count('<section class="scenario">') == 4 and "<pre>" not in text
+        assert text.count('<section class="scenario">') == 3 and "<pre>" not in text
 
 
 def test_the_class_pages_are_sorted_and_distinct(graded: Path) -> None:
@@ -288,7 +297,7 @@ def test_the_class_pages_are_sorted_and_distinct(graded: Path) -> None:
 
 
 def test_names_and_code_stay_text(graded: Path) -> None:
-    for name in ("sheets/absent", "sheets/markup"):
+    for name in ("sheets/absent", "keys/markup"):
         assert MARKUP in text_of(page(graded, name))
     for data in contents(graded / "out/checkoffs").values():
         assert b"<script" not in data and b"\x1b" not in data
@@ -462,7 +471,7 @@ def test_code_that_hangs_does_not_stop_the_class(
     grade("lab1", place, {"hangs/ring.c": text}, "--", "-k", "RingPosition")
     assert run("checkoffs", "lab1", place, "--jobs=1") == 0
     assert "did not finish" in page(place, "keys/hangs")
-    assert page(place, "sheets").count("<section") == 4 * 4
+    assert page(place, "sheets").count("<section") == 4 * 3
 
 
 EXTRA = """
@@ -510,10 +519,10 @@ def test_the_search_prefers_a_wrong_result_and_skips_a_hang(
     monkeypatch.setattr(Judge, "stop", record_and_stop)
     shutil.rmtree(settling / "out/checkoffs", ignore_errors=True)
     assert run("checkoffs", "lab1", settling) == 0
-    sheet = page(settling, "sheets/student")
-    marked = re.findall(r"<mark>▶ *\d+ *(.*?)</mark>", sheet)
+    key = page(settling, "keys/student")
+    marked = re.findall(r"<mark>▶ *\d+ *(.*?)</mark>", key)
     assert marked == ([expected] if expected else [])
-    assert sheet.count("<section") == 4
+    assert key.count("<section") == 3
     assert Kind.HANG not in kinds  # the search did not wait for the judge's timeout
 
 

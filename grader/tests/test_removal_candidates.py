@@ -9,9 +9,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from grader.checkoffs.candidates import ranked
-from grader.checkoffs.failure_summary import summary
-from grader.checkoffs.removal import quoted_range, usable_tests
-from grader.checkoffs.statements import functions, tokens_of, without_lines
+from grader.checkoffs.removal import usable_tests
 from grader.common.students import Student
 from grader.results.result import Result, TestResult
 from grader.results.statuses import Verdict
@@ -19,6 +17,13 @@ from labs.course.lab import Lab, all_labs, lab_of
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of, to_write
 from labs.course.syllabus import Syllabus, chosen
+from labs.framework.checkoff_questions.failure_summary import story, summary
+from labs.framework.checkoff_questions.missing_lines import quoted_range
+from labs.framework.checkoff_questions.statements import (
+    functions,
+    tokens_of,
+    without_lines,
+)
 
 LABS = all_labs()[:5]  # a lab from make new-lab has too little code to choose from
 # The lines that end in // + begin a statement that can be removed.
@@ -178,9 +183,9 @@ def test_only_public_simulated_tests_of_working_parts_are_used() -> None:
 @pytest.mark.parametrize(
     "removed, function, quoted",
     [
-        (range(50, 52), range(1, 100), range(43, 55)),
-        (range(3, 4), range(1, 100), range(1, 13)),
-        (range(92, 98), range(1, 100), range(88, 100)),
+        (range(50, 52), range(1, 100), range(40, 56)),
+        (range(3, 4), range(1, 100), range(1, 17)),
+        (range(92, 98), range(1, 100), range(84, 100)),
         (range(12, 13), range(10, 15), range(10, 15)),
     ],
 )
@@ -214,3 +219,18 @@ def test_a_long_report_is_shortened_to_its_findings() -> None:
     assert (
         summary("  Seen      a crash\n", "make") == "Seen      a crash\nAgain     make"
     )
+
+
+def test_a_sheet_shows_the_last_steps_without_hints() -> None:
+    report = (
+        "  Expected  the repair\n  Seen      a stale value\n  What happened (3 nodes)\n"
+        + "".join(f"{n:5}. A put. [#{n}]\n         | my output\n" for n in range(1, 30))
+        + "   30. A long\n       get. [#99]\n       <- first wrong step\n"
+        + "  Again     make\n"
+    )
+    assert story(report).split("\n") == [
+        "(3 nodes)",
+        *(f"{n}. A put." for n in range(21, 30)),
+        "30. A long get.",
+        "Seen      a stale value",
+    ]

@@ -14,11 +14,17 @@ from handouts.tests.checkoff_reruns import Functions, RealRun
 from handouts.tests.course_packages import recommended
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, lab_of
+from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
 from labs.course.syllabus import chosen, parse
-from labs.framework.checkoff_questions import page, questions, runner
+from labs.framework.checkoff_questions import lab5_shop, page, questions, runner
 from labs.framework.checkoff_questions.runner import NoAnswer, Runner
-from labs.framework.checkoff_questions.sheet import CodeQuestion, Question, Sheet
+from labs.framework.checkoff_questions.sheet import (
+    CodeQuestion,
+    Question,
+    Sheet,
+    WrongStep,
+)
 from tests.kit.browser import headless_chromium
 from tests.support import PYTHON
 from tests.verdicts import workbench
@@ -211,16 +217,32 @@ def test_every_sheet_and_key_prints_on_one_page(tmp_path):
     hostile = "<script>alert(1)</script> " * 40
     line = "<b>" + "x" * 97
     code = CodeQuestion(
-        "a.c", "f", 1000, [line] * 12, range(1003, 1007), "A.B", f"{line}\n" * 14
+        "a.c",
+        "f",
+        1000,
+        [line] * 16,
+        range(1003, 1004),
+        "A.B",
+        f"{line}\n" * 14,
+        [line] * 16,
+        f"{line}\n" * 12,
+    )
+    run = WrongStep(
+        hostile[:280], [hostile[:130]] * 6 + [hostile[:73]] * 3, 2, *[line] * 3
     )
     sheets = []
-    for lab, topic in (each.values for each in TOPICS):
+    for lab, topic in (
+        *(each.values for each in TOPICS),
+        (lab_of("lab5"), lab5_shop.TOPIC),
+    ):
         prediction = topic.predict(Random(1), reference(lab, tmp_path))
         prediction = replace(prediction, answer=hostile)
         wrong = Question(topic.title, topic.rule, prediction, reference=hostile[:100])
         failed = replace(wrong, reference="", failure=hostile)
-        sheets.append(Sheet(lab.label, hostile, 1, [wrong] * 3, code))
-        sheets.append(Sheet(lab.label, "quinn", 1, [failed] * 4, notice=hostile[:250]))
+        sheets.append(Sheet(lab.label, hostile, 1, [wrong] * 2, code))
+        if questions.has_wrong_step(lab):
+            sheets.append(Sheet(lab.label, hostile, 1, [wrong], code, wrong_step=run))
+        sheets.append(Sheet(lab.label, "quinn", 1, [failed] * 3, notice=hostile[:250]))
     with headless_chromium() as browser:
         for render in (page.render_sheets, page.render_keys):
             path = tmp_path / f"{render.__name__}.html"
@@ -247,12 +269,36 @@ def practice(lab_id, host, out, *arguments):
 
 
 def test_practice_writes_a_sheet_a_key_and_the_scenarios(tmp_path):
-    done = practice("lab2", workbench.HOSTS / "lab2/host", tmp_path, "--seed=0x10")
+    lab = lab_of("lab2")
+    files = {name: whole(name) for name in lab.sources}
+    with_files(lab, files, tmp_path)
+    sources, out = sorted((tmp_path / "source").iterdir()), tmp_path / "practice"
+    done = practice("lab2", tmp_path / "out/host", out, "--seed=0x10", *sources)
     assert done.returncode == 0, done.stderr
     names = ["-1.scenario", "-key.html", ".html"]
-    assert sorted(p.name for p in tmp_path.iterdir()) == [f"lab2-16{n}" for n in names]
-    assert 'class="answer"' not in (tmp_path / "lab2-16.html").read_text()
-    assert (tmp_path / "lab2-16-key.html").read_text().count('class="answer"') == 3
+    assert sorted(p.name for p in out.iterdir()) == [f"lab2-16{n}" for n in names]
+    sheet, key = ((out / f"lab2-16{n}.html").read_text() for n in ("", "-key"))
+    assert re.findall(r'<section class="(\w+)', sheet) == ["scenario", "run", "missing"]
+    assert 'class="answer' not in sheet and key.count('class="answer') == 2
+    assert {path.name: path.read_text() for path in sources} == files
+
+
+def test_the_shop_question_follows_the_students_shop(tmp_path):
+    lab = lab_of("lab5")
+    starter = {"shop.c": (ROOT / "starter/shop.c").read_text()}
+    shops = reference(lab, tmp_path), with_files(lab, starter, tmp_path)
+
+    def answers(*outcomes):
+        return [lab5_shop.describe(each.shop(outcomes)) for each in shops]
+
+    assert answers((False, 10), (True, 5)) == [
+        "get at 0, get at 10, put at 15; success at 20 ms",
+        "get at 0; error at 10 ms",
+    ]
+    assert answers((True, 10), (True, 900), (True, 5)) == [
+        "get at 0, put at 10, put at 50; success at 55 ms",
+        "get at 0, put at 10; no reply by the deadline",
+    ]
 
 
 def test_practice_explains_a_bad_seed_and_an_untouched_starter(tmp_path):

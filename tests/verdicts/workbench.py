@@ -21,6 +21,7 @@ from pathlib import Path
 
 from labs.course.lab import ROOT, SUITES, Lab, lab_of
 from labs.course.merged_source import whole
+from labs.course.mutant_edits import compile_library_file
 from tests.verdicts.event_count import count_events
 
 SOLUTIONS = ROOT / "tests" / "solutions"
@@ -186,22 +187,6 @@ def reference_objects(lab_id: str) -> Path:
     return out
 
 
-def compile_library_file(source: Path, out: Path) -> Path:
-    """Compiles an edited library file. The object defines all the symbols of the
-    archive's member, so the linker never loads that member."""
-    target = out / f"lib-{source.stem}.o"
-    command = ["gcc", "-std=c11", "-fsigned-char", "-gdwarf-4"]
-    command += ["-fsanitize=address,undefined", "-fno-sanitize-recover=all"]
-    command += [
-        f"-I{KIT}/include",
-        f"-I{ROOT}/labs/framework",
-        f"-iquote{ROOT}/labs/framework/lib",
-    ]
-    subprocess.run([*command, "-c", source, "-o", target], check=True)
-    subprocess.run(["objcopy", f"--redefine-syms={KIT}/heap.syms", target], check=True)
-    return target
-
-
 def build(lab: Lab, folder: Path, out: Path) -> tuple[int, str]:
     """Builds a host the same way as for a student. Returns the exit status and output.
 
@@ -224,7 +209,7 @@ def build(lab: Lab, folder: Path, out: Path) -> tuple[int, str]:
         # Also copy the final object file, which is the one that gets linked.
         linked = f"{path.stem}.o"
         shutil.copy2(reference / linked, out / linked)
-    library = [compile_library_file(path, out) for path in folder.glob("lib/*.c")]
+    library = [compile_library_file(KIT, path, out) for path in folder.glob("lib/*.c")]
     return run_build_script(lab, sources(lab, folder) + library, out)
 
 

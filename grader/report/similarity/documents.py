@@ -17,11 +17,11 @@ from grader.legacy import old_starters
 from grader.report import class_results, stored_roster
 from grader.report.class_results import LabResults, Row
 from grader.report.similarity import sim
-from grader.intake.source_text import without_comments
 from grader.intake.split_files import parent_file
 from grader.results import file_store
 from grader.results.reader import everything
 from grader.results.result import Result
+from labs.course.c_comments import without_comments
 from labs.course.lab import ROOT, Lab, load_lab
 from labs.course.merged_source import whole
 from labs.course.starter import provided_files, starter_of

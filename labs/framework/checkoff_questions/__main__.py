@@ -1,20 +1,28 @@
 """Implements `make practice-LAB`, which writes a practice sheet and its key.
 
-Check-off sheets ask students to predict what their code does in three scenarios.
-The grader adds a question about their source code (grader/checkoffs/).
+It has the same kinds of questions as the grader's sheets (grader/checkoffs/). Packages
+cannot build flawed stores, so their runs come from practice_runs.json.
 """
 
 from __future__ import annotations
 
 import argparse
+import json
 import secrets
 import sys
+import tempfile
 from pathlib import Path
 
 from labs.framework.checkoff_questions.page import render_keys, render_sheets
-from labs.framework.checkoff_questions.questions import draw
+from labs.framework.checkoff_questions.practice_removal import find_question
+from labs.framework.checkoff_questions.questions import (
+    PER_SHEET,
+    PRACTICE_RUNS,
+    draw,
+    has_wrong_step,
+)
 from labs.framework.checkoff_questions.runner import NoAnswer, Runner
-from labs.framework.checkoff_questions.sheet import Sheet
+from labs.framework.checkoff_questions.sheet import Sheet, WrongStep
 from labs.course.errors import UserError
 from labs.course.file_url import file_url
 from labs.course.lab import Lab, load_lab
@@ -29,16 +37,33 @@ def parse_seed(text: str | None) -> int:
         raise UserError(f"SEED must be a number such as 42, not {text!r}") from None
 
 
-def write_practice(lab: Lab, seed: int, runner: Runner, out: Path) -> None:
+def practice_sheet(
+    lab: Lab, seed: int, runner: Runner, host: Path, sources: list[Path]
+) -> Sheet:
     try:
-        questions = draw(lab, seed, runner, None)
+        questions = draw(lab, seed, runner, None, PER_SHEET - has_wrong_step(lab))
     except NoAnswer as error:
         raise UserError(
             "the key comes from your code, which completes no scenario yet. Make more "
             f"tests of make test-{lab.id} pass first.\n{str(error).strip()}"
         ) from None
-    sheet = Sheet(lab.label, f"Practice, SEED={seed}", seed, questions)
-    stem = out.resolve() / f"{lab.id}-{seed}"
+    wrong_step = None
+    if has_wrong_step(lab):
+        runs = json.loads(PRACTICE_RUNS.read_bytes())[lab.id]
+        wrong_step = WrongStep(**runs[seed % len(runs)])
+    print("Testing a copy of your code with a few lines removed.", flush=True)
+    with tempfile.TemporaryDirectory(dir=host.parent) as work:
+        code = find_question(lab, seed, runner.judges, host, sources, Path(work))
+    if code:
+        questions.pop()
+    else:
+        print("No removal made a passing test fail, so you get another prediction.")
+    name = f"Practice, SEED={seed}"
+    return Sheet(lab.label, name, seed, questions, code, wrong_step=wrong_step)
+
+
+def write_practice(lab: Lab, sheet: Sheet, out: Path) -> None:
+    stem = out.resolve() / f"{lab.id}-{sheet.seed}"
     out.mkdir(parents=True, exist_ok=True)
     for label, suffix, render in ("Sheet", "", render_sheets), (
         "Key",
@@ -48,12 +73,12 @@ def write_practice(lab: Lab, seed: int, runner: Runner, out: Path) -> None:
         path = Path(f"{stem}{suffix}.html")
         path.write_text(render([sheet]), "utf-8")
         print(f"{label + ':':6} {file_url(path)}")
-    for number, question in enumerate(questions, 1):
+    for number, question in enumerate(sheet.questions, 1):
         if question.prediction.scenario:
             path = out / f"{stem.name}-{number}.scenario"
             path.write_text(question.prediction.scenario, "utf-8")
             print(f"To watch question {number}: make scenario SCENARIO={path}")
-    print("The key shows what your code does, even if that is wrong.")
+    print("For predictions, the key shows what your code does, even if that is wrong.")
 
 
 def main() -> int:
@@ -63,11 +88,13 @@ def main() -> int:
     for name in ("--lab", "--judges", "--host", "--out"):
         parser.add_argument(name, type=Path, required=True)
     parser.add_argument("--seed")
+    parser.add_argument("sources", type=Path, nargs="*")
     given = parser.parse_args()
     try:
         lab, seed = load_lab(given.lab), parse_seed(given.seed)
         runner = Runner(lab, given.judges, [f"--host={given.host}"], given.out)
-        write_practice(lab, seed, runner, given.out)
+        sheet = practice_sheet(lab, seed, runner, given.host, given.sources)
+        write_practice(lab, sheet, given.out)
     except (UserError, OSError) as error:
         print(f"practice: {error}", file=sys.stderr)
         return 1

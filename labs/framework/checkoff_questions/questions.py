@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+from pathlib import Path
 from random import Random
 
 from labs.framework.checkoff_questions import (
@@ -13,6 +14,7 @@ from labs.framework.checkoff_questions import (
     lab3_store,
     lab4,
     lab5,
+    lab5_shop,
 )
 from labs.framework.checkoff_questions.runner import Hang, NoAnswer, Runner
 from labs.framework.checkoff_questions.sheet import Prediction, Question, Topic
@@ -26,6 +28,16 @@ TOPICS = {
     "lab4": lab4.TOPICS,
     "lab5": lab5.TOPICS,
 }
+# These topics are on every sheet, if the course assigns their parts.
+REQUIRED = {"lab5": [lab5_shop.TOPIC]}
+# The part that teaches the protocol which "Find the first wrong step" examines.
+STORE_PARTS = {"lab2": "B", "lab3": "C", "lab4": "C"}
+PRACTICE_RUNS = Path(__file__).with_name("practice_runs.json")
+PER_SHEET = 3  # questions of all kinds
+
+
+def has_wrong_step(lab: Lab) -> bool:
+    return any(part.id == STORE_PARTS.get(lab.id) for part in lab.parts)
 
 
 def topics_of(lab: Lab) -> list[Topic]:
@@ -66,12 +78,13 @@ def draw(
     or is not implemented are skipped. If no topic is left, or if `own` is None, the
     answers come from `reference`. Without a reference, raises NoAnswer instead.
     """
-    topics = topics_of(lab)
-    order = Random(seed).sample(topics, len(topics))
+    topics, parts = topics_of(lab), {part.id for part in lab.parts}
+    order = [topic for topic in REQUIRED.get(lab.id, ()) if topic.part in parts]
+    order += Random(seed).sample(topics, len(topics))
     questions: list[Question] = []
     failures: dict[str, str] = {}  # by title
     for number, topic in enumerate(itertools.cycle(order)):
-        if own is None or len(questions) == count or len(failures) == len(topics):
+        if own is None or len(questions) == count or len(failures) == len(order):
             break
         if topic.title in failures:
             continue
@@ -79,7 +92,7 @@ def draw(
             prediction = _predict(topic, f"{seed} {number}", own)
         except NoAnswer as error:
             # Give up after a hang, since every further attempt could take as long.
-            for failed in topics if isinstance(error, Hang) else [topic]:
+            for failed in order if isinstance(error, Hang) else [topic]:
                 failures.setdefault(failed.title, str(error))
             continue
         expected = prediction.answer

@@ -43,6 +43,8 @@ class Run:
     # Maps each node to its "values", their "text" with clocks, and its "hints".
     nodes: dict[int, dict[str, Any]]
     events: list[Event]
+    # Each step has a "text", and the indexes of its "events".
+    story: list[dict[str, Any]]
 
 
 @cache
@@ -90,7 +92,13 @@ class Runner:
         finally:
             path.unlink()
         events = [json.loads(line) for line in found["trace"].splitlines()[1:]]
-        return Run(found["owners"], dict(enumerate(found["nodes"], 1)), events)
+        nodes = dict(enumerate(found["nodes"], 1))
+        return Run(found["owners"], nodes, events, found["story"])
+
+    def shop(self, outcomes: Sequence[tuple[bool, int]]) -> list[Event]:
+        """Sends one request to the shop, and returns its calls and its reply."""
+        actions: list[Event] = self._query(["query-shop"], outcomes)["actions"]
+        return actions
 
     def _query(self, arguments: list[str], calls: Sequence[Call] = ()) -> Any:
         renamed = {"--host=": f"--host={self.lab.id}=", "--wrap=": "--host-wrap="}

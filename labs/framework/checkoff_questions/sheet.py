@@ -57,7 +57,21 @@ class CodeQuestion:
     lines: Sequence[str]
     removed: range  # line numbers in the file
     test: str
-    failure: str
+    failure: str  # for the key
+    bare_lines: Sequence[str]  # `lines` without comments, which may reveal the answer
+    story: str  # the failure, as the sheet shows it
+
+
+@dataclass(frozen=True)
+class WrongStep:
+    """The story of a flawed store's run. Only the key shows the fields from `wrong`."""
+
+    setting: str
+    steps: Sequence[str]
+    wrong: int  # the number of the first wrong step, counting from 1
+    mistake: str
+    guarantee: str
+    repair: str
 
 
 @dataclass(frozen=True)
@@ -69,11 +83,13 @@ class Sheet:
     code: CodeQuestion | None = None
     notice: str = ""
     submission: str = ""  # a hash of the code that the answers came from
+    wrong_step: WrongStep | None = None
 
     @property
     def fingerprint(self) -> str:
         """A hash of the scenarios, regardless of their order and of the student."""
         drawn = sorted(repr((q.title, q.prediction.inputs)) for q in self.questions)
+        drawn += self.wrong_step.steps if self.wrong_step else ()
         return sha256("\n".join(drawn).encode()).hexdigest()
 
     @property

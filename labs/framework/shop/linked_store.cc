@@ -4,6 +4,7 @@
 //
 // Lab 5's judge links the reference store, which it can trust. The program of
 // `make shop` links the student's store, and produces no grades.
+// dynamo-cluster uses hosts, so it must not link this file.
 #include "shop/counted_node.h"
 
 // A package has no store for an architecture that it was not built for. Only

@@ -43,6 +43,12 @@ struct Story {
 // `links` must come from LinkTraceWithRoles.
 Story BuildStory(const Trace &trace, const TraceLinks &links);
 
+// Describes every operation on `key`, every change to its replicas and every
+// crash in uniform wording, for an examination. The story has no verdict, and
+// omits network faults. The trace need not contain a violation.
+Story BuildNeutralStory(const Trace &trace, const TraceLinks &links,
+                        const std::string &key);
+
 // Formats all steps for a terminal, with event numbers and debug output.
 std::string FormatStory(const Story &story);
 

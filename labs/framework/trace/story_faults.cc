@@ -61,7 +61,7 @@ std::set<uint64_t> NodesInvolved(const StoryScope &scope)
 {
     std::set<uint64_t> nodes;
 
-    for (size_t i = 0; i <= scope.end; i++) {
+    for (size_t i = 0; i <= scope.end && i < scope.trace.events.size(); i++) {
         const TraceEvent &event = scope.trace.events[i];
 
         if (i < scope.end && !scope.keys.empty() && !scope.Follows(i) &&
@@ -124,7 +124,7 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
              kind == "skew" || (kind == "open" && event.code != 0) ||
              event.text == "starts lying" || event.text == "stops lying"))
             faults.insert(i);
-        if (!scope.keys.empty() && !scope.Follows(i))
+        if (scope.is_neutral || (!scope.keys.empty() && !scope.Follows(i)))
             continue;
         if (event.why == "cut" && message != nullptr)
             blame(id("cut", *message->n, *message->to));

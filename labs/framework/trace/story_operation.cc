@@ -102,6 +102,9 @@ class OperationWriter
                 AddWrite(index);
         }
         Flush();
+        if (scope_.is_neutral &&
+            operation_.end > *std::max_element(events.begin(), events.end()))
+            AppendSentence(&step_.text, Subject() + " is still pending");
         if (is_named_)
             step_.rank = StoryStep::kEvidence;
         return step_;
@@ -349,9 +352,13 @@ StoryStep ChangeStep(const StoryScope &scope, const std::vector<size_t> &events)
                        *scope.MessageOf(index)->to);
             continue;
         }
-        AddToGroup(&changes,
-                   WritePhrase(scope, index) + WriteCause(scope, index),
-                   *event.n);
+        // The trigger of a deletion would reveal whether it was justified.
+        if (scope.is_neutral && event.kind == "delete")
+            changes.push_back({WritePhrase(scope, index), {*event.n}});
+        else
+            AddToGroup(&changes,
+                       WritePhrase(scope, index) + WriteCause(scope, index),
+                       *event.n);
         step.holds[*event.n] = HoldsPhrase(scope, index);
         step.rank = StoryStep::kState;
     }

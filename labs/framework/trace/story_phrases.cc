@@ -4,6 +4,7 @@
 #include "judge/support/contract.h"
 #include "trace/event_text.h"
 
+#include <algorithm>
 #include <cctype>
 
 namespace judge
@@ -12,6 +13,16 @@ namespace
 {
 
 constexpr size_t kMaxPhraseColumns = 70;
+
+std::string SortedSetPhrase(std::vector<std::string> values)
+{
+    std::string text;
+
+    std::sort(values.begin(), values.end());
+    for (const std::string &value : values)
+        text += (text.empty() ? "" : ", ") + value;
+    return "{" + text + "}";
+}
 
 // Extracts the values from the text of a version set (encoding_text.h).
 std::string SetPhrase(const StoryScope &scope, const std::string &set)
@@ -39,6 +50,8 @@ std::string SetPhrase(const StoryScope &scope, const std::string &set)
             "\"");
         at = next + 3;
     }
+    if (scope.is_neutral)
+        return SortedSetPhrase(values);
     return values.size() > 5 ? std::to_string(values.size()) + " siblings"
                              : ListPhrase(values);
 }

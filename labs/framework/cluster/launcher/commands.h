@@ -33,7 +33,7 @@ int TestScenarios(const LaunchOptions &options);
 // Returns the simulated equivalent of a cluster, for running `script`.
 Setup SimulatedSetup(const RealSetup &real, const Nemesis &script);
 
-// Both queries print one JSON object. If the student's code crashes, hangs or
+// All queries print one JSON object. If the student's code crashes, hangs or
 // reaches a stub, the object has only a description under "failure".
 //
 // `query-calls` reads a list of host calls, such as [["ring_leave", 0, 3]],
@@ -42,7 +42,12 @@ Setup SimulatedSetup(const RealSetup &real, const Nemesis &script);
 int QueryCalls(const LaunchOptions &options);
 // `query-scenario` simulates a scenario. It prints the "trace", the "owners" of
 // the key given by --key, and what the "nodes" hold for that key at the end.
+// Its "story" has the steps of BuildNeutralStory.
 int QueryScenario(LaunchOptions options);
+// `query-shop` asks a new shop instance to add an item to an empty cart, and
+// prints its "actions" up to the reply or the deadline. Standard input has a
+// [succeeds, latency in ms] pair for each call. The last pair is repeated.
+int QueryShop(const LaunchOptions &options);
 
 // Runs `make break-nodes`. Returns 0 if all invariants held, 1 if an invariant
 // was violated, and 3 if the run was inconclusive. If the run is interrupted,

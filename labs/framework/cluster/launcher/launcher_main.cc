@@ -94,6 +94,8 @@ int Launch(int argc, char **argv)
             return TestScenarios(options);
         if (options.command == "query-calls")
             return QueryCalls(options);
+        if (options.command == "query-shop")
+            return QueryShop(options);
         if (options.command == "query-scenario")
             return QueryScenario(options);
         return options.command == "break-nodes" ? BreakNodes(options)

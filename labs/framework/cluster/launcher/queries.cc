@@ -8,7 +8,10 @@
 #include "judge/calls/session.h"
 #include "judge/support/lab_file.h"
 #include "scenario/interpreter/interpreter.h"
+#include "shop/shop_instance.h"
 #include "simulator/monitors/monitor_list.h"
+#include "trace/message_roles.h"
+#include "trace/story.h"
 
 #include <iostream>
 #include <nlohmann/json.hpp>
@@ -75,6 +78,18 @@ json DescribeNode(Stage &stage, node_id node, const std::string &key)
         {"values", replica.values}, {"text", replica.text}, {"hints", hints}};
 }
 
+json NeutralSteps(const std::string &jsonl, const std::string &key)
+{
+    const Trace trace = ReadTrace(jsonl);
+    const Story story =
+        BuildNeutralStory(trace, LinkTraceWithRoles(trace), key);
+    json steps = json::array();
+
+    for (const StoryStep &step : story.steps)
+        steps.push_back({{"text", step.text}, {"events", step.events}});
+    return steps;
+}
+
 json Simulate(const Setup &setup, const Nemesis &script, const std::string &key)
 {
     Trial trial(nullptr, Choices(1));
@@ -90,22 +105,89 @@ json Simulate(const Setup &setup, const Nemesis &script, const std::string &key)
         nodes.push_back(DescribeNode(stage, node, key));
     return {{"owners", OwnersOf(stage, key)},
             {"nodes", nodes},
+            {"story", NeutralSteps(interpreter.Trace(), key)},
             {"trace", interpreter.Trace()}};
+}
+
+json AddItemToShop(const json &outcomes)
+{
+    constexpr size_t kMaxEvents = 1000;
+    const Placement placement({RING_TOKENS, 64, 64, 0}, {1, 2, 3, 4, 5, 6, 7});
+    ShopInstance shop(0);
+    std::multimap<uint64_t, std::function<ShopActions()>>
+        agenda; // by time in ms
+    std::set<uint64_t> cancelled;
+    json actions = json::array();
+    uint64_t now_us = 0;
+
+    agenda.emplace(0, [&] {
+        return shop.OnView(0, placement, shop.Settings().n, SHOP_NODES);
+    });
+    agenda.emplace(0, [&] {
+        return shop.OnRequest(0, 0, {0, SHOP_ADD, {200}, "tea100-10000"});
+    });
+    for (size_t i = 0;
+         i < kMaxEvents && actions.size() < kMaxEvents && !agenda.empty() &&
+         agenda.begin()->first <= SHOP_DEADLINE_MS;
+         i++) {
+        const uint64_t ms = agenda.begin()->first;
+
+        now_us = ms * kUsPerMs;
+        const ShopActions done = agenda.extract(agenda.begin()).mapped()();
+        for (const ShopActions::Call &call : done.calls) {
+            const json &outcome =
+                outcomes.at(std::min(actions.size(), outcomes.size() - 1));
+            const int code =
+                outcome.at(0).get<bool>() ? DYN_OK : DYN_EUNAVAILABLE;
+            const CallResult result = {call.node, call.tag, now_us, call.is_put,
+                                       call.key,  code,     {},     ""};
+
+            agenda.emplace(ms + outcome.at(1).get<uint64_t>(), [&, result] {
+                return shop.OnResult(now_us, result);
+            });
+            actions.push_back(
+                {{"ms", ms}, {"call", call.is_put ? "put" : "get"}});
+        }
+        for (const ShopActions::Timer &timer : done.timers)
+            if (timer.after_ms <= SHOP_DEADLINE_MS)
+                agenda.emplace(ms + timer.after_ms, [&, timer] {
+                    return cancelled.count(timer.id) > 0
+                               ? ShopActions{}
+                               : shop.OnTimer(now_us, timer);
+                });
+        cancelled.insert(done.cancelled.begin(), done.cancelled.end());
+        if (!done.replies.empty()) {
+            actions.push_back({{"ms", ms}, {"code", done.replies[0].code}});
+            break;
+        }
+    }
+    return {{"actions", actions}};
+}
+
+// Runs a query that takes a list from standard input.
+int QueryHost(const LaunchOptions &options, json (*query)(const json &))
+{
+    if (options.hosts.size() != 1)
+        throw UsageError("specify one host program, as in --host=lab1=FILE");
+    UseHostOfLab(options, options.hosts.begin()->first);
+    try {
+        return PrintOutcome([&] { return query(json::parse(std::cin)); });
+    } catch (const json::exception &error) {
+        throw UsageError(std::string("the input is not a list of calls: ") +
+                         error.what());
+    }
 }
 
 } // namespace
 
 int QueryCalls(const LaunchOptions &options)
 {
-    if (options.hosts.size() != 1)
-        throw UsageError("specify one host program, as in --host=lab1=FILE");
-    UseHostOfLab(options, options.hosts.begin()->first);
-    try {
-        return PrintOutcome([] { return MakeCalls(json::parse(std::cin)); });
-    } catch (const json::exception &error) {
-        throw UsageError(std::string("the input is not a list of calls: ") +
-                         error.what());
-    }
+    return QueryHost(options, MakeCalls);
+}
+
+int QueryShop(const LaunchOptions &options)
+{
+    return QueryHost(options, AddItemToShop);
 }
 
 int QueryScenario(LaunchOptions options)

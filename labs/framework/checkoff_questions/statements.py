@@ -11,7 +11,7 @@ import re
 from contextlib import suppress
 from dataclasses import dataclass, field
 
-from grader.intake.source_text import without_comments
+from labs.course.c_comments import without_comments
 
 _TOKEN = re.compile(r'\w+|""|->|\+\+|--|&&|\|\||<<=?|>>=?|[-+*/%&|^<>=!]=|\S', re.ASCII)
 _DIRECTIVE = re.compile(r"\s*#\s*(\w*)")

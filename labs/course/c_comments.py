@@ -1,0 +1,21 @@
+"""Finds the comments and literals in C source text."""
+
+from __future__ import annotations
+
+import re
+
+# Patterns for comments and for string and character literals. Literals must be matched
+# because they may contain comment markers. An unterminated comment or literal extends
+# to the end of the file or line, so matching takes linear time.
+COMMENT = rb"//[^\n]*|/\*[^*]*(?:\*(?!/)[^*]*)*(?:\*/|\Z)"
+QUOTED = rb"""("[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\\\n]*(?:\\.[^'\\\n]*)*'?)"""
+COMMENTS = re.compile(COMMENT + rb"|" + QUOTED, re.DOTALL)
+
+
+def without_comments(data: bytes) -> bytes:
+    """Removes comments and empties literals. Every line keeps its line number."""
+
+    def blank(match: re.Match[bytes]) -> bytes:
+        return (b'""' if match[1] else b" ") + b"\n" * match[0].count(b"\n")
+
+    return COMMENTS.sub(blank, data)
