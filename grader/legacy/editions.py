@@ -79,7 +79,8 @@ def freeze(lab: Lab, syllabus: Syllabus, edition: int) -> Frozen:
         lab = old
     else:
         edition = EDITION
-    current, selected = frozen.freeze(lab, syllabus), chosen(lab, syllabus)
+    current = frozen.freeze(replace(lab, edition=edition), syllabus)
+    selected = chosen(lab, syllabus)
     lacking = selected.added_parts if edition == FIRST else ()
     parts = tuple(part.id for part in selected.parts if part not in lacking)
     tests = frozenset(t for t in _tests_since(selected, edition) if t.part in parts)

@@ -112,6 +112,15 @@ def test_a_class_of_edition_4_keeps_its_points_and_days(run, track, in_course):
     assert "--edition=4" in editions.judge_flags(frozen.apply(KIT, stored(out)))
 
 
+@pytest.mark.parametrize(
+    "edition, title",
+    [(5, "Calls that are slow together"), (6, "What the cost does not measure")],
+)
+def test_only_a_new_class_is_asked_about_the_cost(edition, title):
+    record = editions.freeze(KIT, syllabus.parse("core", "all"), edition)
+    assert record.questions[-1].title == title
+
+
 def test_a_download_does_not_choose_the_edition_of_a_course(run):
     run("init", "fall")
     files = download("in", old_work("core-all"))

@@ -30,7 +30,8 @@ PER_PACKAGE = 3
 SECTION = re.compile(r"^## Written questions$(.*?)(?=^## |\Z)", re.M | re.S)
 ENTRY = re.compile(
     r"(?P<title>[^\n]+)\n+"
-    r"Parts: (?P<parts>any|[A-Z](?:, [A-Z])*)\n\n+"
+    r"Parts: (?P<parts>any|[A-Z](?:, [A-Z])*)"
+    r"(?: \(since edition (?P<since>[0-9]+)\))?\n\n+"
     r"(?P<text>.+?)\n\n+"
     r"\*\*Model answer\.\*\*\s+(?P<model>.+?)\n\n+"
     r"\*\*Rubric\.\*\*\n\n+(?P<rubric>- .+)",
@@ -64,6 +65,7 @@ def _read(path: Path) -> tuple[Question, ...]:
                 match["text"],
                 match["model"],
                 tuple(" ".join(item.split()) for item in items),
+                int(match["since"] or 0),
             )
         )
     return tuple(found)
@@ -85,7 +87,8 @@ def assigned(lab: Lab) -> tuple[Question, ...]:
     if lab.questions is not None:
         return lab.questions
     parts = {part.id for part in lab.parts}
-    return tuple(each for each in pool(lab) if each.parts <= parts)[:PER_PACKAGE]
+    suitable = (q for q in pool(lab) if q.parts <= parts and q.since <= lab.edition)
+    return tuple(suitable)[:PER_PACKAGE]
 
 
 # ---- The blank file ----

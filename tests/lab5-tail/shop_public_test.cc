@@ -1,10 +1,8 @@
 // shop_public_test.cc: graded tests for shop.h. They play sales days against
 // the reference store, so that a student's lab 4 cannot cost points here.
-#include "judge/support/options.h"
-#include "shop/play_day.h"
-#include "shop/scorecard.h"
-
-#include <cmath>
+#include "judge/support/lab_file.h"
+#include "shop/day_verdict.h"
+#include "shop/scripted_shop.h"
 
 namespace judge
 {
@@ -12,70 +10,6 @@ namespace
 {
 
 // ---- Part I ----
-
-// Whether a store collapses can depend on the seed. So that a shop that passes
-// at home does not lose points to bad luck, it must meet the goal on every day
-// at home, but on only one of the secret days in grading.
-constexpr uint64_t kDaysAtHome = 2, kDaysInGrading = 3;
-
-void ReportRanking(Trial &t, const Scorecard &card)
-{
-    const uint64_t p999_us = card.PercentileUs(999000);
-
-    t.Measured(
-        {"Cost", "ms", std::round(100 * card.cost_ms) / 100, Metric::kLeast});
-    if (p999_us != kNever)
-        t.Measured({"99.9th percentile", "ms",
-                    std::round(double(p999_us) / 100) / 10, Metric::kNeither});
-}
-
-[[noreturn]] void FailDay(Trial &t, const DayRecord &record,
-                          const Scorecard &card)
-{
-    std::string command = "make shop STORE=reference DAY=" + record.day.name;
-
-    if (!TheOptions().race)
-        command += " SEED=" + std::to_string(record.day.seed);
-    if (!record.items.lost.requests.empty())
-        t.Guards(Harm::LostWrite);
-    Violation violation = t.ViolationOf(
-        "the shop meets the goal on the day " + Quoted(record.day.name),
-        "the result below. For its scorecard, run\n" + command + "\n\n" +
-            SummaryOf(record, card));
-
-    violation.is_summary = true;
-    throw violation;
-}
-
-// Returns the scorecard of the first day that meets the goal.
-Scorecard ExpectGoal(Trial &t, const std::string &name)
-{
-    const Options &options = TheOptions();
-    const bool is_grading = options.race.has_value();
-    const uint64_t days = is_grading ? kDaysInGrading : kDaysAtHome;
-    const uint64_t first_seed =
-        options.race.value_or(options.seed_given ? options.seed : 1);
-    std::optional<Scorecard> first_met;
-    uint64_t losses = 0; // the number of days that lost items
-
-    for (uint64_t i = 0; i < days && !(is_grading && first_met && losses == 0);
-         i++) {
-        const DayRecord record =
-            PlayDay(*PlanSalesDay(name, first_seed + i), StoreMode::Simulated);
-        const Scorecard card(record);
-
-        losses += !card.Meets("lost");
-        const bool is_forgiven = is_grading && (i + 1 < days || first_met) &&
-                                 losses <= record.day.rules->forgiven_losses &&
-                                 card.Meets("invented");
-
-        if (!card.MeetsGoal() && !is_forgiven)
-            FailDay(t, record, card);
-        if (card.MeetsGoal() && !first_met)
-            first_met = card;
-    }
-    return *first_met;
-}
 
 // Catches shops that do not retry a failed call.
 GRADED_RACE(Shop, MeetsTheGoalWhileNodesCrash,
@@ -111,12 +45,41 @@ GRADED_RACE(
     ExpectGoal(t, "blackout");
 }
 
+// With W = 1, the shop must create the second copy itself, and wait for it. A
+// day cannot check this, since it destroys a disk only while all nodes are up.
+void ExpectTwoCopies(Trial &t)
+{
+    ScriptedShop shop(t);
+
+    if (shop.Settings().w == 1) {
+        const size_t add =
+            shop.Submit(ScriptedShop::kTested, SHOP_ADD, 0, "tea100-10001");
+        std::optional<node_id> holder; // the node that receives the first put
+
+        shop.FailFor(3000, [&](const CallResult &call) {
+            if (call.is_put && !holder)
+                holder = call.node;
+            return holder && !(call.is_put && call.node == *holder);
+        });
+        t.Guards(Harm::LostWrite);
+        shop.Expect(
+            !shop.HasSucceeded(add), 0,
+            "a change is acknowledged only after two nodes have stored it",
+            "with W = 1, the shop acknowledged an item that only one node had "
+            "stored, so losing that disk would lose the item");
+        t.Guards(Harm::None);
+    }
+    shop.Close();
+}
+
 // Catches W = 1, and stores that do not repair carts that nobody reads.
 GRADED_RACE(Shop, SurvivesTheLossOfDisks,
             "The shop meets the goal on a short day on which one disk is "
             "destroyed, and five are replaced in turn.")
 {
     ExpectGoal(t, "disks");
+    if (TheLab().edition >= 6)
+        ExpectTwoCopies(t);
 }
 
 // Also catches shops that overload the store at the peak.
@@ -124,7 +87,7 @@ GRADED_RACE(Shop, MeetsTheGoalOnTheBusiestDay,
             "On the full day, 99.9 % of the requests are answered within 300 "
             "ms, no acknowledged item is lost, and few pages are wrong.")
 {
-    ReportRanking(t, ExpectGoal(t, "full"));
+    ExpectGoal(t, "full");
 }
 
 } // namespace

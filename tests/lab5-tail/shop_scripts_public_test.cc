@@ -1,5 +1,6 @@
 // shop_scripts_public_test.cc: graded tests for mistakes in shop.c that a sales
 // day rarely reveals.
+#include "judge/support/lab_file.h"
 #include "shop/scripted_shop.h"
 
 #include <algorithm>
@@ -20,6 +21,11 @@ using AddRequests = std::map<std::string, size_t>; // by item
 bool Never()
 {
     return false;
+}
+
+bool IsPutCall(const CallResult &call)
+{
+    return call.is_put;
 }
 
 // Returns the index of the oldest pending get or put, if there is one.
@@ -159,6 +165,35 @@ GRADED_PROPERTY(Shop, KeepsItemsInAnyOrderOfResults, 30,
     shop.Close();
 }
 
+// Catches caches that extend an entry's lifetime on every hit, or that keep
+// empty carts for longer.
+void ExpectPopularCartToExpire(ScriptedShop &shop)
+{
+    constexpr uint32_t kKey = 3;
+    constexpr uint64_t kIntervalMs = 50;
+    const std::string item = "mug100-10003";
+    const auto is_shown_after_polling = [&] {
+        size_t page = 0;
+
+        for (uint64_t ms = 0; ms < kMaxCacheMs + 100; ms += kIntervalMs) {
+            shop.ServeUntil(kIntervalMs, Never);
+            page = shop.Complete(shop.Submit(kTested, SHOP_VIEW, kKey));
+        }
+        return shop.Shown(page).count(item) > 0;
+    };
+
+    is_shown_after_polling(); // fills the cache
+    for (const shop_action action : {SHOP_ADD, SHOP_REMOVE}) {
+        shop.Complete(shop.Submit(kOther, action, kKey, item));
+        shop.Expect(
+            is_shown_after_polling() == (action == SHOP_ADD), kKey,
+            "a cart that is viewed every 50 ms shows a change within a second",
+            (action == SHOP_ADD ? "the page still lacked "
+                                : "the page still showed ") +
+                item);
+    }
+}
+
 // Catches mistakes that affect too few pages to exceed a day's limit.
 GRADED_TEST(Shop, ShowsEveryChangeWithinASecond,
             "If the store is healthy and no changes overlap, every page "
@@ -190,7 +225,59 @@ GRADED_TEST(Shop, ShowsEveryChangeWithinASecond,
                                    : ", including " + Quoted(*shown.begin())));
         }
     }
+    if (TheLab().edition >= 6)
+        ExpectPopularCartToExpire(shop);
     shop.Close();
+}
+
+// Catches shops that always put without a context. The store eventually refuses
+// further siblings, and the cart can then never change again.
+GRADED_TEST(Shop, ReconcilesSiblings,
+            "Siblings do not accumulate in a cart that keeps changing.")
+{
+    constexpr size_t kChanges = 100, kMaxSiblings = 50;
+    ScriptedShop shop(t);
+
+    WarmUpAndExpectRetry(shop);
+    for (size_t i = 0; i < kChanges; i++) {
+        shop.Complete(shop.Submit(kTested, i % 2 == 0 ? SHOP_ADD : SHOP_REMOVE,
+                                  0,
+                                  "tea100-" + std::to_string(10001 + i / 2)));
+        // A shop may also reconcile when it shows a page, or in the background.
+        shop.Complete(shop.Submit(kTested, SHOP_VIEW, 0));
+        shop.ServeUntil(100, Never);
+    }
+    t.Expect(shop.SiblingCount(0) <= kMaxSiblings,
+             "after " + Count(kChanges, "change") + ", a cart has at most " +
+                 Count(kMaxSiblings, "sibling"),
+             "it has " + Count(shop.SiblingCount(0), "sibling") +
+                 ". To replace them, put the merged cart with the context of "
+                 "the get that returned them");
+    shop.Close();
+}
+
+// Catches shops that reply early, and write the change in the background.
+GRADED_TEST(Shop, AcknowledgesOnlyWrittenChanges,
+            "While gets succeed but all puts fail, the shop acknowledges "
+            "neither an addition nor a removal.")
+{
+    for (const shop_action action : {SHOP_ADD, SHOP_REMOVE}) {
+        ScriptedShop shop(t);
+
+        WarmUpAndExpectRetry(shop);
+        shop.Complete(shop.Submit(kOther, SHOP_ADD, 0, "mug100-10001"));
+        const size_t change =
+            shop.Submit(kTested, action, 0,
+                        action == SHOP_ADD ? "tea100-10002" : "mug100-10001");
+
+        shop.FailFor(3000, IsPutCall);
+        t.Guards(Harm::LostWrite);
+        shop.Expect(!shop.HasSucceeded(change), 0,
+                    "the change fails, or gets no reply",
+                    "it was acknowledged");
+        t.Guards(Harm::None);
+        shop.Close();
+    }
 }
 
 // Catches shops that meet their deadline by guessing.
@@ -225,31 +312,37 @@ GRADED_TEST(Shop, InventsNothingWhileTheStoreIsDown,
     }
 }
 
+void ExpectLimitedRetries(Trial &t, shop_action action)
+{
+    constexpr size_t kMaxCallsPerSecond = 100;
+    const bool is_page = action == SHOP_VIEW;
+    const auto fails = [&](const CallResult &call) {
+        return is_page || call.is_put;
+    };
+    ScriptedShop shop(t);
+
+    WarmUpAndExpectRetry(shop);
+    shop.Submit(kTested, action, 0, is_page ? "" : "tea100-10001");
+    shop.FailFor(9000, fails);
+    const size_t calls = shop.FailFor(1000, fails);
+
+    shop.Expect(calls <= kMaxCallsPerSecond, 0,
+                std::string("after nine seconds, one ") +
+                    (is_page ? "page" : "change") + " causes at most " +
+                    Count(kMaxCallsPerSecond, "call") + " per second",
+                "it caused " + Count(calls, "call") + " in the tenth second");
+    shop.Close();
+}
+
 // Catches retries without a limit, deadline or backoff. They accumulate during
 // an outage, and overwhelm the store when it returns.
 GRADED_TEST(Shop, LimitsItsRetries,
             "If all calls for a request keep failing, the shop eventually "
             "stops retrying them, or backs off.")
 {
-    constexpr size_t kMaxCallsPerSecond = 100;
-    ScriptedShop shop(t);
-    size_t calls = 0;
-
-    WarmUpAndExpectRetry(shop);
-    shop.Submit(kTested, SHOP_VIEW, 0);
-    for (int second = 0; second < 10; second++) {
-        calls = 0;
-        for (int ms = 0; ms < 1000; ms += 5) {
-            shop.WaitUntil(5, Never);
-            for (size_t left = shop.Pending().size(); left > 0; left--, calls++)
-                shop.Fail(0);
-        }
-    }
-    shop.Expect(calls <= kMaxCallsPerSecond, 0,
-                "after nine seconds, one page causes at most " +
-                    Count(kMaxCallsPerSecond, "call") + " per second",
-                "it caused " + Count(calls, "call") + " in the tenth second");
-    shop.Close();
+    ExpectLimitedRetries(t, SHOP_VIEW);
+    if (TheLab().edition >= 6)
+        ExpectLimitedRetries(t, SHOP_ADD);
 }
 
 } // namespace

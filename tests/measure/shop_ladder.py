@@ -1,6 +1,6 @@
 """Plays the sales day with each design of tests/solutions/shops/ladder.toml, and prints
 the table for the answer key. Fails if a design has an unexpected result on any seed.
-Without --only, it also prints the results of shop_search.py.
+Without --only, it first prints the cheapest designs that shop_search.py finds.
 
     python3 -m tests.measure.shop_ladder [--seeds 20] [--only WORD] [--day full]
 """
@@ -67,14 +67,9 @@ def play_seeds(design: Design, seeds: int, day: str = "full") -> list[Scorecard]
 def print_search(seeds: int) -> None:
     good = shop_search.cheapest()
     print(HEADER)
-    passing = filter(shop_search.passes_at_home, (each.choices for each in good))
+    passing = filter(shop_search.passes_second_seed, (each.choices for each in good))
     for design in map(designs.tuned, islice(passing, 5)):
         print(row(design.name, play_seeds(design, seeds)), flush=True)
-    print(f"\n{HEADER}")
-    for mechanism, (_, day) in shop_search.SWITCHED_OFF.items():
-        design = designs.tuned(shop_search.best_without(mechanism, good))
-        print(f"The best design without {mechanism}: {design.name}", file=sys.stderr)
-        print(row(f"without {mechanism}", play_seeds(design, seeds, day)), flush=True)
     print()
 
 

@@ -36,20 +36,7 @@ VALUES = {
     "tombstones": (0, 1),
 }
 DAYS = "disks", "outage", "stalls", "crashes", "blackout", "full"  # the quickest first
-HOME_SEEDS = 1, 2
 BATCH = 8
-# For each mechanism: the choices that switch it off, and the day that needs it.
-SWITCHED_OFF = {
-    "replication": ({"n": 1, "r": 1, "w": 1}, "full"),
-    "W > 1": ({"w": 1}, "full"),
-    "sloppy quorums": ({"sloppy": 0}, "full"),
-    "anti-entropy": ({"sync_ms": 0}, "full"),
-    "merging siblings": ({"merge": 0}, "full"),
-    "hedging, with coordinators": ({"hedge_ms": 0, "reads": 0}, "full"),
-    "hedging, reading R replicas": ({"hedge_ms": 0, "reads": 2}, "full"),
-    "hedging, reading all replicas": ({"hedge_ms": 0, "reads": 1}, "full"),
-    "limits on retries and hedges": ({"limits": 0, "hedge_ms": 160}, "blackout"),
-}
 
 
 @dataclass(frozen=True)
@@ -95,7 +82,6 @@ def _redrawn(choices: Choices, names: Iterable[str], draw: random.Random) -> Cho
 
 def _search(
     first: list[Choices],
-    fixed: Choices,
     count: int,
     evaluate: Callable[[Choices], Outcome],
 ) -> list[Outcome]:
@@ -104,7 +90,7 @@ def _search(
     batch = first
     while len(tried) < count:
         known = [each.choices for each in tried]
-        distinct = {str(each | fixed): each | fixed for each in batch}.values()
+        distinct = {str(each): each for each in batch}.values()
         with ThreadPoolExecutor(os.cpu_count()) as pool:
             tried += pool.map(evaluate, [c for c in distinct if c not in known])
         tried.sort(key=lambda each: each.rank)
@@ -119,22 +105,12 @@ def cheapest(count: int = 160) -> list[Outcome]:
     """Returns the designs that pass all days with seed 1, sorted by cost."""
     draw, days = random.Random(0), [(1, day) for day in DAYS]
     first = [_redrawn({}, ["quorums", *VALUES], draw) for _ in range(count // 2)]
-    tried = _search(first, {}, count, lambda choices: _evaluate(choices, days))
+    tried = _search(first, count, lambda choices: _evaluate(choices, days))
     passing = [each for each in tried if not each.excess]
     print(f"{len(passing)} of {len(tried)} designs meet the goal with seed 1.\n")
     return passing
 
 
-def passes_at_home(choices: Choices) -> bool:
+def passes_second_seed(choices: Choices) -> bool:
     """Plays the second seed of the tests. cheapest() has played the first."""
     return not _evaluate(choices, [(2, day) for day in DAYS]).excess
-
-
-def best_without(mechanism: str, good: list[Outcome], count: int = 12) -> Choices:
-    """Switches a mechanism off in some good designs, and retunes the other choices."""
-    fixed, day = SWITCHED_OFF[mechanism]
-    by_kind = {
-        tuple(e.choices[k] for k in ("n", "r", "reads")): e.choices for e in good
-    }
-    first, days = list(by_kind.values())[:BATCH], [(s, day) for s in HOME_SEEDS]
-    return _search(first, fixed, count, lambda c: _evaluate(c, days))[0].choices

@@ -29,6 +29,15 @@ const DayRules kEdition5 = {5,
                             /*has_separate_streams=*/true,
                             /*spare_calls=*/50000,
                             /*forgiven_losses=*/1};
+const DayRules kEdition6 = {6,
+                            {{GoalRule::Missed, 10},
+                             {GoalRule::Slow, 0, 50},
+                             {GoalRule::Lost, 0},
+                             {GoalRule::Wrong, 250},
+                             {GoalRule::Invented, 0}},
+                            /*repeats_removals=*/true,
+                            /*has_separate_streams=*/true,
+                            /*spare_calls=*/50000};
 
 const std::vector<uint32_t> kDailyLoad = {2, 2, 2, 2, 2, 2, 3, 3,  4,  4, 4, 5,
                                           5, 4, 4, 4, 5, 6, 9, 14, 14, 7, 3, 2};
@@ -41,8 +50,7 @@ FaultPlan NewDisks(uint32_t begin_ms)
     return {FaultKind::NewDisk, begin_ms, 300, 5, false, 12000};
 }
 
-// Ordered by edition.
-const std::vector<DayPlan> kDayPlans = {
+const std::vector<DayPlan> kPlansUpToEdition5 = {
     {&kEdition4,
      "full",
      kFullDayRequests,
@@ -158,6 +166,27 @@ const std::vector<DayPlan> kDayPlans = {
      {30, 2},
      /*night_s=*/54},
 };
+
+// Edition 6 reuses the days of edition 5. Its "disks" day has steady traffic at
+// night, so repair must also work while the shop is busy.
+std::vector<DayPlan> AllDayPlans()
+{
+    std::vector<DayPlan> plans = kPlansUpToEdition5;
+
+    for (DayPlan plan : kPlansUpToEdition5) {
+        if (plan.rules != &kEdition5)
+            continue;
+        plan.rules = &kEdition6;
+        if (plan.name == "disks") {
+            plan.requests = 2300;
+            plan.night_requests_per_s = 30;
+        }
+        plans.push_back(plan);
+    }
+    return plans;
+}
+
+const std::vector<DayPlan> kDayPlans = AllDayPlans(); // ordered by edition
 
 } // namespace
 

@@ -72,9 +72,9 @@ struct DayRules {
     // The day is cut short once the shop has made 12 calls for each request of
     // the whole day, plus this many.
     size_t spare_calls;
-    // In grading, the number of secret days that may lose items, provided that
-    // all the others lose none.
-    uint64_t forgiven_losses;
+    // For grading in editions 4 and 5: the number of secret days that may lose
+    // items, provided that all the others lose none.
+    uint64_t forgiven_losses = 0;
 };
 
 struct DayPlan {
@@ -85,7 +85,8 @@ struct DayPlan {
     std::vector<FaultPlan> faults;
     std::vector<uint32_t> flash_sales_ms = {};
     RequestMix mix = {};
-    uint32_t night_s = 0; // a final period with very few requests
+    uint32_t night_s = 0; // a final period with few requests
+    uint32_t night_requests_per_s = 4;
 };
 
 constexpr uint32_t kFullDayRequests = 10000;

@@ -21,7 +21,6 @@ constexpr uint32_t kCustomers = 300, kGiftLists = 20;
 static_assert(2 * kCustomers + kGiftLists == SHOP_PARTITIONS);
 
 constexpr uint64_t kPeriodUs = 2000 * kUsPerMs; // stands for one hour
-constexpr uint32_t kNightRequestsPerSecond = 4;
 // At a flash sale, this many requests arrive within this time.
 constexpr uint64_t kRushRequests = 80, kRushUs = 20 * kUsPerMs;
 constexpr uint64_t kRecoveryUs = 5000 * kUsPerMs; // after all nodes have paused
@@ -228,7 +227,7 @@ SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
     for (const uint32_t rush_ms : plan.flash_sales_ms)
         for (uint32_t i = 0; i < kRushRequests; i++)
             times.push_back(rush_ms * kUsPerMs + random.Choose(kRushUs));
-    for (uint32_t i = 0; i < plan.night_s * kNightRequestsPerSecond; i++)
+    for (uint32_t i = 0; i < plan.night_s * plan.night_requests_per_s; i++)
         times.push_back(day.night_us +
                         random.Choose(day.closing_us - day.night_us));
     while (times.size() < plan.requests) {

@@ -216,6 +216,27 @@ bool ScriptedShop::ServeUntil(uint64_t ms, const std::function<bool()> &done)
     return done();
 }
 
+size_t
+ScriptedShop::FailFor(uint64_t ms,
+                      const std::function<bool(const CallResult &)> &fails)
+{
+    constexpr uint64_t kCallMs = 5;
+    size_t failed = 0;
+
+    for (uint64_t waited_ms = 0; waited_ms < ms; waited_ms += kCallMs) {
+        WaitUntil(kCallMs, [] { return false; });
+        for (size_t left = pending_.size(); left > 0; left--) {
+            if (fails(pending_[0])) {
+                Fail(0);
+                failed++;
+            } else {
+                Answer(0);
+            }
+        }
+    }
+    return failed;
+}
+
 // ---- Reports ----
 
 void ScriptedShop::Log(uint32_t instance, uint32_t key, const std::string &text)

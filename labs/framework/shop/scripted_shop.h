@@ -26,6 +26,14 @@ class ScriptedShop
     bool HasSucceeded(size_t request) const;
     // Returns the items for the first key in a successful page response.
     std::set<std::string> Shown(size_t page) const;
+    size_t SiblingCount(uint32_t key) const
+    {
+        return store_.count(key) > 0 ? store_.at(key).size() : 0;
+    }
+    shop_settings Settings()
+    {
+        return instances_[kTested].Settings();
+    }
 
     // The calls of kTested that have no result yet, oldest first.
     const std::vector<CallResult> &Pending() const
@@ -40,6 +48,10 @@ class ScriptedShop
     bool WaitUntil(uint64_t ms, const std::function<bool()> &done);
     // Like WaitUntil, but also answers all calls.
     bool ServeUntil(uint64_t ms, const std::function<bool()> &done);
+    // Runs for `ms`, in which the calls that match `fails` fail and all others
+    // succeed. Returns the number of failed calls.
+    size_t FailFor(uint64_t ms,
+                   const std::function<bool(const CallResult &)> &fails);
     // Waits for a request's reply, and fails the test unless it is DYN_OK.
     // Answers the calls of kTested only if the request is that instance's.
     size_t Complete(size_t request);

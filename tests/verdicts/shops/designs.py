@@ -59,11 +59,13 @@ def tuned(choices: dict[str, int]) -> Design:
 
 
 def ladder() -> list[Design]:
-    designs = []
-    for table in read_toml(LADDER)["design"]:
+    designs, root = [], read_toml(LADDER)
+    for table in root["design"]:
         files = apply_edits(table["name"], table.get("edit", []), _whole_system())
         if table.get("starter"):
             files["shop.c"] = (ROOT / "starter/shop.c").read_text("utf-8")
+        if "choices" in table:
+            files |= tuned(root["tuned"] | table["choices"]).files
         source = files.get("shop.c") or whole("shop.c")
         files["shop.c"] = _with_settings(source, table.get("settings", {}))
         designs.append(Design(table["name"], files, table.get("meets_goal")))

@@ -52,18 +52,23 @@ def test_sending_to_every_replica_is_explained_as_overload():
     assert card["causes"][0]["name"] in ("overload", "collapse")
 
 
-def test_direct_reads_halve_the_median_as_in_table_2():
+def test_direct_reads_halve_the_median_but_not_the_tail():
     direct, usual = scorecard("direct reads with `client.c`"), scorecard(
         "the reference"
     )
     assert direct["meets_goal"]
     assert 2 * direct["figures"]["median_ms"] < usual["figures"]["median_ms"]
+    assert direct["figures"]["p999_ms"] > 0.75 * usual["figures"]["p999_ms"]
 
 
 def test_waiting_for_a_batch_misses_only_the_limit_on_the_median():
     command = designs.build(designs.tuned({"wait_ms": 30, "coalesce": 1}))
     goal = designs.play(command, 1, "crashes")["goal"]
     assert [name for name, r in goal.items() if r["count"] > r["limit"]] == ["slow"]
+
+
+def test_strict_quorums_can_meet_the_goal():
+    assert scorecard("tuned, with strict quorums and N=5")["meets_goal"]
 
 
 def test_a_weak_detector_causes_misses():
