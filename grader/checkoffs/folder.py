@@ -30,7 +30,7 @@ def secret(out: Path, lab: str) -> bytes:
     found = _existing_secret(out, lab)
     if found is None:
         found = secrets.token_hex(32).encode()
-        write_shared(out / SECRET, found + b"\n")
+        write_shared(out / SECRET, found + b"\n", course_secret.MODE)
     return found
 
 
@@ -60,7 +60,7 @@ def merge(out: Path, other: Path, lab: str) -> list[str]:
                 f"drawn with a different secret than those in {out}. Mark each sheet "
                 "with the key from the folder from which it was printed."
             ]
-        write_shared(out / SECRET, theirs + b"\n")
+        write_shared(out / SECRET, theirs + b"\n", course_secret.MODE)
     _copy_missing(other / FOLDER, out / FOLDER, "**/*")
     return []
 

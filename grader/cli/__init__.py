@@ -4,6 +4,7 @@ parser          argument parsing and main()
 arguments       turns shared options into labs, folders and stored results
 class_setup     decides which parts, points and questions apply to a class
 init            the init command
+secret_guard    protects and replaces the course's secret, and detects its reuse
 download_check  checks which lab and track a download is for
 survey          infers which lab and track one submission is for
 grade           the grade command

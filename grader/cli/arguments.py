@@ -6,6 +6,7 @@ import argparse
 import sys
 from collections.abc import Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from grader.cli import class_setup, stored_options
@@ -16,10 +17,12 @@ from grader.common.students import Platform, Student
 from grader.legacy import lab_copies
 from grader.report import (
     class_results,
+    columns,
     lowered,
     own_files,
     roster,
     roster_check,
+    sections,
     stale_marks,
     stored_roster,
     teams,
@@ -66,6 +69,18 @@ def lab_options(args: argparse.Namespace, lab: Lab, out: Path) -> Options:
     return stored_options.in_effect(lab, out, args).applied_to(options(args))
 
 
+def _titles_of_other_sections(setup: Setup, export: roster.Roster | None) -> list[str]:
+    """Returns the stored column titles that a new --column does not replace."""
+    titles, others = setup.options.column, sections.load(setup.out)
+    if export is None:
+        return titles if others else []
+    known = filter(None, (stored_roster.own(setup.out), *others))
+    if not sections.others(export, known):
+        return []
+    find = partial(columns.find_named, export.header, setup.lab)
+    return [title for title in titles if find(title) is None]
+
+
 def _update_settings(args: argparse.Namespace, setups: Sequence[Setup]) -> None:
     """Applies the waivers and stored options on the command line. Saves nothing."""
     if vars(args).get("column") and len(setups) > 1:
@@ -75,7 +90,11 @@ def _update_settings(args: argparse.Namespace, setups: Sequence[Setup]) -> None:
         reference_files.check_names(selected + labs(args), files)
     changes = waivers.requested(selected, args)
     for setup in setups:
-        before = replace(setup.settings)
+        before, kept = replace(setup.settings), setup.options
+        if vars(args).get("column"):
+            if args.export and args.export.platform != Platform.MOODLE:
+                columns.check_typed(args.export.header, setup.lab, args.column)
+            kept = replace(kept, column=_titles_of_other_sections(setup, args.export))
         if named := sorted(changes.keys() & setup.lab.by_name.keys()):
             old = setup.settings.waivers
             setup.settings.waivers = dict(waivers.updated(setup.lab, old, changes))
@@ -85,7 +104,7 @@ def _update_settings(args: argparse.Namespace, setups: Sequence[Setup]) -> None:
             ]
         # The test command changes no grade, so its options apply only once.
         if args.command != "test" and not setup.is_read_only:
-            new = stored_options.updated(setup.options, setup.lab, args)
+            new = stored_options.updated(kept, setup.lab, args)
             setup.notices += stored_options.changes(setup.options, new)
             setup.settings.options = new
         for line in stored_options.reminders(before, setup.settings):

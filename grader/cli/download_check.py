@@ -70,7 +70,8 @@ class Download:
 
     def check_lab(self, setup: Setup) -> None:
         """Stops if the download is for another lab. A folder with the work for several
-        labs is accepted for any of them, unless it would replace stored grades."""
+        labs is accepted for any of them, unless it would replace stored grades or
+        seems to combine the downloads of two assignments."""
         lab, found = setup.lab, self.lab()
         if found is None or found.id == lab.id:
             return
@@ -86,7 +87,17 @@ class Download:
                 f"graded; use --lab {found.id}, or name the download of {lab.id}. "
                 + OVERRIDE
             )
-        print(f"Warning: this download also has work for {found.id}, which is ignored.")
+        sources = (each.source for each in own)
+        if is_new and any(s.receipt.platform and s.uploads[1:] for s in sources):
+            raise GraderError(
+                f"this download has uploads for both {lab.id} and {found.id}, so "
+                "nothing was graded; keep each assignment's download in its own "
+                f"folder. {OVERRIDE}"
+            )
+        print(
+            f"Warning: these submissions also have work for {found.id}. Only their "
+            f"files for {lab.id} are graded."
+        )
 
     def check_track(self, setup: Setup) -> None:
         """Stops if most submissions come from a package with other provided code."""

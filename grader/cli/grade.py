@@ -17,11 +17,13 @@ from grader.common.paths import COMMAND, INSTALLED
 from grader.common.students import Source, person
 from grader.common.text import format_names
 from grader.legacy.migrate_names import with_stored_names
+from grader.legacy.migrate_options import reference_exceptions
 from grader.report import adjustments, class_results, matching, stored_roster, teams
 from grader.report.running_score import scorer
 from grader.run import scheduler, sharding
 from grader.run.progress import Tally, summary
 from grader.intake.find_submissions import find_submissions
+from grader.intake.platforms import without_other_labs
 from grader.intake.repositories import with_known_authors
 from grader.results import shard_log, version
 from grader.results.folders import work_folder
@@ -78,7 +80,8 @@ def grade(args: argparse.Namespace) -> int:
             backend=args.backend,
             course=args.course,
         )
-        sources = with_stored_names(path, found.sources)
+        sources = [without_other_labs(each, lab.id) for each in found.sources]
+        sources = with_stored_names(path, sources)
         sources = teams.with_teams([sources[i] for i in selected], lab, path)
         if share is not None:
             tallies.append(_grade_shard(plan, sources, share, args))
@@ -154,6 +157,10 @@ def run(plan: scheduler.Plan, sources: list[Source], args: argparse.Namespace) -
     """Grades the sources and prints a summary."""
     students = [each.student for each in sources]
     score = scorer(plan.course, plan.lab, plan.out, students)
+    if plan.lab.needs and "with-reference" not in args.forget:
+        plan = replace(plan, exceptions=reference_exceptions(plan.out))
+    if names := [each.name for each in students if each.file in plan.exceptions]:
+        print(f"An earlier --with-reference still applies to: {format_names(names)}.")
     tally = scheduler.grade(replace(plan, score=score), sources)
     zero_refused = stored_options.in_effect(plan.lab, plan.out, args).zero_refused
     print(*summary(tally, zero_refused), sep="\n")

@@ -167,7 +167,7 @@ def init(args: argparse.Namespace) -> int:
     if not (secret := folder / "grades" / course_secret.NAME).exists():
         known = [path.with_name(secret.name) for path in adopted.values()]
         kept = next((path.read_bytes() for path in known if path.is_file()), b"")
-        write_shared(secret, kept or secrets.token_hex(32).encode())
+        write_shared(secret, kept or secrets.token_hex(32).encode(), course_secret.MODE)
     if (agents := template.agents_file()) is not None and course.agents_file() is None:
         write_shared(folder / course_file.AGENTS, agents)
     write_shared(course.path, course_file.to_toml(course).encode())

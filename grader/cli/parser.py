@@ -28,6 +28,7 @@ from grader.cli.grade import grade
 from grader.cli.gradescope import gradescope_run, package_gradescope
 from grader.cli.handout import handout
 from grader.cli.init import init
+from grader.cli.secret_guard import guard_secret
 from grader.common.errors import GraderError
 from grader.common.options import BUILT, MACHINE, declare
 from grader.common.paths import COMMAND, IMPLICIT_COURSE, INSTALLED, find_course
@@ -640,6 +641,9 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
     try:
         if "course_folder" in options:
             options.course = find_course(options.course_folder, options.out)
+            if options.command != "init" and not options.course.is_implicit:
+                with guard_secret(options.course, options.command):
+                    return int(options.function(options))
         return int(options.function(options))
     except GraderError as error:
         print(f"grader: {error}", file=sys.stderr)

@@ -15,6 +15,7 @@ from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.common.text import counted, format_names, one_line, visible
 from grader.legacy.migrate_names import with_stored_names
+from grader.legacy.migrate_options import reference_exceptions
 from grader.report import class_results
 from grader.report.class_results import LabResults
 from grader.report.directory import Directory
@@ -205,6 +206,7 @@ def test(args: argparse.Namespace) -> int:
             backend=args.backend,
             course=args.course,
             previous={result.student.file: result},
+            exceptions=reference_exceptions(out),
             score=scorer(args.course, lab, out, [result.student]),
         )
         tally = scheduler.grade(plan, [_stored_source(out.resolve(), result)])

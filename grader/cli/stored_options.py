@@ -37,7 +37,7 @@ def updated(old: StoredOptions, lab: Lab, args: argparse.Namespace) -> StoredOpt
         titles = [typed["column"], *values.get("column", [])]
         typed["column"] = list(dict.fromkeys(titles))
     if typed["with_reference"]:
-        files = [*values.get("with_reference", []), *typed["with_reference"]]
+        files = typed["with_reference"]
         by_name = {_file(each): each for each in files if _file(each) in lab.needs}
         typed["with_reference"] = sorted(by_name.values())
     return StoredOptions(**values | {name: v for name, v in typed.items() if v})

@@ -59,6 +59,7 @@ class Contents:
 
     def __init__(self, source: Source, lab: Lab, slot_config: SlotConfig) -> None:
         """`lab` provides the size limits. Grading reports an unreadable submission."""
+        self.source = source
         self.uploads: list[list[LoadedFile]] = []
         self._choices: dict[Lab, Choice] = {}
         with suppress(Refusal, OSError):

@@ -11,6 +11,7 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from pathlib import Path
 
 from grader.common.students import (
     Platform,
@@ -245,6 +246,20 @@ SCHEMES = {
     )
     for platform in (pattern.platform for pattern in PATTERNS)
 }
+
+
+def without_other_labs(source: Source, lab_id: str) -> Source:
+    """If a student uploaded this lab's archive from `make handin`, removes the archives
+    of other labs, which may contain different versions of the same files."""
+    labs = {u: re.findall(r"handin-(lab\d+)", u.name) for u in source.uploads}
+    kept = tuple(upload for upload in labs if labs[upload] in ([], [lab_id]))
+    if [lab_id] not in labs.values() or len(kept) == len(labs):
+        return source
+    receipt = replace(source.receipt, time=kept[0].attempt)
+    if receipt.platform == Platform.CANVAS:
+        items = [Item(Path(u.member or u.path).name, u.path, False) for u in kept]
+        receipt = _read(Platform.CANVAS, items)[0].receipt
+    return replace(source, uploads=kept, receipt=receipt, same_name_sources=())
 
 
 def is_download(name: str) -> bool:

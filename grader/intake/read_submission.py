@@ -30,7 +30,7 @@ from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
 from grader.results import file_store
 from grader.sandbox.slot import SlotConfig
-from labs.course.lab import Lab
+from labs.course.lab import Lab, all_labs
 from labs.course.starter import provided_files
 
 Uploads = Sequence[Sequence[FileRef]]  # the files of each upload, newest first
@@ -176,6 +176,13 @@ def _missing_message(
     )
     if choice.similar:
         return f"{message} If you meant to submit {choice.similar[0]}, rename it."
+    foreign = choice.names - set(lab.files)
+    others = [each.id for each in all_labs() if foreign.intersection(each.files)]
+    if others and lab.id not in others and not choice.files:
+        message = (
+            f"This looks like the work for {others[-1]}, not {lab.id}. Run 'make "
+            f"handin LAB={lab.id}', and submit that archive. {message}"
+        )
     if only_file and archive_stem(only_file) is None:
         return f"{message} The submission contains only {quoted(only_file)}."
     return message

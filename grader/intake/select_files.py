@@ -117,6 +117,7 @@ class Choice:
     adjacent: list[LoadedFile] = field(default_factory=list)
     # similarly named files that were not selected
     similar: list[str] = field(default_factory=list)
+    names: set[str] = field(default_factory=set)  # of all files, selected or not
     ignored: list[str] = field(default_factory=list)  # remarks about unusable files
     # The files in archives that may hold written work; see answers_file.py.
     packed_answers: list[LoadedFile] = field(default_factory=list)
@@ -137,6 +138,7 @@ class Choice:
         self.split = older.split | self.split
         self.adjacent += older.adjacent
         self.similar += older.similar
+        self.names |= older.names
         self.ignored += older.ignored
 
 
@@ -189,9 +191,11 @@ def choose(loaded_files: Iterable[LoadedFile], lab: Lab) -> Choice:
     found: list[Candidate] = []
     unrecognized: list[LoadedFile] = []
     parts: dict[Folder, list[LoadedFile]] = {}
+    names = set()
     for loaded in loaded_files:
         if _is_provided(loaded):
             continue  # grading uses its own copies
+        names.add(loaded.name)
         if split_files.parent_file(loaded.name, files) is not None:
             parts.setdefault(loaded.folder, []).append(loaded)
         file = match_lab_file(loaded.name, files)
@@ -220,6 +224,7 @@ def choose(loaded_files: Iterable[LoadedFile], lab: Lab) -> Choice:
         for path, in_folder in paths.items()
     }
     choice = _choose_folder(by_folder, lab)
+    choice.names = names
     _match_by_header(choice, unrecognized, lab)
     named = {
         path: split_files.by_build_name(in_folder) for path, in_folder in parts.items()

@@ -10,12 +10,35 @@ from pathlib import Path
 
 from grader.results import settings
 from grader.results.reader import results_in
+from grader.results.result import Result
 from grader.results.seeds import explicit_seed
 from grader.results.settings import StoredOptions
 from grader.results.statuses import Status
 
 # The string that those releases recorded for --with-reference. Never reword it.
 _REQUESTED = "the instructor requested it"
+# Replaces that string when an exception for one student is regraded. Never reword it.
+_EXCEPTION = "the instructor requested it for this submission"
+_RELEASES = ("1.", "2.0.", "2.1.")  # these did not apply options to the whole class
+
+
+def _own_files(grades: list[Result]) -> set[str]:
+    """Returns the earlier labs' files for which some student's own version was used."""
+    return {need.file for each in grades for need in each.needs if need.whose == "own"}
+
+
+def reference_exceptions(out: Path) -> dict[str, dict[str, str]]:
+    """Finds the results for which an earlier release applied --with-reference to only
+    part of the class. Returns the reason for each file, by the name of the result."""
+    grades = list(results_in(out))
+    own = _own_files(grades)
+    found: dict[str, dict[str, str]] = {}
+    for each in grades:
+        for need in each.needs:
+            was_requested = need.why == _REQUESTED and each.grader.startswith(_RELEASES)
+            if need.why == _EXCEPTION or was_requested and need.file in own:
+                found.setdefault(each.student.file, {})[need.file] = _EXCEPTION
+    return found
 
 
 def load(out: Path) -> StoredOptions:
@@ -27,4 +50,4 @@ def load(out: Path) -> StoredOptions:
     # Use the most common seed. In a tie, prefer the default.
     seed = max(counts, key=lambda s: (counts[s], s is None, s or ""), default=None)
     files = {n.file for each in grades for n in each.needs if n.why == _REQUESTED}
-    return StoredOptions(seed=seed, with_reference=sorted(files))
+    return StoredOptions(seed=seed, with_reference=sorted(files - _own_files(grades)))

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from grader.common.text import counted, format_names
 from grader.report import class_results
 from grader.report.class_results import Entry, LabResults, Row
-from grader.report.roster import TEST_STUDENT, Roster
+from grader.report.roster import Roster
 from grader.results.statuses import Status
 
 
@@ -17,6 +17,12 @@ class Reason(NamedTuple):
     title: str
     advice: str = ""
     detail: str = ""  # applies to one student only
+
+
+ZEROED = Reason(
+    "refused and scored as 0",
+    "Their reports say why. To give them no grade instead, add --forget zero-refused.",
+)
 
 
 def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
@@ -44,7 +50,7 @@ def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
         return Reason("refused", advice, detail)
     if entry.result:
         return Reason("unfinished", "Grade the download again.", detail)
-    if row.student.name == TEST_STUDENT:
+    if row.is_test_student:
         return Reason("test student")
     if row.candidates or roster.has_status(entry.lines, "submitted"):
         advice = "Grade a current download, and resolve any unmatched submissions."
@@ -70,6 +76,8 @@ def summary(
             entry = row.entries[index]
             for line in lines.intersection(entry.lines):
                 reason = skipped.get((each.lab.id, line))
+                if reason is None and entry.score is not None and entry.is_zeroed:
+                    reason = ZEROED
                 if reason is None and entry.score is not None:
                     graded += 1
                     continue

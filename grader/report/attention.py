@@ -16,16 +16,17 @@ from grader.common.text import MAX_NAMES, Advice, format_names, number
 from grader.legacy import editions
 from grader.legacy.migrate_names import is_anonymous
 from grader.report import class_results, decision_files, stale_marks
+from grader.report.accounting import ZEROED
 from grader.report.class_results import Entry, LabResults, Row
 from grader.report.directory import describe
 from grader.report.freshness import FEEDBACK_ZIP, IMPORT_FILE
 from grader.report.matching import looks_like_a_group
-from grader.report.roster import TEST_STUDENT
 from grader.report.roster_formats import FORMATS, format_of
 from grader.results import shard_log
 from labs.course.lab import Lab
 
 NEW_TEAMS = "In another team on the latest roster"
+UNSHARED = "No submission, but a member of their group submitted"
 
 
 @dataclass(frozen=True)
@@ -88,6 +89,29 @@ def _edition_finding(lab: Lab, entries: list[tuple[Row, Entry]]) -> Finding:
     )
 
 
+def _group_finding(
+    lab_results: LabResults, entries: list[tuple[Row, Entry]], absent: list[Row]
+) -> Finding:
+    listed = lab_results.roster.students if lab_results.roster else {}
+    groups = {row.name: listed[e.lines[0]].group for row, e in entries if e.lines}
+    lines: dict[str, list[str]] = {}
+    for row, entry in entries:
+        if entry.result and groups.get(row.name):
+            line = f'submission = "{entry.result.student.file}" from {row.name}'
+            lines.setdefault(groups[row.name], []).append(line)
+    return Finding(
+        UNSHARED,
+        [
+            (row, f"{group}: {format_names(lines[group], 2)}")
+            for row in absent
+            if (group := groups[row.name]) in lines
+        ],
+        "A submission is shared only if it is named after the group. If they worked "
+        "together, add the submission line to their sections in "
+        f"{lab_results.adjustments.path}.",
+    )
+
+
 def _lab_findings(
     lab_results: LabResults, entries: list[tuple[Row, Entry]]
 ) -> Iterator[Finding]:
@@ -101,7 +125,7 @@ def _lab_findings(
         if entry.lines
         and not (entry.result or entry.adjustment.excused)
         and entry.code_score is None
-        and row.student.name != TEST_STUDENT
+        and not row.is_test_student
     ]
     yield Finding(
         "Ambiguous submissions",
@@ -157,6 +181,9 @@ def _lab_findings(
         needs_action=True,
     )
     yield Finding("No submission", [(row, "") for row in absent])
+    yield _group_finding(lab_results, entries, absent)
+    zeroed = [(row, "") for row, entry in entries if entry.is_zeroed]
+    yield Finding(ZEROED.title.capitalize(), zeroed, ZEROED.advice)
     yield Finding(
         "Submitted only text or a link",
         [(row, "") for row, _, result in submitted if result.receipt.text_only],
@@ -272,6 +299,12 @@ def _mark_findings(
     )
 
 
+def _is_accounted_for(finding: Finding, entry: Entry) -> bool:
+    if entry.score is None:
+        return finding.title not in (NEW_TEAMS, UNSHARED)
+    return finding.title == ZEROED.title.capitalize()
+
+
 def findings(
     course_results: Sequence[LabResults], accounted: bool = False
 ) -> list[Finding]:
@@ -287,8 +320,7 @@ def findings(
                     (row, detail)
                     for row, detail in each.students
                     if not (accounted and row.entries[index].lines)
-                    or row.entries[index].score is not None
-                    or each.title == NEW_TEAMS
+                    or not _is_accounted_for(each, row.entries[index])
                 ]
                 found.append(
                     replace(each, title=each.title + suffix, students=students)

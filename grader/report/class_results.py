@@ -22,7 +22,7 @@ from grader.report.directory import Directory, describe
 from grader.report.identity import first_last
 from grader.report.marks import WRITTEN, Mark, check_same
 from grader.report.matching import Person
-from grader.report.roster import Roster
+from grader.report.roster import TEST_STUDENT, Roster
 from grader.report.stored_answers import answer_code, answers_of
 from grader.report.waivers import Waivers
 from grader.results import attempts, settings
@@ -213,6 +213,12 @@ class Entry:
         return self.result is not None and not decided
 
     @property
+    def is_zeroed(self) -> bool:
+        """Whether the score for the code comes from --zero-refused."""
+        decided = self.adjustment.score is not None or self.adjustment.excused
+        return bool(self.result and self.result.zero) and not decided
+
+    @property
     def has_marks(self) -> bool:
         return any(mark.typed is not None for mark in self.marks)
 
@@ -244,6 +250,14 @@ class Row:
         """The student's name, with an identifier if another student has that name."""
         student = self.student
         return describe(student) if self.has_namesake else student.name
+
+    @property
+    def is_test_student(self) -> bool:
+        """Whether this is the account behind Canvas's Student View. Its name differs
+        between gradebooks and downloads."""
+        name = self.student.name
+        variants = "Test Student", "studenttest"
+        return name == TEST_STUDENT or bool(self.student.canvas) and name in variants
 
     @property
     def has_page(self) -> bool:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Sequence
+from difflib import SequenceMatcher
 
 from grader.common.errors import GraderError
 from grader.report.identity import normalize_text
@@ -148,3 +149,24 @@ def check_missing(header: Sequence[str], lab: Lab, stored: str) -> None:
             f"the roster lacks the column {stored!r} that is stored for {lab.id}, but "
             f"has {header[index]!r}; choose one with --lab {lab.id} --column TITLE"
         )
+
+
+def _resembles(typed: str, title: str) -> bool:
+    """Returns whether `typed` looks like an abbreviation or misspelling of `title`."""
+    own, theirs = (
+        re.findall(r"[1-9]\d*|[^\W\d_]+", t.casefold()) for t in (typed, title)
+    )
+    extra = set(own) - set(theirs)
+    is_close = SequenceMatcher(None, _bare(typed), _bare(title)).ratio() > 0.8
+    return not extra or is_close and not any(map(str.isdigit, extra))
+
+
+def check_typed(header: Sequence[str], lab: Lab, typed: str) -> None:
+    """Raises GraderError if --column almost matches an existing column."""
+    if find_named(header, lab, typed) is None:
+        if similar := [repr(title) for title in header if _resembles(typed, title)]:
+            raise GraderError(
+                f"the roster has no column {typed!r}, but has {' and '.join(similar)}; "
+                "pass the full title to --column. For a new assignment, create it on "
+                "your platform and export the gradebook again"
+            )

@@ -131,7 +131,7 @@ class _Writer:
             columns.check_guess(header, lab, index, lab_results.course.labs, used)
         if index is None:
             title = wanted[0] if wanted else lab.label
-            index = self.add_column(lab, title, number(lab_results.points))
+            index = self.add_column(title, number(lab_results.points))
         if (other := self.filled_columns.setdefault(index, lab)) is not lab:
             raise GraderError(
                 f"{other.id} and {lab.id} would both fill the column "
@@ -140,7 +140,7 @@ class _Writer:
         self.filled.notes.append(f"{lab.id} fills the column {header[index]!r}.")
         return index
 
-    def add_column(self, lab: Lab, title: str, points: str) -> int:
+    def add_column(self, title: str, points: str) -> int:
         roster = self.roster
         index = len(roster.header) - (roster.platform == Platform.BRIGHTSPACE)
         roster.header.insert(
@@ -149,9 +149,9 @@ class _Writer:
         for line, row in enumerate(roster.rows):
             row.insert(index, roster.number(points) if line == roster.points else "")
         self.filled.warnings.append(
-            f"the roster has no column for {lab.label}, so one was added, and the "
+            f"the roster has no column {title!r}, so one was added, and the "
             "import will create a new assignment; if the assignment already exists, "
-            "specify its column with --column"
+            "pass its exact title to --column"
         )
         return index
 

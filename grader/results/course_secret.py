@@ -10,6 +10,7 @@ from pathlib import Path
 from grader.common.errors import StoreError
 
 NAME = ".checkoff-secret"
+MODE = 0o600  # for the secret and the files that are derived from it
 
 
 def read(path: Path) -> bytes:

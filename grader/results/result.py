@@ -17,6 +17,7 @@ import uuid
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timezone
+from functools import partial
 from hashlib import sha256
 from pathlib import Path
 from typing import Any, Literal
@@ -453,7 +454,12 @@ def load(path: Path) -> Result | None:
 
 
 def write_atomically(
-    path: Path, data: bytes, last: bool = True, wait: bool = True, shared: bool = False
+    path: Path,
+    data: bytes,
+    last: bool = True,
+    wait: bool = True,
+    shared: bool = False,
+    mode: int = 0o666,
 ) -> None:
     """Atomically replaces the contents of a file.
 
@@ -467,7 +473,7 @@ def write_atomically(
     stem = path.name if len(name) <= _MAX_STEM else sha256(name).hexdigest()
     temporary = path.with_name(f".{stem}.{suffix}")
     try:
-        with open(temporary, "wb") as file:
+        with open(temporary, "wb", opener=partial(os.open, mode=mode)) as file:
             file.write(data)
             file.flush()
             if wait:
@@ -492,7 +498,7 @@ def write_atomically(
         ) from None
 
 
-def write_shared(path: Path, data: bytes) -> None:
+def write_shared(path: Path, data: bytes, mode: int = 0o666) -> None:
     """Writes a file that several shards may write at once, and creates its folder. Does
     nothing if the file already has these contents."""
     try:
@@ -501,7 +507,7 @@ def write_shared(path: Path, data: bytes) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
     except OSError as error:
         raise StoreError(f"cannot write {path}: {error.strerror}") from None
-    write_atomically(path, data, shared=True)
+    write_atomically(path, data, shared=True, mode=mode)
 
 
 # ---- Current grades and newer attempts ----

@@ -14,7 +14,7 @@ from functools import cache
 from itertools import chain
 from pathlib import Path
 
-from grader.common.errors import GraderError
+from grader.common.errors import GraderError, StoreError
 from grader.common.students import Student
 from grader.results import course_secret, version
 from grader.results.reader import results_in
@@ -118,6 +118,8 @@ def load(out: Path) -> Seeds | None:
     try:
         table = read_json(out / NAME)
         return None if table is None else Seeds(**table)
+    except StoreError:  # only the owner can read the file, so it may well be intact
+        raise
     except (GraderError, TypeError):
         raise GraderError(
             f"{out / NAME} is damaged; restore it from a copy of the folder, or delete "
@@ -126,7 +128,7 @@ def load(out: Path) -> Seeds | None:
 
 
 def save(out: Path, seeds: Seeds) -> None:
-    write_shared(out / NAME, seeds.json())
+    write_shared(out / NAME, seeds.json(), course_secret.MODE)
 
 
 def of_kit(lab: Lab, judges: Path) -> Seeds:
@@ -136,14 +138,19 @@ def of_kit(lab: Lab, judges: Path) -> Seeds:
     return Seeds(_seed_of(f"grading {key}"), key)
 
 
+def of_secret(folder: Path, lab_id: str) -> Seeds | None:
+    """Derives a lab's seeds from the course's secret, if `folder` has one."""
+    key = course_secret.derive(folder, f"seeds {lab_id}")
+    return Seeds(_seed_of(f"grading {key}"), key) if key else None
+
+
 def _initial(course: Course, lab: Lab, out: Path, judges: Path) -> Seeds:
     if course.is_implicit:
         return of_kit(lab, judges)
     home = course.results(lab.id)
     if out.resolve() != home.resolve():
         return of_class(course, lab, home, judges)
-    key = course_secret.derive(home.parent, f"seeds {lab.id}")
-    return Seeds(_seed_of(f"grading {key}"), key) if key else of_kit(lab, judges)
+    return of_secret(home.parent, lab.id) or of_kit(lab, judges)
 
 
 def of_class(course: Course, lab: Lab, out: Path, judges: Path) -> Seeds:

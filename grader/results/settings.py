@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from dataclasses import asdict, dataclass, field, replace
+from dataclasses import asdict, dataclass, field, fields, replace
 from pathlib import Path
 from typing import Any
 
@@ -51,13 +51,29 @@ class Settings:
     options: StoredOptions | None = None  # None in the folder of an earlier release
 
 
+class _UnknownKey(Exception):
+    pass
+
+
+def _checked(table: dict[str, Any], kind: Any) -> dict[str, Any]:
+    if unknown := table.keys() - {each.name for each in fields(kind)}:
+        raise _UnknownKey(min(unknown))
+    return table
+
+
 def load(out: Path) -> Settings:
     try:
         table = read_json(out / NAME) or {}
         if "options" in table:
-            table["options"] = StoredOptions(**table["options"])
-        settings = Settings(**table)
+            options = _checked(table["options"], StoredOptions)
+            table["options"] = StoredOptions(**options)
+        settings = Settings(**_checked(table, Settings))
         settings.waivers = {k: Waiver(value) for k, value in settings.waivers.items()}
+    except _UnknownKey as error:
+        raise GraderError(
+            f"{out / NAME} has the unknown setting {str(error)!r}, probably from a "
+            "newer version of the kit; update your kit, and keep the file"
+        ) from None
     except (GraderError, TypeError, ValueError, AttributeError):
         raise GraderError(
             f"cannot read {out / NAME}; restore it, or delete it and repeat the lab's "

@@ -72,6 +72,8 @@ class Plan:
     backend: Backend = Backend()
     # For a regrade, the result that each submission must match, by student file name.
     previous: Mapping[str, Result] = field(default_factory=dict)
+    # Additional reference files for individual results; see migrate_options.py.
+    exceptions: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     # Scores a grade with the instructor's decisions, for the progress lines.
     score: Callable[[Result], Breakdown] | None = None
 
@@ -187,9 +189,8 @@ class Grading:
         known = list(filter(None, map(load_lazily, (results.next_path(path), path))))
         try:
             slot_config = SlotConfig(self.options.confine, self.level, slot, self.work)
-            submission = read_submission(
-                task.source, self.lab, self.reference, slot_config
-            )
+            reference = {**self.plan.exceptions.get(student.file, {}), **self.reference}
+            submission = read_submission(task.source, self.lab, reference, slot_config)
         except OSError as error:
             fresh = self._blank(task, known)
             attempt = results.attempt(path, fresh, task.again)

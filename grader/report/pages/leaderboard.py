@@ -68,8 +68,10 @@ def _enrolled(lab_results: LabResults) -> set[str] | None:
     return set().union(*map(sections.identifiers, students))
 
 
-def _exclusion(entry: Entry, lab_results: LabResults) -> str:
+def _exclusion(row: Row, entry: Entry, lab_results: LabResults) -> str:
     """Returns the reason for not ranking a student, or "" if there is none."""
+    if row.is_test_student:
+        return "test student"
     if entry.adjustment.excused:
         return "excused"
     if entry.code_score == 0:
@@ -86,7 +88,7 @@ def eligible(course_results: Sequence[LabResults]) -> tuple[list[Row], list[str]
     for row in class_results.rows(course_results):
         entries = []
         for entry, lab_results, current in zip(row.entries, course_results, enrolled):
-            reason = _exclusion(entry, lab_results)
+            reason = _exclusion(row, entry, lab_results)
             if current and current.isdisjoint(sections.identifiers(row.student)):
                 reason = reason or "not on the newest roster"
             if not reason:
