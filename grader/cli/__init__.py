@@ -8,6 +8,7 @@ secret_guard    protects and replaces the course's secret, and detects its reuse
 download_check  checks which lab and track a download is for
 survey          infers which lab and track one submission is for
 grade           the grade command
+one_student     turns an emailed archive or file into a student's attempt
 stored_files    the regrade, test and extract commands
 collect         the collect command
 checkoffs       the checkoffs command

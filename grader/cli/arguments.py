@@ -18,7 +18,7 @@ from grader.legacy import lab_copies
 from grader.report import (
     class_results,
     columns,
-    lowered,
+    grade_changes,
     own_files,
     roster,
     roster_check,
@@ -146,7 +146,7 @@ def remember(
         # Record the grades and marks before anything that they depend on changes.
         grades = args.command in ("grade", "regrade")
         if setup.notices or grades or args.add or args.new_teams:
-            lowered.ensure_snapshot(args.course, setup.stored_lab, setup.out)
+            grade_changes.ensure_snapshot(args.course, setup.stored_lab, setup.out)
             stale_marks.record_folder(args.course, setup.stored_lab, setup.out)
         if given is not None:
             setup.notices += stored_roster.save(
@@ -173,7 +173,7 @@ def read(
     args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]
 ) -> Sequence[LabResults]:
     """Reads the results, records which work each new mark applies to, and reports any
-    grades that have dropped."""
+    grades that have changed."""
     found = class_results.CourseResults(
         class_results.read_lab(args.course, lab, out, args.zero_refused)
         for lab, out in targets
@@ -185,7 +185,7 @@ def read(
     found = stale_marks.withhold(found)
     for index, lab_results in enumerate(found):
         entries = [(row, row.entries[index]) for row in found.everybody]
-        for line in lowered.update(lab_results, entries):
+        for line in grade_changes.update(lab_results, entries):
             print(line, file=sys.stderr)
     return found
 

@@ -40,12 +40,13 @@ def collect(args: argparse.Namespace) -> int:
         raise GraderError("--keep-scores, --overwrite and --no-scale require --roster")
     if args.keep_scores and args.overwrite:
         raise GraderError("--keep-scores contradicts --overwrite; remove one of them")
+    is_merge = bool(args.add) and not args.roster
     if args.add:
         _merge(args)
     if args.export and args.export.platform == Platform.MOODLE and not args.lab:
         _select_lab(args)
     out, course_results = arguments.stored(args)
-    outdated.check_export(course_results, args.mixed_versions)
+    outdated.check_export(course_results, args.mixed_versions, is_merge)
     warnings = output.stale_warnings(args, course_results)
     for finding in attention.findings(course_results, accounted=True):
         print(finding.listing(), file=sys.stderr)

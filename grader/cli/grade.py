@@ -4,17 +4,24 @@ from __future__ import annotations
 
 import argparse
 import shlex
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from grader.cli import arguments, class_setup, installed, output, stored_options
+from grader.cli import (
+    arguments,
+    class_setup,
+    installed,
+    one_student,
+    output,
+    stored_options,
+)
 from grader.cli.arguments import FAILED
 from grader.cli.class_setup import Setup
 from grader.cli.download_check import Download
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED
-from grader.common.students import Source, person
+from grader.common.students import Source
 from grader.common.text import format_names
 from grader.legacy.migrate_names import with_stored_names
 from grader.legacy.migrate_options import reference_exceptions
@@ -22,11 +29,12 @@ from grader.report import adjustments, class_results, matching, stored_roster, t
 from grader.report.running_score import scorer
 from grader.run import scheduler, sharding
 from grader.run.progress import Tally, summary
-from grader.intake.find_submissions import find_submissions
+from grader.intake.find_submissions import FoundSubmissions, find_submissions
 from grader.intake.platforms import without_other_labs
 from grader.intake.repositories import with_known_authors
-from grader.results import shard_log, version
-from grader.results.folders import work_folder
+from grader.intake.single_submission import is_loose_file
+from grader.results import shard_log, unfinished, version
+from grader.results.folders import out_folder, work_folder
 from grader.results.reader import grades_in, results_in
 from labs.course.lab import Lab
 
@@ -46,28 +54,31 @@ def grade(args: argparse.Namespace) -> int:
     found = find_submissions(Path(args.submissions), bool(has_roster), author)
     with work_folder() as work:
         download = Download(found.sources, args, work)
-        if found.is_single and not args.force and download.lab() is None:
+        is_file = _is_by_hand(found) and is_loose_file(found.sources[0].path)
+        if found.is_single and not (args.force or is_file) and download.lab() is None:
             raise GraderError(
                 f"{args.submissions} does not look like one student's submission; if "
                 "it contains a whole class, unpack it and pass the folder"
             )
-        setups = _setups(download, args)
+        setups = _setups(download, args, is_file)
     labs = [setup.lab for setup in setups]
     out = class_results.folder(args.course, labs, args.out).resolve()
     targets = [(setup.lab, setup.out) for setup in setups]
     stored = (result for _, path in targets for result in results_in(path))
     found = replace(found, sources=with_known_authors(found.sources, stored))
-    if found.is_single and not (found.sources[0].receipt.platform or args.roster):
-        found = replace(found, sources=[_with_login(found.sources[0], *targets[0])])
     if share is not None and args.resume_shards:
         counts = [shard_log.shard_count(path) for _, path in targets]
         share = replace(share, of=max(share.of, *counts))
     arguments.remember(args, setups, [source.student for source in found.sources])
     print(f"Submissions: {found.description}", flush=True)
-    selected = _select(found.sources, targets, args)
+    queues = list(_sources(found, targets, args))
+    for (_, path), sources in zip(targets, queues) if share is None else ():
+        with out_folder(path):
+            unfinished.add(path, sources, Path(args.submissions))
+    named = bool(args.only) or found.is_single
     installed.build(args.course, labs, options)
     tallies = []
-    for lab, path in targets:
+    for (lab, path), sources in zip(targets, queues):
         plan = scheduler.Plan(
             lab=lab,
             submissions=Path(args.submissions),
@@ -79,15 +90,14 @@ def grade(args: argparse.Namespace) -> int:
             pytest_args=tuple(args.pytest_args),
             backend=args.backend,
             course=args.course,
+            named=named,
+            contested=one_student.contested(sources, lab, path) if named else {},
         )
-        sources = [without_other_labs(each, lab.id) for each in found.sources]
-        sources = with_stored_names(path, sources)
-        sources = teams.with_teams([sources[i] for i in selected], lab, path)
         if share is not None:
             tallies.append(_grade_shard(plan, sources, share, args))
         else:
             tallies.append(run(plan, sources, args))
-            if not args.only:
+            if not named:
                 shard_log.clear(path)
     status = FAILED if any(tally.ungraded for tally in tallies) else 0
     if share is not None:
@@ -110,29 +120,35 @@ def grade(args: argparse.Namespace) -> int:
     return status
 
 
-def _with_login(source: Source, lab: Lab, out: Path) -> Source:
-    """Names an individual submission after its author's login on the roster."""
-    roster, name = stored_roster.load(lab, out), source.student.name
-    if roster is None:
-        return source
-    people = matching.match([matching.Assignment([source.student], roster)])
-    author = next((p.student for p in people if p.lines and p.submissions), None)
-    if author is None:
-        raise GraderError(
-            f"{name!r} does not identify a student on the roster; add --only LOGIN, or "
-            "a current --roster"
-        )
-    known = author.login or author.email or author.id or name
-    return replace(source, student=person(known))
+def _sources(
+    found: FoundSubmissions,
+    targets: Sequence[tuple[Lab, Path]],
+    args: argparse.Namespace,
+) -> Iterator[list[Source]]:
+    """Yields the submissions to grade for each lab."""
+    selected = _select(found.sources, targets, args)
+    for lab, out in targets:
+        sources = [without_other_labs(each, lab.id) for each in found.sources]
+        sources = with_stored_names(out, sources)
+        if _is_by_hand(found):
+            alone = len(targets) == 1
+            sources = [one_student.as_attempt(sources[0], args.course, lab, out, alone)]
+        yield teams.with_teams([sources[i] for i in selected], lab, out)
+
+
+def _is_by_hand(found: FoundSubmissions) -> bool:
+    return found.is_single and not found.sources[0].receipt.platform
 
 
 def _has_grade(tally: Tally, setup: Setup) -> bool:
     return bool(tally.scores or tally.refused and setup.options.zero_refused)
 
 
-def _setups(download: Download, args: argparse.Namespace) -> list[Setup]:
-    """Returns the labs to grade, after checking that the download is for them."""
-    if not (args.course.is_implicit or args.lab):
+def _setups(download: Download, args: argparse.Namespace, is_file: bool) -> list[Setup]:
+    """Returns the labs to grade, after checking that the download is for them. A
+    single file is not checked, because later labs also use the files of earlier ones.
+    """
+    if not args.lab and (is_file or not args.course.is_implicit):
         lab = download.lab()
         if lab is None:
             raise GraderError(
@@ -148,7 +164,7 @@ def _setups(download: Download, args: argparse.Namespace) -> list[Setup]:
         setups.append(
             class_setup.resolve(kit, out.resolve(), args, everybody, download.editions)
         )
-    if not args.force:
+    if not (args.force or is_file):
         download.check(setups)
     return setups
 

@@ -62,9 +62,9 @@ def find_outdated(
 def stale_warnings(
     args: argparse.Namespace, course_results: Sequence[LabResults]
 ) -> list[str]:
-    """Returns warnings about missing shards, unused input and outdated results."""
+    """Returns warnings about unfinished runs, unused input and outdated results."""
     found = find_outdated(args, course_results)
-    warnings = attention.shard_warnings(course_results) + [
+    warnings = attention.unfinished_warnings(course_results) + [
         outdated.warning(old, old.lab_results.folder) for old in found if old.results
     ]
     warnings += attention.deadline_warnings(course_results)

@@ -567,8 +567,8 @@ def _add_mixed_versions(sub: argparse.ArgumentParser) -> None:
     sub.add_argument(
         "--mixed-versions",
         action="store_true",
-        help="export the grades even if the class was graded with different versions "
-        "of the tests or the grader",
+        help="export the grades even if grading is unfinished, or used different "
+        "versions of the tests or the grader",
     )
 
 

@@ -99,6 +99,8 @@ def guard_secret(course: Course, command: str) -> Iterator[None]:
             file=sys.stderr,
         )
     yield
+    if command not in (*NEED_SECRET, "collect"):
+        return  # new files in a marker's clone could block git pull
     with suppress(StoreError):  # an archived course may be read-only
         for lab in course.labs:
             if _is_graded(course, lab) and not _term_in(grades / USES / lab):

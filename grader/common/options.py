@@ -45,7 +45,7 @@ _FLAGS: dict[str, dict[str, Any]] = {
     "again": {
         "action": "store_true",
         "help": "regrade submissions that already have a grade; the old grade is kept "
-        "until the new one is complete",
+        "until the new one is complete. With --only, also makes this attempt count",
     },
     "sandbox": {
         "choices": ("auto", "full", "reduced", "none"),

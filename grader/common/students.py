@@ -101,6 +101,8 @@ class Source:
     receipt: Receipt = Receipt()
     # For a regrade, the content hash of each file. `path` is then the results folder.
     stored: Mapping[str, str] = field(default_factory=dict, hash=False)
+    # The name of the file or folder, if it was passed to grade on its own.
+    by_hand: str = ""
 
 
 # Matches names that end in a hash, as sanitized names do, and names that are reserved

@@ -46,7 +46,8 @@ def find_submissions(
     elif location.exists():
         raise GraderError(
             f"{location} is neither a folder of submissions nor a zip file; download "
-            "the submissions from your course platform again"
+            "the submissions from your course platform again. For one student, pass "
+            "an archive, a folder or a C file, and add --only LOGIN"
         )
     else:
         raise GraderError(

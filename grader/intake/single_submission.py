@@ -1,4 +1,4 @@
-"""Detects input that is a single student's archive or repository, not a class."""
+"""Detects input that is a single student's archive, folder or file, not a class."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from grader.common.errors import GraderError
 from grader.common.students import Source, composed, person
 from grader.intake import platforms, repositories
 from grader.intake.archives import archive_stem
-from grader.intake.file_names import lab_file_names
+from grader.intake.file_names import is_c_file, lab_file_names, student_name
 from grader.intake.items import Item, top_folder
 
 # Names of archives and folders that identify no student. The lookahead prevents
@@ -27,12 +27,12 @@ def _is_working_folder(folder: Item) -> bool:
     return {"labs", "starter", "Makefile"} <= {each.name for each in folder.children()}
 
 
-def _is_own_zip(folder: Item) -> bool:
+def _is_own_work(folder: Item) -> bool:
     items = folder.children()
     if len(items) == 1 and items[0].is_folder:
         inner = items[0]
         is_wrapper = _GENERIC.fullmatch(inner.name) or _is_working_folder(inner)
-        return bool(is_wrapper) and _is_own_zip(inner)
+        return bool(is_wrapper) and _is_own_work(inner)
     has_students = any(
         (each.is_folder or archive_stem(each.name)) and each.name != "puzzles"
         for each in items
@@ -41,25 +41,48 @@ def _is_own_zip(folder: Item) -> bool:
     return _is_working_folder(folder) or has_code and not has_students
 
 
+def _is_own_folder(folder: Item) -> bool:
+    """Returns whether a folder has a lab's files, and none that name a student."""
+    items = folder.children()
+    names = {each.name for each in items}
+    split = tuple(f"{name.removesuffix('.c')}_" for name in names & lab_file_names())
+    return _is_own_work(folder) and not any(
+        platforms.has_platform_name(each)
+        or (student_name(each.name) and not each.name.startswith(split))
+        for each in items
+    )
+
+
+def is_loose_file(path: Path) -> bool:
+    """Returns whether `path` is one of the files that make up a submission."""
+    is_known = is_c_file(path.name) or path.suffix in (".h", ".md")
+    return is_known and path.is_file()
+
+
 def find(location: Path, author: str) -> Source | None:
     """Returns the submission at `location`, or None if it may hold a whole class.
     Without an `author`, the submission must be named after its student."""
     path = location.resolve()
     item, name = Item(path.name, path, path.is_dir()), archive_stem(path.name)
     if item.is_folder:
-        if not _is_working_folder(item):
+        if _is_working_folder(item):
+            name = item.name
+        elif _is_own_folder(item):
+            name = ""
+        else:
             return None
-        name = item.name
+    elif is_loose_file(path):
+        name = ""
     elif not name or not path.is_file() or platforms.is_download(name):
         return None
     elif path.suffix.lower() == ".zip":
-        if not (zipfile.is_zipfile(path) and _is_own_zip(top_folder(path))):
+        if not (zipfile.is_zipfile(path) and _is_own_work(top_folder(path))):
             return None
     if not item.is_folder and (scheme := platforms.detect_scheme([item])):
         return scheme.read([item])[0]
     if author:
         return item.source(person(composed(author)))
-    if _GENERIC.fullmatch(name):
+    if not name or _GENERIC.fullmatch(name):
         raise GraderError(
             f"{location} is one student's submission, but its name does not identify "
             "the student; add --only LOGIN"

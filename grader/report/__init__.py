@@ -10,7 +10,8 @@ marks               reads the marks for written work and check-offs
 decision_files      combines the files of several markers
 stale_marks         finds marks whose basis has changed
 stray_files         finds files of marks that have the wrong name or place
-lowered             reports grades that have fallen since the previous command
+attempt_list        lists a student's attempts, and explains which one counts
+grade_changes       reports grades that have changed since the previous command
 waivers             drops a test or passes it for everybody
 stored_roster       stores the roster with the results
 teams               records in each result the team that submitted it
@@ -26,6 +27,7 @@ freshness           detects outdated gradebooks, import files and reports
 json_lines          reads and writes files that git can union-merge
 import_file         fills the grades into a platform's gradebook
 written_cells       remembers which gradebook cells the grader wrote
+cell_basis          explains why an exported cell changes
 gradescope_results  writes Gradescope's results.json
 junit               writes JUnit XML
 pages               writes HTML pages

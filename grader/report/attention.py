@@ -15,14 +15,14 @@ from grader.common.students import Platform
 from grader.common.text import MAX_NAMES, Advice, format_names, number
 from grader.legacy import editions
 from grader.legacy.migrate_names import is_anonymous
-from grader.report import class_results, decision_files, stale_marks
+from grader.report import attempt_list, class_results, decision_files, stale_marks
 from grader.report.accounting import ZEROED
 from grader.report.class_results import Entry, LabResults, Row
 from grader.report.directory import describe
 from grader.report.freshness import FEEDBACK_ZIP, IMPORT_FILE
 from grader.report.matching import looks_like_a_group
 from grader.report.roster_formats import FORMATS, format_of
-from grader.results import shard_log
+from grader.results import shard_log, unfinished
 from labs.course.lab import Lab
 
 NEW_TEAMS = "In another team on the latest roster"
@@ -109,6 +109,34 @@ def _group_finding(
         "A submission is shared only if it is named after the group. If they worked "
         "together, add the submission line to their sections in "
         f"{lab_results.adjustments.path}.",
+    )
+
+
+def _attempt_findings(entries: list[tuple[Row, Entry]]) -> Iterator[Finding]:
+    chosen, replaced, several = [], [], []
+    for row, entry in entries:
+        reason = attempt_list.reason(entry)
+        if reason == attempt_list.CHOSEN:
+            chosen.append((row, f"{attempt_list.source(entry)}; {_score(entry)}"))
+        elif reason == attempt_list.REPLACED:
+            replaced.append((row, f"{attempt_list.source(entry)}; {_score(entry)}"))
+        elif entry.others or entry.overruled:
+            because = f" counts, because {reason}" if reason else ""
+            several.append((row, _score(entry) + because))
+    how = "grade its files with --only STUDENT --again."
+    yield Finding(
+        "Graded on the attempt that you chose",
+        chosen,
+        f"It counts until they upload something new. To choose another attempt, {how}",
+    )
+    yield Finding(
+        "A new upload replaced the attempt that you chose",
+        replaced,
+        f"To confirm the new attempt or return to the old one, {how}",
+        needs_action=True,
+    )
+    yield Finding(
+        "Submitted under several names", several, "The overview lists their attempts."
     )
 
 
@@ -227,12 +255,7 @@ def _lab_findings(
         "This lab keeps the teams with which it was graded. If those were wrong, add "
         f"--lab {lab_results.lab.id} --new-teams to a command with --roster.",
     )
-    yield Finding(
-        "Submitted under several names",
-        [(row, _score(entry)) for row, entry, _ in submitted if entry.others],
-        "The latest submission counts. If the submission times are unknown, the "
-        "highest-scoring one counts.",
-    )
+    yield from _attempt_findings(entries)
     if lab_results.lab.earlier_packages or not lab_results.lab.in_course:
         yield _edition_finding(lab_results.lab, entries)
     no_total = "Students with a new answer have no total until you mark it. "
@@ -328,8 +351,26 @@ def findings(
     return [each for each in found if each.students]
 
 
-def shard_warnings(course_results: Sequence[LabResults]) -> list[str]:
-    return [
+def _waiting_submissions(course_results: Sequence[LabResults]) -> Iterator[str]:
+    for index, each in enumerate(course_results):
+        entries = (r.entries[index] for r in class_results.everybody(course_results))
+        decided = {
+            e.result.student.file
+            for e in entries
+            if e.result and (e.adjustment.excused or e.adjustment.score is not None)
+        }
+        waiting = [w for w in unfinished.load(each.folder) if w.file not in decided]
+        if waiting:
+            downloads = format_names(sorted({w.download for w in waiting}))
+            yield (
+                f"the grading of {each.lab.id} did not finish for "
+                f"{format_names(sorted({w.name for w in waiting}))}. Grade {downloads} "
+                f"again, or delete {each.folder / unfinished.NAME} to abandon that run"
+            )
+
+
+def unfinished_warnings(course_results: Sequence[LabResults]) -> list[str]:
+    return list(_waiting_submissions(course_results)) + [
         f"{each.lab.label} is incomplete, because these shards of "
         f"{shard_log.shard_count(each.folder)} have not finished grading the current "
         f"submissions: {','.join(map(str, missing))}. Run them again"

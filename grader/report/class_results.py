@@ -25,7 +25,7 @@ from grader.report.matching import Person
 from grader.report.roster import TEST_STUDENT, Roster
 from grader.report.stored_answers import answer_code, answers_of
 from grader.report.waivers import Waivers
-from grader.results import attempts, settings
+from grader.results import attempt_log, attempts, settings
 from grader.results.reader import everything, results_in, with_tests
 from grader.results.result import Measure, Result
 from grader.results.score import Breakdown, Decisions, Outcome, Scheme, breakdown
@@ -110,6 +110,7 @@ class Entry:
     # Equal for students who submitted together, and different for all others.
     team: str = ""
     marks: tuple[Mark, ...] = ()  # one for each table of marks that has points
+    overruled: tuple[Result, ...] = ()  # replaced by a `submission` line
 
     def with_tests(self) -> Entry:
         """Returns a copy with all tests in memory."""
@@ -211,6 +212,11 @@ class Entry:
         """Whether a submission is still waiting for a grade from the tests."""
         decided = self.code_score is not None or self.adjustment.excused
         return self.result is not None and not decided
+
+    @property
+    def is_chosen(self) -> bool:
+        """Whether the instructor chose the attempt that counts."""
+        return bool(self.result and attempt_log.current(self.result).chosen)
 
     @property
     def is_zeroed(self) -> bool:
@@ -419,20 +425,31 @@ def _zero(result: Result) -> Result:
     return replace(result, zero=True) if result.status == Status.REFUSED else result
 
 
-def _ranked(pairs: list[Pair], scheme: Scheme) -> list[Pair]:
-    """Sorts a student's results so that the one that counts comes last. That is the
-    latest attempt if the order is known, and otherwise the best one."""
-    if len(pairs) < 2:
-        return pairs
-    receipts = [result.receipt for result, _ in pairs]
-    known = all(
+def is_ordered(results: Sequence[Result]) -> bool:
+    """Returns whether one platform has recorded the order of these submissions."""
+    receipts = [result.receipt for result in results]
+    return all(
         attempts.order(r) and r.platform == receipts[0].platform for r in receipts
     )
 
-    def rank(pair: Pair) -> tuple[bool, float, float, str]:
+
+def _ranked(pairs: list[Pair], scheme: Scheme) -> list[Pair]:
+    """Sorts a student's results so that the one that counts comes last. That is the
+    chosen attempt or an upload that arrived after it. Without a choice, it is the
+    latest attempt if the order is known, and otherwise the best one."""
+    if len(pairs) < 2:
+        return pairs
+    results = [result for result, _ in pairs]
+    known = is_ordered(results)
+    grades = [each for each in results if each.status == Status.GRADED]
+    preferred = {each.student.file for each in attempt_log.preferred(grades)}
+
+    def rank(pair: Pair) -> tuple[bool, bool, float, float, str]:
         result = pair[0]
+        is_preferred = result.student.file in preferred
         order = attempts.order(result.receipt) if known else 0
-        return result.counts, order, Entry(scheme, result).score or 0, result.graded_at
+        score = Entry(scheme, result).score or 0
+        return result.counts, is_preferred, order, score, result.graded_at
 
     return sorted(pairs, key=rank)
 
@@ -456,6 +473,8 @@ def _entry(lab_results: LabResults, person: Person, index: int) -> Entry:
     late = lab_results.adjustments.is_late(adjustment, time, flagged)
     group = matching.team_of(result.student, roster, lines)
     entry = Entry(scheme, result, newer, others, adjustment, lines, late, group)
+    if own := person.overruled.get(index):
+        entry = replace(entry, overruled=tuple(lab_results.pairs[i][0] for i in own))
     return _with_marks(entry, lab_results, person, index)
 
 

@@ -34,6 +34,7 @@ def _state(entry: Entry, roster: Roster | None) -> str:
     who = [roster.students[line].key for line in entry.lines if roster], entry.team
     marks, notes = [mark.value for mark in entry.marks], entry.adjustment_notes
     notes += ["withheld"] * entry.adjustment.withhold + ["late"] * bool(entry.late)
+    notes += ["chosen"] * entry.is_chosen
     notes += [mark.answer for mark in entry.marks if mark.answer]
     if not (work or notes or entry.has_marks):
         return ""

@@ -17,8 +17,9 @@ from decimal import ROUND_HALF_UP, Decimal
 from grader.common.errors import GraderError
 from grader.common.students import Platform
 from grader.common.text import FORMULA_STARTS, format_names, number
-from grader.report import class_results, columns, roster_formats
+from grader.report import cell_basis, class_results, columns, roster_formats
 from grader.report.accounting import Reason, without_score
+from grader.report.cell_basis import Basis, Inputs
 from grader.report.class_results import Entry, LabResults, Row
 from grader.report.directory import Directory
 from grader.report.roster import (
@@ -93,6 +94,7 @@ class _Writer:
         self.format = roster_formats.format_of(roster.platform)
         self.filled = Filled(warnings=list(roster.warnings))
         self.listed: dict[str, list[str]] = {}  # the students named in each warning
+        self.lacking: dict[str, list[str]] = {}  # the missing files of each student
         self.forced = self.forced_lines()
         self.filled_columns: dict[int, Lab] = {}
 
@@ -204,16 +206,72 @@ class _Writer:
         step = Decimal(10) ** -self.decimals
         return number(float(Decimal(cell).quantize(step, ROUND_HALF_UP)))
 
+    def previous(self, line: int, index: int, written: WrittenCells) -> str:
+        """Returns the grader's value in a cell. For an empty cell, returns the last one
+        that was exported. Returns "" if there is no such value."""
+        history = written.values.get(self.roster.students[line].key, [])
+        old = _canonical(self.roster.rows[line][index])
+        if old.lower() not in self.format.ungraded:
+            history = [each for each in history if self.as_exported(each) == old]
+        return history[-1] if history else ""
+
+    def forget_other_column(
+        self, line: int, index: int, lab: Lab, name: str, written: WrittenCells
+    ) -> None:
+        """Forgets the values that were written before --column was corrected."""
+        key, header = self.roster.students[line].key, self.roster.header
+        titles = {each.column for each in written.bases.get(key, {}).values()}
+        for title in sorted(titles.intersection(header) - {header[index]}):
+            cell = _canonical(self.roster.rows[line][header.index(title)])
+            if cell in written.values.pop(key, []):
+                self.mention(f"clear the grades for {lab.id} from {title!r}", name)
+
+    def check_inputs(
+        self,
+        line: int,
+        row: Row,
+        previous: str,
+        new: Basis,
+        inputs: Inputs,
+        written: WrittenCells,
+    ) -> None:
+        """Notes any missing files that the cell's previous value came from."""
+        bases = written.bases.setdefault(self.roster.students[line].key, {})
+        old = bases.get(previous) or inputs.recovered(row, previous)
+        if old is None:
+            return
+        bases[previous] = old = old._replace(
+            accepted=old.accepted or line in self.forced
+        )
+        for path in () if old.accepted else inputs.missing(old, new):
+            self.lacking.setdefault(row.name, []).append(path)
+
+    def announce(
+        self, line: int, index: int, basis: Basis, name: str, written: WrittenCells
+    ) -> None:
+        """Explains why a cell's value differs from its previous one."""
+        key, new = self.roster.students[line].key, basis.value
+        old = self.previous(line, index, written)
+        shown = _canonical(self.roster.rows[line][index])
+        if old:
+            why = cell_basis.explain(written.basis(key, old), basis)
+        elif shown.lower() not in self.format.ungraded:
+            old, why = shown, "--overwrite"
+        if old not in ("", new):
+            warning = f"these grades were updated in {basis.column!r} ({why})"
+            self.mention(warning, f"{name} ({old} to {new})")
+
     def write(
-        self, line: int, index: int, new: str, name: str, written: WrittenCells
+        self, line: int, index: int, basis: Basis, name: str, written: WrittenCells
     ) -> Reason | None:
         """Fills in a cell, or returns the reason for leaving it unchanged."""
         key, cells = self.roster.students[line].key, self.roster.rows[line]
-        old, history = _canonical(cells[index]), written.get(key, [])
+        new, values = basis.value, written.values
+        old, history = _canonical(cells[index]), values.get(key, [])
         empty = old.lower() in self.format.ungraded
         ours = [each for each in history if self.as_exported(each) == old]
         if ours:
-            history = written[key] = history[history.index(ours[0]) :]
+            history = values[key] = history[history.index(ours[0]) :]
         current = set(ours or [old]) == {new}
         change = f"kept {cells[index].strip() or 'empty'}, graded {new}"
         locked = self.moodle and self.roster.cell(line, MOODLE_UNLOCKED).lower() == "no"
@@ -221,7 +279,7 @@ class _Writer:
             advice = "Remove the lock or override in Moodle's gradebook."
             return Reason("locked", advice, change)
         if not (empty or ours or line in self.forced):
-            written.pop(key, None)  # the instructor has taken over this cell
+            values.pop(key, None)  # the instructor has taken over this cell
             advice = (
                 "The grader did not write these values. To replace them, add "
                 f"--overwrite STUDENT or --overwrite {EVERYBODY}."
@@ -229,13 +287,13 @@ class _Writer:
             return None if current else Reason("kept", advice, change)
         if self.choices.keep_scores and not (empty or current):
             return Reason("kept because of --keep-scores", detail=change)
-        written[key] = [*(each for each in history if each != new), new]
+        self.announce(line, index, basis, name, written)
+        written.bases.setdefault(key, {})[new] = basis
+        values[key] = [*(each for each in history if each != new), new]
         has_status = cells[index] != without_status(cells[index])
         if not current or has_status or (line in self.forced and old != new):
             cells[index] = self.roster.number(new)
             self.filled.changed.add(line)
-            if not empty and not (current and has_status):
-                self.mention("these grades were updated", f"{name} ({old} to {new})")
         return None
 
     def skip(
@@ -260,7 +318,7 @@ class _Writer:
     ) -> None:
         lab, points = lab_results.lab, lab_results.points
         width = len(self.roster.header)
-        index = self.column(lab_results, used=bool(written))
+        index = self.column(lab_results, used=bool(written.values))
         scale = not self.options(lab).no_scale
         maximum = self.maximum(index)
         if not maximum and scale and len(self.roster.header) == width:
@@ -280,16 +338,22 @@ class _Writer:
         assert stored is not None
         # The stored copy starts with the same students, followed by other sections.
         exported = dict(zip(stored.students, self.roster.students))
+        inputs = Inputs(lab_results, self.roster.header[index], maximum, scale)
         for row, entry in entries:
             lines = [line for line in entry.lines if line in exported]
             new = self.new_value(entry, row.name, maximum) if lines else ""
             for line in lines:
+                own, basis = exported[line], inputs.basis(entry, new)
+                self.forget_other_column(own, index, lab, row.name, written)
+                previous = self.previous(own, index, written)
+                if previous not in ("", new):
+                    self.check_inputs(own, row, previous, basis, inputs, written)
                 reason: Reason | None
                 if new:
-                    reason = self.write(exported[line], index, new, row.name, written)
+                    reason = self.write(own, index, basis, row.name, written)
                 else:
-                    cell = self.roster.rows[exported[line]][index]
-                    history = written.get(stored.students[line].key, [])
+                    cell = self.roster.rows[own][index]
+                    history = written.values.get(stored.students[line].key, [])
                     reason = self.skip(row, entry, stored, cell, history)
                 if reason is None:
                     self.filled.written += 1
@@ -357,6 +421,14 @@ def fill(
     for index, lab_results in enumerate(course_results):
         entries = [(row, row.entries[index]) for row in rows]
         writer.fill_lab(lab_results, entries, written[lab_results.lab.id])
+    if writer.lacking:
+        paths = sorted({path for own in writer.lacking.values() for path in own})
+        raise GraderError(
+            f"the exported grades of {format_names(writer.lacking)} came from files "
+            f"that this copy of the folder lacks: {format_names(paths)}. Nothing was "
+            "exported. Ask whoever ran collect to add and commit them. If you removed "
+            f"them on purpose, add --overwrite STUDENT or --overwrite {EVERYBODY}"
+        )
     writer.escape_names()
     if writer.moodle:
         writer.trim_worksheet()

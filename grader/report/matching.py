@@ -50,6 +50,8 @@ class Person:
     records: list[Student] = field(default_factory=list)  # those from rosters first
     lines: dict[int, list[int]] = field(default_factory=dict)  # rows of the roster
     submissions: dict[int, list[int]] = field(default_factory=dict)  # indexes
+    # The own submissions that a `submission` line has replaced.
+    overruled: dict[int, list[int]] = field(default_factory=dict)
     adjustments: dict[int, Adjustment] = field(default_factory=dict)
     # Also keyed by table, and then by the code of the marked answer, which may be "".
     marks: dict[tuple[int, str], dict[str, Line]] = field(default_factory=dict)
@@ -456,6 +458,8 @@ def _apply_adjustments(
     if assignment.roster is not None:
         _release(people, index, {each for own in claims.values() for each in own})
     for person, positions in claims.items():
+        own = person.submissions.get(index, [])
+        person.overruled[index] = [each for each in own if each not in positions]
         person.submissions[index] = positions
 
 

@@ -7,7 +7,7 @@ from grader.common.errors import GraderError
 from grader.common.text import counted, format_names
 from grader.report import decision_files, stale_marks
 from grader.report.marks import POINTS
-from grader.results import attempts, file_store, seeds, shard_log
+from grader.results import attempt_log, attempts, file_store, seeds, shard_log
 from grader.results.folders import out_folder
 from grader.results.reader import grades_in
 from grader.results.result import HISTORY_MAX, Attempt, Result, load, next_path
@@ -20,7 +20,11 @@ def _in_order(path: Path) -> list[Result]:
 
 
 def _is_newer(theirs: Result, ours: Result) -> bool:
-    """The later attempt wins, even if it was graded first."""
+    """Without a choice, the later attempt wins, even if it was graded first."""
+    if attempt_log.prevails(ours, theirs):
+        return False
+    if attempt_log.prevails(theirs, ours):
+        return True
     older, newer = attempts.is_older(theirs, ours), attempts.is_older(ours, theirs)
     return newer if older != newer else theirs.graded_at > ours.graded_at
 
@@ -41,6 +45,8 @@ def _add(path: Path, theirs: Path) -> bool:
         grade = ours[0] if ours and ours[0].counts else None
         if grade is not None and grade.summary() not in result.history:
             result.history = [*result.history, grade.summary()][-HISTORY_MAX:]
+        if ours:
+            attempt_log.absorb(result, ours[0])
         Attempt(path, result, grade is not None).save()
         changed = True
     return changed

@@ -12,7 +12,7 @@ from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import COMMAND, INSTALLED
 from grader.common.text import Advice
-from grader.report import class_results
+from grader.report import attention, class_results
 from grader.report.class_results import LabResults
 from grader.results import seeds, version
 from grader.results.result import Result
@@ -139,9 +139,18 @@ def _is_partly_regraded(lab_results: LabResults) -> bool:
     return len(versions) > 1 and version.grader_version() in dict(versions)
 
 
-def check_export(course_results: Sequence[LabResults], mixed_versions: bool) -> None:
+def check_export(
+    course_results: Sequence[LabResults], mixed_versions: bool, is_merge: bool = False
+) -> None:
     """Refuses to export if the points have changed since grading. Unless
-    `mixed_versions` is set, also refuses a class that is only partly regraded."""
+    `mixed_versions` is set, also refuses a class that is only partly graded or
+    regraded. With `is_merge`, more shards may follow, so grading may be unfinished."""
+    found = attention.unfinished_warnings(course_results)
+    if found and not (mixed_versions or is_merge):
+        raise GraderError(
+            f"{'; '.join(found)}. Nothing was exported. To export the grades as they "
+            "are, add --mixed-versions"
+        )
     for each in course_results:
         flags = class_results.flags(each.course, [each.lab], each.folder)
         regrade = shlex.join([*COMMAND, "regrade", *flags])

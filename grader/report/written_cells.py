@@ -3,20 +3,36 @@
 A cell may be overwritten only if the grader wrote its current value. An import file may
 never be imported, so a value is remembered until an export shows a later one. It is
 then forgotten, because the instructor may restore it by hand.
+
+The basis of each value is in the same file, so that the two are committed together. Its
+lines have the same shape as the others, so earlier releases preserve them.
 """
 
 from __future__ import annotations
 
+import json
+from dataclasses import dataclass, field
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.report import json_lines
+from grader.report import cell_basis, json_lines
+from grader.report.cell_basis import Basis
 from grader.results.result import read_json
 
 NAME = "written.jsonl"
 LEGACY_NAME = "written.json"
+BASIS = "basis of "  # the prefix of a key
 
-WrittenCells = dict[str, list[str]]  # the values for each Student.key, oldest first
+
+@dataclass
+class WrittenCells:
+    """Both tables are keyed by Student.key."""
+
+    values: dict[str, list[str]] = field(default_factory=dict)  # oldest first
+    bases: dict[str, dict[str, Basis]] = field(default_factory=dict)  # then by value
+
+    def basis(self, key: str, value: str) -> Basis | None:
+        return self.bases.get(key, {}).get(value)
 
 
 def load(out: Path) -> WrittenCells:
@@ -25,10 +41,15 @@ def load(out: Path) -> WrittenCells:
         legacy = read_json(path) or {}
         cells = {key: list(cell["written"]) for key, cell in legacy.items()}
         path = out / NAME
+        written = WrittenCells(cells)
         for key, values in json_lines.read(path):  # a merge may repeat a key
-            cells.setdefault(key, []).extend(map(str, values))
-        return cells
-    except (GraderError, KeyError, TypeError, ValueError):
+            if key.startswith(BASIS):
+                bases = {each.value: each for each in map(cell_basis.parse, values)}
+                written.bases.setdefault(key.removeprefix(BASIS), {}).update(bases)
+            else:
+                cells.setdefault(key, []).extend(map(str, values))
+        return written
+    except (GraderError, AttributeError, KeyError, TypeError, ValueError):
         raise GraderError(
             f"cannot read {path}; delete it, and use --overwrite to replace "
             "grades that you have already imported"
@@ -36,5 +57,9 @@ def load(out: Path) -> WrittenCells:
 
 
 def save(out: Path, written: WrittenCells) -> None:
-    json_lines.write(out / NAME, written.items())
+    lines = dict(written.values)
+    for key, values in written.values.items():
+        bases = filter(None, (written.basis(key, value) for value in values))
+        lines[BASIS + key] = [json.dumps(each) for each in bases]
+    json_lines.write(out / NAME, lines.items())
     (out / LEGACY_NAME).unlink(missing_ok=True)

@@ -4,6 +4,8 @@ statuses    enums for verdicts, kinds, statuses and faults
 score       turns verdicts, points and decisions into a score
 result      the JSON format, and atomic updates of a result file
 attempts    orders the attempts of one student
+attempt_log lists those attempts, and stores the instructor's choice
+unfinished  records the submissions that a run has not graded yet
 reader      reads all results in a folder
 file_store  stores submitted files by content hash
 settings    the choices that are remembered for a class, such as waivers

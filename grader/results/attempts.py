@@ -36,20 +36,20 @@ def fingerprint(submission: Submission) -> str:
     return f"{code[:12]}/{sha256(b''.join(written)).hexdigest()[:12]}"
 
 
-def _seen(result: Result) -> list[str]:
+def seen(result: Result) -> list[str]:
     """Results of earlier releases have only the CODE part of each fingerprint."""
     hashes = [*(each["submission"] for each in result.history), result.submission]
     return result.attempts or [each[:12] for each in hashes]
 
 
-def _is_same(one: str, other: str) -> bool:
+def is_same(one: str, other: str) -> bool:
     return bool(one and other) and (one.startswith(other) or other.startswith(one))
 
 
 def extended(previous: Result | None, attempt: str) -> list[str]:
     """Returns the fingerprints of a result that replaces `previous`."""
-    earlier = _seen(previous) if previous else []
-    return [*(each for each in earlier if not _is_same(each, attempt)), attempt]
+    earlier = seen(previous) if previous else []
+    return [*(each for each in earlier if not is_same(each, attempt)), attempt]
 
 
 def with_location(receipt: Receipt, download: Path) -> Receipt:
@@ -74,13 +74,13 @@ def is_older(one: Result, other: Result) -> bool:
     if first and second and one.receipt.platform == other.receipt.platform:
         if first != second:
             return first < second
-    attempt, (*earlier, latest) = _seen(one)[-1], _seen(other)
-    if _is_same(attempt, latest):
+    attempt, (*earlier, latest) = seen(one)[-1], seen(other)
+    if is_same(attempt, latest):
         return False
     if one.receipt.zipped and one.receipt.file_time > other.receipt.file_time > "":
         return False
     has_older_files = "" < one.receipt.file_time < other.receipt.file_time
-    return has_older_files or any(_is_same(attempt, each) for each in earlier)
+    return has_older_files or any(is_same(attempt, each) for each in earlier)
 
 
 def has_several_answers(result: Result) -> bool:

@@ -33,7 +33,7 @@ from grader.results.score import (
     Scheme,
     breakdown,
 )
-from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
+from grader.results.statuses import BuildStatus, Chosen, Fault, Kind, Status, Verdict
 from labs.course.history import FIRST
 from labs.course.lab import Lab
 
@@ -66,6 +66,7 @@ METADATA_FIELDS = (
     "folder",
     "receipt",
     "attempts",
+    "attempt_log",
     "stored",
     "answers",
     "attachments",
@@ -141,6 +142,22 @@ class Need:
         return self.whose == "own" and bool(self.why)
 
 
+@dataclass(frozen=True)
+class LogEntry:
+    """One of a student's attempts; see attempt_log.py."""
+
+    fingerprint: str
+    submission: str  # a prefix of Result.submission
+    source: str  # a description for the instructor
+    since: float  # the Unix time at which this attempt last became the current one
+    order: float = 0  # see attempts.order()
+    file_time: str = ""
+    by_hand: bool = False  # it was passed to grade on its own, not in a download
+    chosen: Chosen = Chosen.NO
+    # For a choice, the highest order in the student's results under any name.
+    horizon: float = 0
+
+
 @dataclass
 class Result:
     lab: str
@@ -169,6 +186,7 @@ class Result:
     receipt: Receipt = Receipt()
     # The fingerprints of the attempts so far, ending with this one (see attempts.py).
     attempts: list[str] = field(default_factory=list)
+    attempt_log: list[LogEntry] = field(default_factory=list)
     # The content hash of each submitted file, by name (see file_store.py).
     stored: dict[str, str] = field(default_factory=dict)
     answers: str = ""  # the content hash of answers.md, if there is one
@@ -288,6 +306,7 @@ class Result:
             *((table["student"], key) for key in ("canvas", "participant", "group")),
             (table, "receipt"),
             (table, "attempts"),
+            (table, "attempt_log"),
             (table, "stored"),
             (table, "answers"),
             (table, "attachments"),
@@ -332,6 +351,7 @@ class Result:
             "folder",
             "receipt",
             "attempts",
+            "attempt_log",
             "stored",
             "answers",
             "attachments",
@@ -382,6 +402,15 @@ def _parse_receipt(table: dict[str, Any]) -> Receipt:
     return replace(receipt, platform=platform, members=tuple(receipt.members))
 
 
+def _parse_log_entry(table: dict[str, Any]) -> LogEntry:
+    entry = LogEntry(**table)
+    texts = entry.fingerprint, entry.submission, entry.source, entry.file_time
+    numbers = {type(entry.since), type(entry.order), type(entry.horizon)}
+    if set(map(type, texts)) != {str} or not numbers <= {int, float}:
+        raise TypeError("a value in attempt_log has the wrong type")
+    return replace(entry, chosen=Chosen.lenient(entry.chosen))
+
+
 def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
     try:
         if table["schema"] != SCHEMA:
@@ -415,6 +444,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             folder=str(table.get("folder", "")),
             receipt=_parse_receipt(table.get("receipt", {})),
             attempts=list(map(str, table.get("attempts", []))),
+            attempt_log=list(map(_parse_log_entry, table.get("attempt_log", []))),
             stored={name: str(sha) for name, sha in table.get("stored", {}).items()},
             answers=str(table.get("answers", "")),
             attachments={k: str(v) for k, v in table.get("attachments", {}).items()},
@@ -524,8 +554,8 @@ def graded(path: Path, fresh: Result) -> Result | None:
     if current is None or not current.counts or current.key != fresh.key:
         return None
     attempt = load(next_path(path))
-    if attempt is not None and attempt.status == Status.REFUSED:
-        # The student has reverted to the graded submission, so drop the refusal.
+    if attempt is not None and attempt.submission != fresh.submission:
+        # The graded submission is current again, so drop the attempt without a grade.
         next_path(path).unlink(missing_ok=True)
         return current
     return None if attempt is not None and attempt.key == fresh.key else current

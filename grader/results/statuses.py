@@ -68,3 +68,11 @@ class Fault(StringEnum):
     EXTERNAL = "external"
     MACHINE = "machine"  # known-good files fail too; see run/known_good.py
     KIT = "kit"  # any other cause
+
+
+class Chosen(StringEnum):
+    """Whether, and for whom, the instructor chose an attempt."""
+
+    NO = ""
+    FOR_CLASS = "class"  # with --again for a whole download
+    FOR_STUDENT = "student"

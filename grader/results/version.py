@@ -38,11 +38,13 @@ _NOT_HASHED = (
     "legacy/migrate_points.py",
     "legacy/old_starters.py",
     "packaging/",
+    "results/attempt_log.py",
     "results/attempts.py",
     "results/folders.py",
     "results/reader.py",
     "results/settings.py",
     "results/shard_log.py",
+    "results/unfinished.py",
     "tests/",
 )
 # Modules of labs/course/ that can change a grade. They define the default limits, and

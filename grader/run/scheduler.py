@@ -37,14 +37,14 @@ from grader.run.job import BLAME_SHARE, Job
 from grader.run.progress import Tally, format_score, remark
 from grader.run.sharding import StudentLocks
 from grader.intake import repositories
-from grader.results import attempts, file_store
+from grader.results import attempt_log, attempts, file_store
 from grader.results import result as results
-from grader.results import seeds, version
+from grader.results import seeds, unfinished, version
 from grader.results.folders import out_folder, work_folder
 from grader.results.reader import load_lazily, with_tests
 from grader.results.result import STARTER, Result
 from grader.results.score import Breakdown, Scheme, breakdown
-from grader.results.statuses import Fault, Status
+from grader.results.statuses import Chosen, Fault, Status
 from grader.sandbox.slot import Level, SlotConfig
 from labs.course.course_file import Course
 from labs.course.lab import ROOT, SUITES, Lab
@@ -72,6 +72,9 @@ class Plan:
     backend: Backend = Backend()
     # For a regrade, the result that each submission must match, by student file name.
     previous: Mapping[str, Result] = field(default_factory=dict)
+    named: bool = False  # the instructor selected the students with --only
+    # The results that need a stored choice to count, each with its LogEntry.horizon.
+    contested: Mapping[str, float] = field(default_factory=dict)
     # Additional reference files for individual results; see migrate_options.py.
     exceptions: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     # Scores a grade with the instructor's decisions, for the progress lines.
@@ -107,6 +110,7 @@ class Grading:
         self.queue: deque[Task] = deque()
         self.deferred: deque[Task] = deque()
         self.tally = Tally()
+        self.settled: list[Source] = []  # the submissions that need no further run
         self.total = self.width = 0
         self.error: GraderError | None = None
         self.machine_faults = 0  # the number of consecutive jobs that reported one
@@ -206,7 +210,17 @@ class Grading:
             self._skip(task, self.tally.absent, "no files for this lab")
             return
         fresh = self._blank(task, known, submission)
-        if self._is_superseded(fresh, known):
+        if task.source.by_hand and known and submission.refusal is not None:
+            self.settled.append(task.source)
+            raise GraderError(
+                f"{self.plan.submissions} was refused, so nothing has changed for "
+                f"{one_line(student.name)}: {one_line(submission.refusal, 600)}"
+            )
+        if not self._log_attempt(task.source, fresh, known, submission):
+            note = " The attempt that you chose still counts."
+            self._finished(task, with_tests(known[-1]), started, True, note)
+            return
+        if not task.source.by_hand and self._is_superseded(fresh, known):
             self.tally.superseded.append(student.name)
             note = " A later attempt is already graded; use --again to replace it."
             self._finished(task, with_tests(known[-1]), started, True, note)
@@ -233,6 +247,26 @@ class Grading:
         else:
             parked = self._run(task, slot_config, path, submission, fresh)
             self._finish_or_requeue(task, path, fresh, started, parked)
+
+    def _log_attempt(
+        self, source: Source, fresh: Result, known: list[Result], submission: Submission
+    ) -> bool:
+        """Adds the attempt to the log of `fresh`. Returns False instead if the
+        instructor has chosen another one."""
+        if self.plan.previous:
+            return True  # a regrade is not an attempt
+        request = Chosen.FOR_CLASS if self.options.again else Chosen.NO
+        entry, force = attempt_log.entry_for(fresh, source.by_hand), False
+        if source.by_hand or request and self.plan.named:
+            horizon = self.plan.contested.get(source.student.file)
+            request, force = Chosen.FOR_STUDENT, horizon is not None
+            entry = replace(entry, horizon=horizon or 0)
+        if attempt_log.is_overruled(entry, known, request):
+            return False
+        if submission.refusal is not None:
+            request = Chosen.NO
+        attempt_log.record(fresh, entry, known[0] if known else None, request, force)
+        return True
 
     def _is_superseded(self, fresh: Result, known: list[Result]) -> bool:
         """Returns whether work from a later attempt is stored. That happens when an old
@@ -283,9 +317,17 @@ class Grading:
         if task.source.stored:
             return results.with_metadata(fresh, self.plan.previous[fresh.student.file])
         fresh.folder = self.folder
-        receipt = repositories.receipt_of(task.source)
-        fresh.receipt = attempts.with_location(receipt, self.plan.submissions)
         latest = known[0] if known else None
+        if task.source.by_hand and latest:
+            # A correction keeps the time and team of the upload that it replaces.
+            feedback = latest.receipt.feedback
+            fresh.receipt = replace(
+                known[-1].receipt, text_only=False, commit="", feedback=feedback
+            )
+        else:
+            receipt = repositories.receipt_of(task.source)
+            fresh.receipt = attempts.with_location(receipt, self.plan.submissions)
+        fresh.attempt_log = latest.attempt_log if latest else []
         fresh.attempts = latest.attempts if latest else []
         if submission is not None:
             fresh.attempts = attempts.extended(latest, attempts.fingerprint(submission))
@@ -388,6 +430,7 @@ class Grading:
         """Reports a submission that gets no result, and adds its name to `names`."""
         with self.lock:
             self.tally.done += 1
+            self.settled.append(task.source)
             names.append(task.source.student.name)
             report_progress(self._line(task.source.student.name, "-", why))
 
@@ -411,6 +454,8 @@ class Grading:
             tally = self.tally
             tally.done += 1
             tally.results[outcome.student.file] = outcome
+            if outcome.complete:
+                self.settled.append(task.source)
             if skipped:
                 tally.skipped += 1
             else:
@@ -469,8 +514,12 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
             plan.out,
             *([] if plan.course.is_implicit else [plan.course.folder]),
         ]
-        with plan.backend.hide(level, secrets):
-            return grading.run(sources)
+        try:
+            with plan.backend.hide(level, secrets):
+                return grading.run(sources)
+        finally:
+            if not plan.previous:
+                unfinished.remove(plan.out, grading.settled, plan.submissions)
 
 
 def default_jobs() -> int:

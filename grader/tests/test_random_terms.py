@@ -1,8 +1,10 @@
 """Plays random terms, and compares every exported cell with an independent model.
 
-In the model, a cell depends only on the lab's own teams, the latest attempt that any
-graded download had, and the mark that was given to that attempt's answer. Options are
-given only once, and the kit is updated during the term.
+In the model, a cell depends only on the lab's own teams, the attempt that counts, and
+the mark that was given to that attempt's answer. The latest upload in any graded
+download counts, unless the instructor has since chosen another attempt. Every change of
+a cell must be announced with its reason. Options are given only once, the kit is
+updated, grading is interrupted, and a colleague works in a second copy of the folder.
 TERMS=50 plays more terms on each platform.
 """
 
@@ -12,7 +14,9 @@ import json
 import os
 import random
 import re
+import shutil
 import tomllib
+from contextlib import chdir
 from dataclasses import dataclass, field
 from fractions import Fraction
 from pathlib import Path
@@ -21,6 +25,7 @@ from typing import Any, NamedTuple
 import pytest
 
 from grader.tests import test_course_folder
+from grader.tests.test_attempts import interrupted
 from grader.tests.test_course_folder import edit
 from tests.support import write_files
 
@@ -43,7 +48,10 @@ class Model:
 
     authors: list[str]  # by student
     points: dict[str, Fraction]
-    graded: dict[str, Attempt] = field(default_factory=dict)
+    graded: dict[str, Attempt] = field(default_factory=dict)  # the ones that count
+    latest: dict[str, int] = field(default_factory=dict)  # the last upload's serial
+    cells: dict[int, str] = field(default_factory=dict)  # on the platform
+    bases: dict[int, dict[str, object]] = field(default_factory=dict)  # of those cells
     marks: dict[str, int] = field(default_factory=dict)  # by answer
     bonuses: dict[int, int] = field(default_factory=dict)
     is_scaled: bool = True
@@ -51,7 +59,18 @@ class Model:
 
     def grade(self, download):
         for author, attempt in download.items():
-            self.graded[author] = max(attempt, self.graded.get(author, attempt))
+            if attempt.serial > self.latest.get(author, 0):
+                self.graded[author], self.latest[author] = attempt, attempt.serial
+
+    def basis(self, student):
+        """Returns a cell's inputs, keyed by the word that announces their change."""
+        attempt = self.graded[self.authors[student]]
+        return {
+            "another": attempt.serial,
+            "points": sum(self.points.values()),
+            "bonus": self.bonuses.get(student),
+            "marks": self.marks.get(attempt.answer),
+        }
 
     def code(self, student):
         attempt = self.graded.get(self.authors[student])
@@ -78,7 +97,7 @@ class Term:
         self.submitted: dict[int, dict[str, Attempt]] = {lab: {} for lab in FILES}
         self.downloads: dict[int, list[Any]] = {lab: [] for lab in FILES}
         self.unsent = []  # the marks that are still in the markers' clones
-        self.marked = set()
+        self.marked, self.corrections = set(), 0
         self.once = []  # options for the next grade command only
 
     def export(self, lab):
@@ -101,6 +120,7 @@ class Term:
         lines = [header.format(title=f"Homework {lab + 3}")]
         for n, (name, login, team) in enumerate(zip(NAMES, self.logins, self.teams)):
             lines.append(row.format(lab=lab, n=n, name=name, login=login, team=team))
+            lines[-1] += self.models[lab].cells.get(n, "")
         Path("../export.csv").write_text("\n".join(lines))
         return f"--lab=lab{lab}", "--roster=../export.csv"
 
@@ -157,16 +177,72 @@ class Term:
         if self.random.random() < 0.5:
             self.grade(lab, -1)
 
-    def grade(self, lab, first=0):
+    def grade(self, lab, first=0, interrupt=False):
         model = self.models[lab]
         folder, attempts = self.random.choice(self.downloads[lab][first:])
         before = list(map(model.code, STUDENTS))
-        output = self.run("grade", folder, *self.export(lab), "--no-report", *self.once)
+        command = "grade", folder, *self.export(lab), "--no-report", *self.once
+        if interrupt:
+            with interrupted(after=self.random.randrange(len(attempts))):
+                self.run(*command, "--jobs=1", status=2)
+            assert "did not finish" in self.run("collect", *self.export(lab), status=2)
+        output = self.run(*command)
         self.once = []
         model.grade(attempts)
-        for student in STUDENTS if not model.marks else ():
+        for student in STUDENTS if not (model.marks or interrupt) else ():
             fell = bool(before[student] and model.code(student) < before[student])
             assert fell == bool(re.search(f"Lowered.*{NAMES[student]}", output)), output
+
+    def interrupt(self, lab):
+        self.grade(lab, -1, interrupt=True)
+
+    def choose(self, lab):
+        """The instructor selects a student's attempt in any download."""
+        model = self.models[lab]
+        folder, attempts = self.random.choice(self.downloads[lab])
+        author = self.random.choice(sorted(attempts))
+        only = f"--only={self.logins[model.authors.index(author)]}"
+        self.run("grade", folder, *self.export(lab), "--no-report", only, "--again")
+        model.grade({author: attempts[author]})
+        model.graded[author] = attempts[author]
+
+    def correct(self, lab):
+        """A correction arrives as a file, an archive or an edited extract folder."""
+        model, self.serial = self.models[lab], self.serial + 1
+        student = self.random.choice([n for n in STUDENTS if model.code(n)])
+        author, login = model.authors[student], self.logins[student]
+        folder, failed = f"../fix{self.serial}", self.random.choice(
+            sorted(model.points)
+        )
+        self.run(
+            "extract", f"Sam {NAMES[student]}", f"--lab=lab{lab}", f"--to={folder}"
+        )
+        file = Path(folder, FILES[lab][0])
+        file.write_text(f"{failed} race\nint v{self.serial};")
+        self.corrections += 1
+        forms = file, folder, shutil.make_archive(folder, "zip", folder)
+        path = forms[self.corrections % len(forms)]
+        self.run("grade", path, f"--only={login}", *self.export(lab), "--no-report")
+        old = model.graded[author]
+        model.graded[author] = old._replace(serial=self.serial, failed=failed)
+
+    def colleague(self, lab):
+        """A colleague changes and exports grades, and at first shares only one file."""
+        self.collect(lab)
+        model, local = self.models[lab], shutil.ignore_patterns(".local")
+        before, copy = dict(model.cells), shutil.copytree(".", "../copy", ignore=local)
+        with chdir(copy):
+            actions: list[Any] = [self.correct, self.choose, self.deduct]
+            self.random.choice(actions)(lab)
+            self.collect(lab)
+        shutil.copy(f"{copy}/grades/lab{lab}/written.jsonl", f"grades/lab{lab}")
+        if model.cells != before:
+            assert "lacks" in self.run("collect", *self.export(lab), status=2)
+        if self.random.random() < 0.5:
+            self.collect(lab, f"--add={copy}")
+        else:
+            shutil.copytree(copy, ".", ignore=local, dirs_exist_ok=True)
+        shutil.rmtree(copy)
 
     def mark(self, lab):
         """A marker fills in the block from answers.html, but does not send it yet."""
@@ -195,13 +271,18 @@ class Term:
         if self.platform == "Canvas":
             self.teams = self.random.sample(self.teams, len(self.teams))
 
-    def rename(self, lab):
-        """A student gets a bonus under one login, and then gets a new login."""
+    def deduct(self, lab, name=""):
         student, bonuses = self.random.choice(STUDENTS), self.models[lab].bonuses
+        name = name or f"marks/{student}.toml"
         if student not in bonuses:
-            with open(f"grades/lab{lab}/adjustments.toml", "a") as file:
+            with open(f"grades/lab{lab}/{name}", "a") as file:
                 file.write(f"[{self.logins[student]}]\nbonus = -7\n")
             bonuses[student] = -7
+        return student
+
+    def rename(self, lab):
+        """A student gets a bonus under one login, and then gets a new login."""
+        student = self.deduct(lab, "adjustments.toml")
         self.logins[student] += "x"
         self.collect(lab)
 
@@ -238,9 +319,26 @@ class Term:
         column = header.index("Grade") if self.platform == "Moodle" else -1
         for student, name in enumerate(NAMES):
             cell = next((row[column] for row in rows if name in str(row)), "")
-            expected = self.models[lab].cell(student)
-            assert (Fraction(cell) if cell else None) == expected, output
-            assert cell or name in output
+            model = self.models[lab]
+            old, expected = model.cells.get(student, ""), model.cell(student)
+            cell = cell or old  # Moodle's file omits unchanged rows
+            if expected is None:
+                assert cell == old and name in output
+                continue
+            assert Fraction(cell) == expected, output
+            found = re.findall(
+                rf"updated in '.*' \((.*?)\): .*{name}[^(]*\((.*?)\)", output
+            )
+            assert bool(found) == (old not in ("", cell)), output
+            basis = model.basis(student)
+            for why, change in found:
+                changed = {k for k in basis if basis[k] != model.bases[student][k]}
+                assert change == f"{old} to {cell}"
+                assert all(word in why for word in changed), output
+                assert all(
+                    w in changed for w in ("bonus", "points") if w in why
+                ), output
+            model.cells[student], model.bases[student] = cell, basis
 
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("TERMS", 1))))
@@ -249,7 +347,8 @@ def test_every_exported_cell_matches_the_model(run, fall, platform, seed):
     term = Term(run, platform, seed)
     common: list[Any] = [term.submit, term.grade, term.mark, term.pull, term.collect]
     actions = 3 * common + [term.change_teams, term.rename, term.regrade]
-    actions.append(term.update_kit)
+    actions += [term.update_kit, term.interrupt, term.colleague]
+    actions += 2 * [term.choose, term.correct]
     for lab in FILES:
         term.start(lab)
         for action in term.random.sample(actions, len(actions)):

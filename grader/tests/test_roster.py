@@ -13,6 +13,7 @@ from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.report import attention, import_file, roster
 from grader.report.class_results import LabResults
+from grader.report.written_cells import WrittenCells
 from grader.results.result import Result
 from grader.results.settings import StoredOptions
 from grader.results.statuses import Status
@@ -55,7 +56,7 @@ def filled(
     column = [choices.pop("column")] if "column" in choices else []
     stored = StoredOptions(column=column, no_scale=not choices.pop("scale", True))
     options = import_file.Choices(dict(lab1=stored), **choices)
-    return import_file.fill(lab.roster, [lab], options, {course.lab.id: {}})
+    return import_file.fill(lab.roster, [lab], options, {course.lab.id: WrittenCells()})
 
 
 def cells(text: str, delimiter: str = ",") -> list[list[str]]:
@@ -195,7 +196,7 @@ def test_the_labs_column_is_found(course: Course, title: str, found: bool) -> No
         assert table == [*cells(text)[:1], ["Iva", "1", "iferro", "S1", "70"]]
     else:
         assert table[0][4:] == [title, "Lab 1: The ring"] and table[1][4:] == ["", "70"]
-        assert "no column for Lab 1" in done.warnings[0]
+        assert "no column 'Lab 1" in done.warnings[0]
 
 
 def test_ambiguous_columns_are_rejected(course: Course) -> None:

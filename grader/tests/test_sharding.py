@@ -142,8 +142,10 @@ def test_a_shard_follows_the_locking_rules_of_nfs(
 
 def missing_shards(course: Course, capsys: Any) -> list[str]:
     capsys.readouterr()
-    table(course)
-    return re.findall(r"have not finished .*: ([\d,]+)\.", capsys.readouterr().err)
+    status = call(course, "collect")
+    found = re.findall(r"have not finished .*: ([\d,]+)\.", capsys.readouterr().err)
+    assert status == (2 if found else 0)
+    return found
 
 
 def slurm_task(course: Course, task: int, highest: int, count: int) -> None:

@@ -23,6 +23,7 @@ from grader.report.matching import Groups, looks_like_a_group, name_key
 from grader.report.pages.report_formats import converted, zipped
 from grader.report.pages.student_page import student_page
 from grader.intake.name_patterns import moodle_feedback_name
+from grader.results import attempt_log
 from grader.results.result import write_shared
 
 OMITTED = "cannot deliver these students' reports, so send them their pages yourself"
@@ -79,7 +80,10 @@ class _Packer:
             size = len(self.groups.members[name_key(listed.group)])
             return moodle_feedback_name(team.name, team.participant), size
         # Canvas needs a file ID from the newest submission, even if that was refused.
-        for result in filter(None, (entry.newer, entry.result)):
+        uploads = list(filter(None, (entry.newer, entry.result, *entry.others)))
+        if entry.is_chosen:
+            uploads.sort(key=attempt_log.last_upload, reverse=True)
+        for result in (*uploads, *entry.overruled):
             if path := result.receipt.feedback:
                 if result.receipt.upload and path.endswith(".html"):  # of unknown type
                     path = path.removesuffix("html") + "txt"

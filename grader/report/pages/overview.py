@@ -12,7 +12,7 @@ from typing import Any, Sequence
 
 from grader.common.paths import INSTALLED
 from grader.common.text import Advice, format_names, number, visible
-from grader.report import attention
+from grader.report import attempt_list, attention
 from grader.report.class_results import Entry, LabResults, Row, label, rows
 from grader.report.pages.answers_page import AnswersLink
 from grader.report.pages.class_statistics import (
@@ -168,6 +168,7 @@ class LabSummary:
     most_failed: list[TestRate]
     part_means: list[tuple[Part, float]]
     fell: list[tuple[Row, Entry]]
+    attempts: list[tuple[Row, list[attempt_list.Item]]]  # of students with several
     waivers: Waivers
     marks: list[MarkSummary]
 
@@ -215,6 +216,11 @@ def _lab_summary(
         sorted(failed, key=lambda rate: -len(rate.failed))[:MOST_FAILED],
         [(part, part_mean(part)) for part in lab.parts if graded],
         [(row, entry) for row, entry in zip(students, entries) if entry.fell_from],
+        [
+            (row, items)
+            for row, items in zip(students, map(attempt_list.items, entries))
+            if len(items) > 1
+        ],
         waivers,
         _mark_summaries(lab_results, entries),
     )
@@ -271,12 +277,6 @@ def _to_review(
             if entry.result is None or _missing_grade_reason(entry.result):
                 continue
             reasons = list(to_review.get((entry.lab.id, row.student.file), []))
-            if entry.others:
-                others = map(entry.breakdown_of, entry.others)
-                scores = ", ".join(number(other.tests or 0) for other in others)
-                reasons.append(
-                    f"submitted more than once; the other submissions scored {scores}"
-                )
             same = identical.get((entry.lab.id, entry.result.submission), [])
             if names := [name for team, name in same if team != entry.team]:
                 reasons.append(f"submitted the same files as {format_names(names, 3)}")

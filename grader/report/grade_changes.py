@@ -1,4 +1,4 @@
-"""Reports every grade that is lower than it was after the previous command.
+"""Reports every grade that has changed since the previous command.
 
 Each copy of a results folder has its own snapshot of the grades, which git ignores.
 Changes that come from an edited file or from a colleague are therefore reported too.
@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from grader.common.errors import GraderError
-from grader.common.text import number, one_line
+from grader.common.text import format_names, number, one_line
 from grader.report import class_results
 from grader.report.class_results import Entry, LabResults, Row
 from grader.results.result import read_json, write_shared
@@ -42,7 +42,7 @@ class Grade(NamedTuple):
     marks: list[float | None]
 
 
-def _grade(entry: Entry, waivers: str) -> Grade:
+def grade_of(entry: Entry, waivers: str) -> Grade:
     score, result = entry.breakdown, entry.result
     return Grade(
         score.code,
@@ -58,36 +58,45 @@ def _grade(entry: Entry, waivers: str) -> Grade:
     )
 
 
-def _reasons(old: Grade, new: Grade) -> Iterator[str]:
+def _from_marks(grade: Grade) -> float:
+    return round((grade.total or 0) - (grade.code or 0), 4)
+
+
+def reasons(old: Grade, new: Grade) -> Iterator[str]:
     if old.author != new.author:
         yield "another submission counts" if new.author else "no submission matches"
     elif old.submission != new.submission:
         yield "another attempt was graded"
-    elif old.waivers != new.waivers:
+    is_same_work = (old.author, old.submission) == (new.author, new.submission)
+    if old.waivers != new.waivers:
         yield "a test was dropped, passed or restored"
-    elif (old.tests, old.code_max) != (new.tests, new.code_max):
+    elif is_same_work and {old.tests, new.tests} == {None, 0}:
+        yield "--zero-refused was added or removed"
+    elif old.code_max != new.code_max or is_same_work and old.tests != new.tests:
         yield "a regrade or a change of the points"
     if old.adjustment != new.adjustment:
         yield "the score or bonus was edited"
-    if old.marks != new.marks:
+    has_totals = None not in (old.total, new.total)
+    if old.marks != new.marks or has_totals and _from_marks(old) != _from_marks(new):
         yield "the marks changed"
 
 
-def _fall(old: Grade, new: Grade) -> str:
-    """Describes a fall in the percentage. Ignores the marks while some are missing."""
+def _change(old: Grade, new: Grade) -> tuple[float, str]:
+    """Returns the change in the share of the points, and a description. Ignores the
+    marks while some are missing."""
     before, old_max, after, new_max = old.code, old.code_max, new.code, new.code_max
     if new.total is not None and old.total is not None:
         before, old_max = old.total, old.total_max
     if new.total is not None:
         after, new_max = new.total, new.total_max
-    if not before or round((after or 0) / new_max - before / old_max, 6) >= 0:
-        return ""
+    if before is None or not (old_max and new_max):
+        return 0, ""
     now = "no grade" if after is None else f"{number(after)}/{number(new_max)}"
-    reasons = "; ".join(_reasons(old, new))
-    return f"from {number(before)}/{number(old_max)} to {now} ({reasons})"
+    text = f"from {number(before)}/{number(old_max)} to {now}"
+    return round((after or 0) / new_max - before / old_max, 6), text
 
 
-def _keys(row: Row) -> Iterator[str]:
+def keys_of(row: Row) -> Iterator[str]:
     """Yields a student's identifiers, starting with the most stable one."""
     for kind in ("canvas", "id", "login", "email", "file"):
         if value := getattr(row.student, kind):
@@ -107,6 +116,11 @@ def _log_files(out: Path) -> list[Path]:
     return sorted((out / LOG).glob("[0-9]*.json"))
 
 
+def history(out: Path) -> list[dict[str, Grade]]:
+    """Returns the logged batches of changed grades, newest first."""
+    return [_load([path]) for path in reversed(_log_files(out))]
+
+
 def _save(out: Path, grades: dict[str, Grade]) -> None:
     write_shared((out / SNAPSHOT).with_name(".gitignore"), b"*\n")
     write_shared(out / SNAPSHOT, json.dumps(grades).encode())
@@ -120,22 +134,32 @@ def _save(out: Path, grades: dict[str, Grade]) -> None:
 
 
 def update(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> list[str]:
-    """Takes a new snapshot, and returns a line for each grade that has fallen."""
+    """Takes a new snapshot, and returns the lines to print: one for each grade that has
+    fallen, and one for all grades that have risen for the same reason."""
     out, waivers = lab_results.folder, json.dumps(lab_results.waivers)
     snapshot = _load([out / SNAPSHOT])
     before, after, lines = snapshot or _load(_log_files(out)), {}, []
+    raised: dict[str, list[str]] = {}
     for row, entry in entries:
-        old = next(filter(None, map(before.get, _keys(row))), None)
-        new = _grade(entry, waivers)
+        old = next(filter(None, map(before.get, keys_of(row))), None)
+        new = grade_of(entry, waivers)
         if old and new.author in lab_results.with_other_points:
             new = old  # the new grade is unknown until the regrade
         if old and entry.has_withheld_marks and new.code == old.code:
             new = old  # the new total is unknown until the new answer is marked
         if new.code is not None:
-            after[next(_keys(row))] = new
+            after[next(keys_of(row))] = new
         if old and old != new and not entry.adjustment.excused:
-            if fall := _fall(old, new):
-                lines.append(f"Lowered in {entry.lab.id}: {one_line(row.name)}, {fall}")
+            (amount, text), why = _change(old, new), "; ".join(reasons(old, new))
+            text = f"{one_line(row.name)}, {text}"
+            if amount < 0:
+                lines.append(f"Lowered in {entry.lab.id}: {text} ({why})")
+            elif amount > 0:
+                raised.setdefault(why, []).append(text)
+    lines += [
+        f"Raised in {lab_results.lab.id}: {format_names(texts, limit=None)} ({why})"
+        for why, texts in raised.items()
+    ]
     if after != snapshot and os.access(out, os.W_OK):
         _save(out, after)
     return lines

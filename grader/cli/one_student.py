@@ -1,0 +1,116 @@
+"""Turns an emailed archive, a file or a folder into an attempt by a known student."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.common.students import Source, Upload, person
+from grader.common.text import format_names
+from grader.intake.file_names import match_lab_file
+from grader.intake.single_submission import is_loose_file
+from grader.report import class_results, matching, stored_roster
+from grader.report.directory import Directory
+from grader.results import attempt_log, file_store
+from grader.results.reader import results_in
+from grader.results.result import Result
+from labs.course.course_file import Course
+from labs.course.lab import Lab
+from labs.course.questions import FILE_NAME
+
+
+def _with_login(source: Source, lab: Lab, out: Path) -> Source:
+    """Names an individual submission after its author's login on the roster."""
+    roster, name = stored_roster.load(lab, out), source.student.name
+    if roster is None:
+        return source
+    people = matching.match([matching.Assignment([source.student], roster)])
+    author = next((p.student for p in people if p.lines and p.submissions), None)
+    if author is None:
+        raise GraderError(
+            f"{name!r} does not identify a student on the roster; add --only LOGIN, or "
+            "a current --roster"
+        )
+    known = author.login or author.email or author.id or name
+    return replace(source, student=person(known))
+
+
+def _counting_result(name: str, course: Course, lab: Lab, out: Path) -> Result | None:
+    """Returns the result on which the named student is graded, if there is one."""
+    if not (out / "results").is_dir():
+        return None
+    rows = class_results.read_leniently(course, lab, out).everybody
+    if not Directory([[row.student] for row in rows]).find(name):
+        return None
+    result = class_results.named(rows, [name])[0].entries[0].result
+    team = [row.name for row in rows if result and row.entries[0].result is result]
+    if len(team) > 1:
+        print(f"This attempt is for the whole team: {format_names(team)}.")
+    return result
+
+
+def _replaced_file(path: Path, lab: Lab, stored: Sequence[str]) -> str:
+    """Returns the name of the file that a loose file stands for."""
+    if path.name in (*stored, FILE_NAME):
+        return path.name
+    if name := match_lab_file(path.name, (*lab.files, *lab.needs)):
+        return name
+    raise GraderError(
+        f"{path.name} is not a file of {lab.id}; check --lab, rename it to "
+        f"{' or '.join((*lab.files, FILE_NAME))}, or pass the whole folder"
+    )
+
+
+def _completed(source: Source, result: Result, lab: Lab, out: Path) -> Source:
+    """Adds the stored files, so that a correction needs only those that changed."""
+    stored = {
+        name: Upload(name, out / file_store.FOLDER / digest)
+        for name, digest in result.stored.items()
+    }
+    if is_loose_file(source.path):
+        file_store.files_of(out, result)  # reports a missing or damaged file
+        name = _replaced_file(source.path, lab, list(stored))
+        stored[name] = Upload(name, source.path)
+        return replace(source, uploads=tuple(stored.values()))
+    if not file_store.has_files(out, result):
+        return source
+    own = source.uploads or (Upload(source.path.name, source.path, is_folder=True),)
+    earlier = (replace(each, attempt="stored") for each in stored.values())
+    return replace(source, uploads=(*own, *earlier))
+
+
+def as_attempt(
+    source: Source, course: Course, lab: Lab, out: Path, is_only_lab: bool
+) -> Source:
+    """Addresses a submission to the result that counts for its author."""
+    source = replace(source, by_hand=source.path.name)
+    result = _counting_result(source.student.name, course, lab, out)
+    if result is None:
+        source = _with_login(source, lab, out)
+        result = _counting_result(source.student.name, course, lab, out)
+    if result is None:
+        return source
+    source = replace(source, student=result.student)
+    return _completed(source, result, lab, out) if is_only_lab else source
+
+
+def contested(sources: Sequence[Source], lab: Lab, out: Path) -> dict[str, float]:
+    """Returns the names of the results that need a stored choice in order to count,
+    each with the order of its student's latest upload."""
+    stored = list(results_in(out))
+    orders = {each.student.file: attempt_log.last_upload(each) for each in stored}
+    found, file = {}, sources[0].student.file
+    # Store no choice before the first download, whose uploads may be the older ones.
+    has_download = any(each.receipt.platform for each in stored)
+    if sources[0].by_hand and (file in orders or has_download):
+        found[file] = orders.get(file, 0)
+    students = [each.student for each in stored]
+    students += [each.student for each in sources if each.student.file not in orders]
+    assignment = matching.Assignment(students, stored_roster.load(lab, out))
+    for owner in matching.match([assignment]):
+        files = [students[i].file for i in owner.submissions.get(0, [])]
+        if len(files) > 1:
+            found |= dict.fromkeys(files, max(orders.get(each, 0) for each in files))
+    return found

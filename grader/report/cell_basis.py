@@ -1,0 +1,98 @@
+"""Records what an exported cell was computed from, so that any copy of the folder can
+explain why it changes, or notice that it lacks one of those inputs."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from functools import cached_property
+from typing import NamedTuple
+
+from grader.common.text import number
+from grader.report import decision_files, grade_changes
+from grader.report.class_results import Entry, LabResults, Row
+from grader.report.grade_changes import Grade
+from grader.results import attempt_log, score
+
+
+class Basis(NamedTuple):
+    value: str
+    grade: Grade
+    excused: bool
+    column: str
+    scale: str  # the column's maximum, and whether the score was scaled to it
+    files: list[str]  # of marks and adjustments, relative to the lab's folder
+    since: float  # identifies the version of the attempt log
+    accepted: bool = False  # --overwrite has accepted the loss of any inputs
+
+
+def parse(text: str) -> Basis:
+    """Raises ValueError or TypeError for a damaged record."""
+    raw = Basis(*json.loads(text))
+    files, since = list(map(str, raw.files)), float(raw.since)
+    return raw._replace(grade=Grade(*raw.grade), files=files, since=since)
+
+
+def explain(old: Basis | None, new: Basis) -> str:
+    """Returns the reasons why a cell that the grader wrote has a new value."""
+    if new.excused or old and old.excused:
+        return "now excused" if new.excused else "no longer excused"
+    if old is None:
+        return "the old value is from a version of the kit that recorded no reasons"
+    found = list(grade_changes.reasons(old.grade, new.grade))
+    if old.scale != new.scale:
+        found.append("the column's maximum or --no-scale changed")
+    return "; ".join(found) or "the platform shows a rounded value"
+
+
+class Inputs:
+    """The inputs of one lab's cells in this copy of the folder."""
+
+    def __init__(
+        self, lab_results: LabResults, column: str, maximum: float | None, scaled: bool
+    ) -> None:
+        self.lab_results, self.out = lab_results, lab_results.folder
+        self.column, self.target = column, maximum if scaled else None
+        self.scale = number(maximum or 0) + ("" if scaled else " unscaled")
+        paths = {line.path for line in decision_files.read(self.out).values()}
+        self.files = sorted(path.relative_to(self.out).as_posix() for path in paths)
+
+    @cached_property
+    def versions(self) -> dict[str, float]:
+        results = self.lab_results.results
+        return {r.student.file: attempt_log.current(r).since for r in results}
+
+    def basis(self, entry: Entry, value: str) -> Basis:
+        grade = grade_changes.grade_of(entry, json.dumps(self.lab_results.waivers))
+        excused, since = entry.adjustment.excused, self.versions.get(grade.author, 0)
+        return Basis(value, grade, excused, self.column, self.scale, self.files, since)
+
+    @cached_property
+    def history(self) -> list[dict[str, Grade]]:
+        return grade_changes.history(self.out)
+
+    def recovered(self, row: Row, value: str) -> Basis | None:
+        """Looks up a value that an earlier release exported in the log of grades."""
+        keys = list(grade_changes.keys_of(row))
+        for old in (each[key] for each in self.history for key in keys if key in each):
+            points = old.total or 0, old.total_max, self.target or old.total_max
+            if old.total is not None and number(score.scaled(*points)) == value:
+                return Basis(value, old, False, self.column, self.scale, [], 0)
+        return None
+
+    def missing(self, old: Basis, new: Basis) -> Iterator[str]:
+        """Yields the missing files that may be the reason for a cell's new value."""
+        before, now = old.grade, new.grade
+        if _decisions(old) != _decisions(new) or before.tests == now.tests:
+            lost = (name for name in old.files if not (self.out / name).exists())
+            yield from (f"{self.out.name}/{name}" for name in lost)
+        name = f"results/{before.author}.json"
+        if before.author and not (self.out / name).exists():
+            yield f"{self.out.name}/{name}"
+        elif self.versions.get(before.author, old.since) < old.since:
+            yield f"a newer version of {self.out.name}/{name}"
+
+
+def _decisions(basis: Basis) -> object:
+    grade = basis.grade
+    return basis.excused, grade.author, grade.adjustment, grade.marks
