@@ -14,7 +14,6 @@ from grader.common.text import counted, format_names, one_line
 from grader.report import class_results, decision_files
 from grader.report.class_results import LabResults, Row
 from grader.report.marks import CHECKOFF
-from grader.report.pages.marks_table import table_to_paste
 from grader.report.roster import TEST_STUDENT
 from grader.results.folders import out_folder
 from grader.results.result import write_shared
@@ -73,6 +72,8 @@ def checkoffs(args: argparse.Namespace) -> int:
 def prepare_marks(lab_results: LabResults, rows: Sequence[Row]) -> Path | None:
     """Writes a blank marks file if course.toml gives the check-off points and marking
     has not begun. Returns its path if it exists. Never overwrites the file."""
+    from grader.report.pages.marks_table import table_to_paste  # not in the autograder
+
     path = lab_results.folder / decision_files.FOLDER / f"{CHECKOFF}.toml"
     for table in lab_results.adjustments.tables:
         if table.blank.upcoming and not path.exists():
