@@ -90,7 +90,9 @@ class Inputs:
         if before.author and not (self.out / name).exists():
             yield f"{self.out.name}/{name}"
         elif self.versions.get(before.author, old.since) < old.since:
-            yield f"a newer version of {self.out.name}/{name}"
+            # Two copies may have graded the same attempt at different times.
+            if before.submission != now.submission:
+                yield f"a newer version of {self.out.name}/{name}"
 
 
 def _decisions(basis: Basis) -> object:

@@ -192,6 +192,16 @@ def test_collect_stops_if_a_cell_came_from_a_missing_file(run, fall, text):
     )
 
 
+def test_two_copies_may_grade_the_same_attempt(run, fall):
+    shutil.copytree(".", "../copy")
+    grade(run, {MIA: GOOD})
+    grade(run, {MIA: GOOD}, "--course=../copy")
+    cells(run, ROSTER, "--course=../copy")
+    shutil.copy("../copy" / OUT / "written.jsonl", OUT)
+    decide("[marden]\nbonus = -50")
+    assert cells(run, imported())[0] == "10"
+
+
 def test_changes_of_the_export_options_are_explained(run, fall):
     grade(run, {MIA: GOOD})
     cells(run)

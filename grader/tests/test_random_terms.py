@@ -242,6 +242,7 @@ class Term:
             self.collect(lab, f"--add={copy}")
         else:
             shutil.copytree(copy, ".", ignore=local, dirs_exist_ok=True)
+            self.collect(lab)
         shutil.rmtree(copy)
 
     def mark(self, lab):
