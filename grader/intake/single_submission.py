@@ -72,6 +72,8 @@ def find(location: Path, author: str) -> Source | None:
         else:
             return None
     elif is_loose_file(path):
+        if not path.stat().st_size:
+            raise GraderError(f"{location} is empty; save or request the file again")
         name = ""
     elif not name or not path.is_file() or platforms.is_download(name):
         return None

@@ -124,6 +124,7 @@ def test_an_unusable_correction_changes_nothing(run, fall):
     before = result()
     for name, data, advice in (
         ("fix.c", GOOD, "rename it to ring.c"),
+        ("ring.c", b"", "is empty"),
         ("quorum.c", GOOD, "check --lab"),
         ("ring.c", b"\x7fELF\0\0\0", "nothing has changed"),
         ("ring.pdf", GOOD, "an archive, a folder or a C file"),
