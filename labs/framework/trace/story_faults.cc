@@ -49,6 +49,12 @@ std::string LinksClause(const Trace &trace, const std::vector<size_t> &events)
     for (const auto &[from, to] : receivers)
         senders[to].insert(from);
     const bool is_cut = trace.events[events[0]].kind == "cut";
+    const auto &[side, other_side] = *senders.begin();
+    if (senders.size() == 2 && senders.rbegin()->first == other_side &&
+        senders.rbegin()->second == side)
+        return NodesClause(
+            side, (is_cut ? "is cut off from " : "is reconnected to ") +
+                      NodesPhrase(other_side));
     for (const auto &[to, from] : senders)
         links.push_back(NodesPhrase(from) +
                         (is_cut ? " can no longer reach " : " can reach ") +

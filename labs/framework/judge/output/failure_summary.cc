@@ -68,13 +68,12 @@ std::string FormatSummary(const FailureSummary &summary)
         return text + LastCalls(summary.calls, lines_left()) + summary.commands;
     }
     text += FormatShortStory(summary.story, lines_left());
-    // The story takes priority over these lines.
-    for (const std::string &extra :
-         {SummaryField("Test", summary.rule, kSummaryLines),
-          summary.optional_command})
-        if (ScreenLines(extra) <= lines_left())
-            text += extra;
-    return text + summary.commands;
+    // The story takes priority over the test's rule and the optional command.
+    const auto if_it_fits = [&](const std::string &lines) {
+        return ScreenLines(lines) <= lines_left() ? lines : "";
+    };
+    text += if_it_fits(SummaryField("Test", summary.rule, kSummaryLines));
+    return text + summary.commands + if_it_fits(summary.optional_command);
 }
 
 } // namespace judge
