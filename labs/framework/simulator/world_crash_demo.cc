@@ -5,6 +5,8 @@
 // student's code runs on every node. Time stands still, and no random choices
 // are made.
 #include "simulator/world_state.h"
+#include "trace/event_text.h"
+#include "trace/format.h"
 
 #include <utility>
 
@@ -74,6 +76,13 @@ void World::State::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
     setup.on_finish = nullptr;
     if (recorder)
         recorder->BeginDemo();
+    // This distinguishes a write that comes too late from one that is missing.
+    if (current == node && !unapplied_puts.empty())
+        Log("note", node)
+            .Whole("text",
+                   kPowerFails +
+                       ("a later write in this handler stores " +
+                        DescribeStoreKey(TraceBytes(unapplied_puts.back()))));
     try {
         Die(node, nodes[node].undo.size());
         Start(node);

@@ -60,6 +60,8 @@ void World::State::Apply(uint32_t node, const Effects &effects)
         },
         [](void *w, timer_id timer) { Self(w)->Cancel(timer); },
         [](void *w, slice key, const slice *value) {
+            if (value != nullptr && !Self(w)->unapplied_puts.empty())
+                Self(w)->unapplied_puts.pop_back();
             Self(w)->Put(key, value);
         },
         [](void *w, slice text) { Self(w)->Note(text); }};
@@ -89,6 +91,10 @@ void World::State::Apply(uint32_t node, const Effects &effects)
         dies = CrashArmed(node, total, &count);
     assert(count <= total);
     current = node;
+    unapplied_puts.clear();
+    for (size_t i = effects.count; trace.On() && i-- > 0;)
+        if (effects.list[i].kind == EFFECT_PUT)
+            unapplied_puts.emplace_back(View(effects.list[i].key));
     if (effects_apply(effects.list, FirstEffects(effects, count).count,
                       &state.unsynced, &actions, this) != DYN_OK) {
         CrashOnDiskError(node, kFailedBySync);

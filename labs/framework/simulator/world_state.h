@@ -350,6 +350,9 @@ struct World::State final : MonitoredCluster {
     // ---- Crash demonstrations (CrashDemo in monitors/monitor.h) ----
 
     bool demonstrating = false;
+    // The store keys of the current handler's writes that have not been applied
+    // yet, last one first. Maintained only in a traced run.
+    std::vector<std::string> unapplied_puts;
     // Updates `broken` with the result. The run cannot continue afterwards.
     void Demonstrate(const CrashDemo &demo, BrokenRule *broken);
     void SendDemoInput(const CrashDemo &demo, BrokenRule *broken);

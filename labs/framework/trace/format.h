@@ -17,9 +17,11 @@ constexpr char kNotSent[] = "not sent: ";
 constexpr char kAdminCommand[] = "administrator command: ";
 
 // The prefixes of the notes in which a test of one node records a client's
-// request, the node's reply, and a crash in the middle of a handler.
+// request and the node's reply.
 constexpr char kClientRequest[] = "client request: ";
 constexpr char kClientReply[] = "replies with ";
+
+// The prefix of a note about a crash in the middle of a handler.
 constexpr char kPowerFails[] = "the power fails before ";
 
 // The note that the library writes when a timer fires that it did not set.

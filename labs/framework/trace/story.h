@@ -2,35 +2,14 @@
 // a whiteboard. Failure reports and the trace viewer both show this story.
 #pragma once
 
-#include "trace/causality.h"
+#include "trace/story_steps.h"
 
 #include <cstddef>
-#include <cstdint>
-#include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
 namespace judge
 {
-
-struct StoryStep {
-    // If a story must be shortened, the steps of the lowest rank go first.
-    enum Rank { kDetail, kState, kEvidence };
-
-    std::string kind; // "operation", "fault", "change" or "message"
-    std::optional<uint64_t> node = {}; // the node that acts
-    std::string text = {};
-    // The indexes of the events that the text describes, in ascending order.
-    // Never empty.
-    std::vector<size_t> events = {};
-    // The new state of each replica that changed in this step.
-    std::map<uint64_t, std::string> holds = {};
-    Rank rank = kDetail;
-    bool is_wrong = false; // set only if the trace proves that it broke a rule
-    uint64_t event_number = 0;           // the event to examine in a debugger
-    std::vector<std::string> notes = {}; // the nodes' debug output
-};
 
 struct Story {
     std::string rule;
@@ -49,7 +28,7 @@ Story BuildStory(const Trace &trace, const TraceLinks &links);
 Story BuildNeutralStory(const Trace &trace, const TraceLinks &links,
                         const std::string &key);
 
-// Formats all steps for a terminal, with event numbers and debug output.
+// Formats the story for a full report, with event numbers and debug output.
 std::string FormatStory(const Story &story);
 
 // Formats as many of the most important steps as fit in `max_lines` lines.

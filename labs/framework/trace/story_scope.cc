@@ -5,7 +5,6 @@
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/format.h"
-#include "trace/story_phrases.h"
 
 #include <algorithm>
 
@@ -217,6 +216,8 @@ void StoryScope::FindKeys()
     mentions.erase(std::string::npos);
     if (!mentions.empty())
         keys.insert(mentions.begin()->second);
+    if (!Match(text, "\\bviews?\\b").empty())
+        return; // membership does not depend on any key
     // Otherwise, the test was probably checking the last key that it used.
     for (size_t i = end; keys.empty() && faulty == kNoEvent && i-- > 0;)
         if (trace.run.tested ? trace.events[i].kind == "recv" &&

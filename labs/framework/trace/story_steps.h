@@ -1,14 +1,34 @@
 // story_steps.h: builds the steps of a story (story.h).
 #pragma once
 
-#include "trace/story.h"
 #include "trace/story_scope.h"
 
+#include <map>
+#include <optional>
 #include <set>
+#include <string>
 #include <vector>
 
 namespace judge
 {
+
+struct StoryStep {
+    // If a story must be shortened, the steps of the lowest rank go first.
+    enum Rank { kDetail, kState, kEvidence };
+
+    std::string kind; // "operation", "fault", "change" or "message"
+    std::optional<uint64_t> node = {}; // the node that acts
+    std::string text = {};
+    // The indexes of the events that the text describes, in ascending order.
+    // Never empty.
+    std::vector<size_t> events = {};
+    // The new state of each replica that changed in this step.
+    std::map<uint64_t, std::string> holds = {};
+    Rank rank = kDetail;
+    bool is_wrong = false; // set only if the trace proves that it broke a rule
+    uint64_t event_number = 0;           // the event to examine in a debugger
+    std::vector<std::string> notes = {}; // the nodes' debug output
+};
 
 // Returns the operations, faults and changes of replicas in a cluster's run.
 std::vector<StoryStep> ClusterSteps(const StoryScope &scope);

@@ -139,6 +139,18 @@ def test_an_invented_sentence_is_detected(invention):
     assert list(unsupported_claims({**steps[0], "text": invention}, trace))
 
 
+@pytest.mark.parametrize(
+    ("name", "is_late"),
+    [
+        ("lab3-monitor-sends-before-storing", True),
+        ("lab3-coordinator-holds-no-copy", False),
+    ],
+)
+def test_a_late_write_is_distinguished_from_a_missing_one(name, is_late):
+    texts = [step["text"] for steps, _ in stories(name) for step in steps]
+    assert any("a later write in this handler" in text for text in texts) == is_late
+
+
 def test_most_stories_are_short():
     lengths = [len(steps) for name in reversed(HARMFUL) for steps, _ in stories(name)]
     print("Stories by number of steps:", sorted(Counter(lengths).items()))
