@@ -26,9 +26,7 @@ from random import Random
 from labs.framework.checkoff_questions.runner import KEY
 
 UNCHECKED = "check off"
-STEPS_MIN = 7  # after the opening put
-# Matches the moves that usually become a step of the story.
-_STEP = re.compile(r"put|get|update|start|reboot|connect|deliver (?:store|all merge)")
+STEP_COUNTS = (7, 8)  # after the opening put
 _CLIENTS = "Ada Ben Cleo Dev Eva Finn Gus Hana Ivo Jo Kim Leo Mia Noor Omar Pia".split()
 _VALUES = (
     "bun cod egg fig ham jam kale lime milk nut oil pear rice salt tea yam".split()
@@ -93,6 +91,12 @@ STORES = {
 }
 
 
+def _step_count(moves: str) -> int:
+    """Estimates how many steps of a story the moves will take."""
+    verbs = "put|get|update|start|reboot|connect|deliver store|deliver all merge"
+    return len(re.findall(verbs, moves))
+
+
 class Schedule:
     """A random scenario that contains `moves`. `order` is the key's preference list."""
 
@@ -112,14 +116,22 @@ class Schedule:
         ]
         # The number of requests up to and including the move that is marked with a !.
         self.requests_until_flaw = 0
-        groups = [moves]
-        while len(_STEP.findall(" ".join(groups))) < STEPS_MIN:
-            # Early fillers often expose the flaw too soon, so more of them are tried.
-            position = 0 if random.random() < 0.6 else len(groups)
-            groups.insert(position, random.choice(store.fillers))
-        for group in ("put 1 12", *groups):
+        spare = max(0, random.choice(STEP_COUNTS) - _step_count(moves))
+        early = random.randint(0, spare)
+        before, after = self._fillers(early), self._fillers(spare - early)
+        for group in ("put 1 12", *before, moves, *after):
             self._add_group(group)
         self.script = "\n".join([*self._lines, ""])
+
+    def _fillers(self, steps: int) -> list[str]:
+        groups = []
+        while steps > 0:
+            fitting = [
+                each for each in self._store.fillers if _step_count(each) <= steps
+            ]
+            groups.append(self._random.choice(fitting))
+            steps -= _step_count(groups[-1])
+        return groups
 
     def _add_group(self, moves: str) -> None:
         n = self._store.n
