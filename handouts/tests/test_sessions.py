@@ -12,14 +12,14 @@ from pathlib import Path
 from handouts.tests.sessions import replay_page
 from tests.support import ROOT
 
-TEACHING = ROOT / "grader/teaching.md"
+DEMOS = ROOT / "grader/demos.md"
 BLOCK = re.compile(r"(?ms)^```.*?^```\n")
 
 
 def demos() -> list[str]:
     """Returns the Markdown of each lecture demo, except for the shop's. That one is a
     shell script, which tests/verdicts/shops/test_make_shop.py runs."""
-    found = re.findall(r"(?ms)^### Demo \d.*?(?=^##)", TEACHING.read_text("utf-8"))
+    found = re.findall(r"(?ms)^## Demo \d.*?(?=^##|\Z)", DEMOS.read_text("utf-8"))
     return [each for each in found if "metastable overload" not in each]
 
 
@@ -30,7 +30,7 @@ def test_the_prompt_prints_what_the_readme_shows() -> None:
 def test_the_demos_run_as_printed_after_a_rehearsal(tmp_path: Path) -> None:
     """The second run of each demo finds the data that the first run left behind."""
     text = "".join(demos()) * 2
-    (page := tmp_path / "teaching.md").write_text(text, "utf-8")
+    (page := tmp_path / "demos.md").write_text(text, "utf-8")
     assert replay_page(page, ROOT) == len(BLOCK.findall(text))
 
 

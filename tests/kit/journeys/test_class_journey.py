@@ -113,12 +113,12 @@ def take_lab_2(student, site, download):
 
 
 def handle_appeal(instructor, kit):
-    """Repeats one of Quinn's failures, as "Explain a lost point" describes."""
+    """Repeats one of Quinn's failures, as "An appeal" describes."""
     test, extract = (manual(f"dynamo-labs {name}") for name in ("test", "extract"))
-    report = instructor(test.replace("lab3", "lab2"), status=1)
+    report = instructor(test, status=1)
     name = re.findall(r"FAILED ([\w.]+)", report)[0]
     again = re.findall(r"make test-lab2 T=.*", report)[0]
-    instructor(extract.replace("lab3", "lab2"))
+    instructor(extract)
     output = Shell(instructor.home, kit)(f"{again} SRC=~/cs244b-fall/quinn", status=2)
     assert re.search(rf"FAIL .*{name}", output), output
     with (instructor.folder / "grades/lab2/adjustments.toml").open("a") as file:

@@ -107,7 +107,8 @@ def pages(files: list[Path]) -> list[str]:
             if target.exists() and name not in headings(target.read_text("utf-8")):
                 problems.append(f"{place} links to {link}#{name}, which does not exist")
         for path in re.findall(r"`((?:[\w-]+/)+[\w.-]*)`", text):
-            if re.search("build/|LAB|NAME", path):
+            # grades/ and handout/ exist only in a course folder.
+            if re.search("build/|LAB|NAME|^(grades|handout)/", path):
                 continue
             if not any((folder / path).exists() for folder in (page.parent, ROOT)):
                 problems.append(f"{place} names {path}, which does not exist")
