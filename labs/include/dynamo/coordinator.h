@@ -54,21 +54,23 @@
  * as it has enough replies. The exception is a forwarded put, which waits for
  * the one replica that it was forwarded to.
  *
- * Liveness. If the nodes that a request needs are reachable from T ms after it
- * arrived, it succeeds within 3 * T + 4 * retry_ms of its arrival, plus message
- * delays, unless it times out first. Retrying every retry_ms meets this budget,
- * and so does exponential backoff.
+ * Liveness. A request must succeed soon after the nodes that it needs become
+ * reachable. Retrying every retry_ms is enough, and so is exponential backoff.
+ * If those nodes become reachable T ms after the request arrived, the limit on
+ * its latency is 3 * T + 4 * retry_ms plus message delays, unless it times out
+ * first.
  *
- * Read repair (section 5). Consider the replicas that reply to a successful get
- * no later than retry_ms after its completion, including the coordinator if it
- * is a replica. Within 2 * retry_ms of the completion, each of them is sent the
- * versions that it lacks from the merge of their replies. The node eventually
- * frees the get's state, even if a replica never replies. */
+ * Read repair (section 5). After a get succeeds, the coordinator keeps merging
+ * late replies for retry_ms. Each replica that has replied by then must be
+ * sent any versions that it lacks, within 2 * retry_ms of the get's success.
+ * This includes the coordinator, if it is a replica. The node eventually frees
+ * the get's state, even if a replica never replies. */
 
 /* ---- Protocol ----
  *
- * Nodes with different implementations must work together in one cluster. Keys
- * are placed as in register.h, and only a key's replicas store it.
+ * Nodes with different implementations must work together in one cluster. A key
+ * is stored only by its replicas, which are the first N nodes of its preference
+ * list on the ring that setup_ring (setup.h) builds.
  *
  * Contexts. A context consists of a set's context clock, encoded by
  * vclock_encode, followed by a 16-byte MD5 checksum. The checksum covers the
@@ -92,14 +94,19 @@
  * the put to that replica in a "forward". The replica handles it like a
  * client's put, and returns the result in "forwarded" for the node to relay.
  * - A put is only ever forwarded to one replica, under one `operation` number.
- * - That number is unique and positive. It is higher than the numbers of all
- *   puts that the node had forwarded when this put arrived, even before a
- *   crash.
  * - "forward" is idempotent, even if the replica crashes. A duplicate of a
  *   finished put gets the result again.
- * - The replica may reply DYN_EUNAVAILABLE without executing the put in two
- *   cases: it has received FORWARDS_KEPT higher numbers from the sender, or it
- *   received an equal or higher number before it last crashed. */
+ * - If the replica no longer knows whether it has executed the put, it replies
+ *   DYN_EUNAVAILABLE, and does not execute it.
+ *
+ * Deduplication. lib/pending.h and lib/forwards.h already follow these rules,
+ * so they concern you only if you do not use that library:
+ * - A node gives each put that it forwards a unique, positive number. If put B
+ *   arrives after put A was forwarded, B gets a higher number than A, even if
+ *   the node crashed in between.
+ * - A replica may forget a put in two cases: it has received FORWARDS_KEPT
+ *   higher numbers from the sender, or it received an equal or higher number
+ *   before it last crashed. */
 
 enum { FORWARDS_KEPT = 64 };
 

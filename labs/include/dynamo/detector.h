@@ -56,8 +56,8 @@ bool detector_suspects(const struct detector *detector, node_id node,
  * outstanding request may be probed. Any schedule within these limits is
  * correct:
  * - Recovery is detected quickly. A suspected node never waits longer than
- *   probe_most_ms for a probe. When it has been suspected for a time T, it also
- *   waits no longer than 4 * (T + probe_ms) for the next one.
+ *   probe_most_ms for a probe. Early in an outage, the limit is tighter: after
+ *   T ms of suspicion, the next probe is due within 4 * (T + probe_ms).
  * - Long outages are cheap. In any period of length T during one outage, a node
  *   gets at most 50 + 4 * T / probe_most_ms probes.
  *

@@ -1,8 +1,8 @@
 /* err.h: the error codes and error conventions shared by all headers.
  *
- * A function that can fail returns an int: DYN_OK (0) or one of the negative
- * codes below. Unless its comment says otherwise, a function that fails changes
- * no state and returns no pointer to new memory. Its other outputs are
+ * A function that can fail returns an int: DYN_OK (0) or a negative error code,
+ * such as DYN_ENOMEM. Unless its comment says otherwise, a function that fails
+ * changes no state and returns no pointer to new memory. Its other outputs are
  * unspecified. If several errors apply, it may return any of them. */
 #ifndef DYNAMO_ERR_H
 #define DYNAMO_ERR_H

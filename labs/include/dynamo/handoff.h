@@ -71,8 +71,9 @@ bool handoff_any(struct env *env);
  *   however many there are, and the node deletes them. Earlier message loss
  *   or another owner that is down must not prevent this.
  * - A slow owner's hints are eventually deleted too, even if every reply
- *   arrives many rounds late. Neither an owner that is slow or unresponsive nor
- *   hints that keep changing or arriving may hold up the other hints forever.
+ *   arrives many rounds late.
+ * - No hint starves. Each one is eventually sent, even if another owner is slow
+ *   or unresponsive, or other hints keep changing or arriving.
  * - A hint that is never acknowledged stays stored and is retried. A single
  *   such hint must not delay the others beyond those 10 rounds.
  * - At most HANDOFF_MOST hints are in flight to an owner. Those from earlier
@@ -103,13 +104,14 @@ bool handoff_take(struct handoff *handoff, struct env *env, node_id from,
  * The generation starts at 0, and is stored under NAME_KEY (a 1-byte key) as 4
  * bytes, big-endian.
  *
- * A node that forgets a counter would give two versions the same dot. It must
- * therefore store a higher generation before it deletes a hint in which its
- * current actor ID has a higher counter than counter_elsewhere returns.
+ * A node that forgets a counter would give two versions the same dot. Before
+ * deleting a hint, look up the current actor ID's counter in the hint's clock.
+ * If counter_elsewhere returns a lower value, the hint is the node's only
+ * record of that counter. In that case, store a higher generation first, which
+ * gives the node a new actor ID.
  *
- * Every new actor ID makes clocks longer. The generation may change only for a
- * hint whose clock has an entry for the current ID, and should change only when
- * it must. */
+ * Every new actor ID makes clocks longer, so avoid unnecessary changes. Never
+ * change the generation for a hint whose clock lacks the current ID. */
 
 enum {
     NAME_KEY = 0xf2,

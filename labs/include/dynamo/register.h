@@ -37,10 +37,11 @@
  * delayed, duplicated or reordered, nodes crash at any point and restart with
  * only their local stores, and no two clocks agree.
  *
- * Liveness. Suppose that max(R, W) replicas are reachable from T ms after a
- * request arrived. Unless it times out first, the request succeeds within
- * 3 * T + 4 * retry_ms of its arrival, plus message delays. Retrying every
- * retry_ms meets this budget, and so does exponential backoff.
+ * Liveness. A request must succeed soon after max(R, W) replicas become
+ * reachable. Retrying every retry_ms is enough, and so is exponential backoff.
+ * If those replicas become reachable T ms after the request arrived, the limit
+ * on its latency is 3 * T + 4 * retry_ms plus message delays, unless it times
+ * out first.
  *
  * If nothing fails, no request waits for a timer, and all N replicas hold a
  * put's version or a higher one within give_up_ms. */
@@ -54,8 +55,8 @@
  * ring_position(key), n), on the ring that setup_ring (setup.h) builds. Replies
  * from other nodes do not count.
  *
- * Messages. A replica replies immediately to any node's request (message.def).
- * The reply echoes `operation` and `key`, and "stored" also echoes `version`.
+ * Messages. A replica replies immediately to any node's request. The reply
+ * echoes `operation` and `key`, and "stored" also echoes `version`.
  *
  * Versions are compared by counter and then by writer, which is the node that
  * coordinated the put. A key that was never written has version 0.0. */

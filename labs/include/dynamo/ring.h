@@ -97,8 +97,10 @@ size_t ring_members(const struct ring *ring, node_id *nodes, size_t capacity);
  *
  * The *walk* of a position is the list of physical nodes found by going
  * clockwise from that position, with each node listed only the first time it is
- * encountered.
- * - Strategy 1: the walk starts at the first token at or after the position.
+ * encountered. Under strategy 1, the walk starts at the first token at or after
+ * the position.
+ *
+ * The other strategies place whole partitions:
  * - Strategy 2: the walk starts at the first token at or after the end of the
  *   position's partition. The end of a partition is the position at which the
  *   next partition begins.

@@ -40,7 +40,7 @@ enum {
 
 /* ---- The store's settings ---- */
 
-/* See config.def for the meanings and the defaults. */
+/* The settings of every node of the store (config.def). */
 struct shop_settings {
     uint32_t n;          /* 1 .. 5 */
     uint32_t r, w;       /* 1 .. n */

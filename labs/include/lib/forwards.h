@@ -10,7 +10,7 @@
 struct forward_table;
 
 enum forward_state {
-    FORWARD_NEW,      /* forwards_begin has certainly not succeeded for it */
+    FORWARD_NEW,      /* this node has never begun the put */
     FORWARD_RUNNING,  /* it has begun, but not ended */
     FORWARD_DONE,     /* it has ended */
     FORWARD_FORGOTTEN /* unknown, because of a crash or an eviction */

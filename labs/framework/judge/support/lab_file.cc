@@ -202,6 +202,7 @@ LabFile LoadLab(const std::string &path)
                                     : Amount(test, key, "test " + name, path),
                                 {0, lab.tests.size()}};
 
+            entry.step = test["step"].value_or("");
             if (entry.suite != "public" && entry.suite != "hidden")
                 throw std::runtime_error(path + ": the suite of test " + name +
                                          " must be 'public' or 'hidden', "
