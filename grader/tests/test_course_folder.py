@@ -66,7 +66,7 @@ def edit(path, old, new):
 
 
 def test_the_default_is_the_core_track_of_all_labs(run):
-    run("init", "fall")
+    assert "the default course, ten-weeks" in run("init", "fall")
     labs = course_file.load(Path("fall/course.toml")).labs
     assert labs == {f"lab{n}": syllabus.Syllabus("core") for n in range(1, 6)}
 

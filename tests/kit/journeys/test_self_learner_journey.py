@@ -79,7 +79,7 @@ def test_a_self_learner(tmp_path):
         learner.path = f"{compiler_cache(tmp_path / 'cache')}:{learner.path}"
     change_folder, command = commands_in(learner("make start"))
     learner(change_folder)
-    assert "Next:" in learner(command, status=2)
+    assert "(handouts/lab1.html#positions)" in learner(command, status=2)
 
     typed = follow(learner, f"Next:\n  {command}")
     assert list(learner.folder.glob("build/figures/lab5/bought/*.svg"))
@@ -94,6 +94,11 @@ def test_a_self_learner(tmp_path):
     assert re.findall(r"reference version of (\S+):", output) == ["coordinator.c"]
     assert {*(f"make test-{lab}" for lab in LABS), "make shop"} <= set(typed)
     assert "Next: ring_shares" in learner("make test-lab1 PART=metrics", status=2)
+    # An unfinished handler is not mistaken for the stub of a side trip.
+    stubs = (learner.folder / "labs/starter/coordinator").read_text()
+    stubs = stubs.replace("return DYN_ETODO", "return DYN_OK")
+    (learner.folder / "starter/coordinator.c").write_text(stubs)
+    assert "Next: on_request" in learner("make test-lab3 'T=Get.*'", status=2)
 
     for lab in filter(side_trips, LABS.values()):
         solve(learner, lab)

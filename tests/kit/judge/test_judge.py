@@ -301,6 +301,25 @@ def test_a_failing_run_ends_with_the_command_to_run_next(
     assert f"  Again     {command.strip()}\n" in run.stdout
 
 
+@pytest.mark.parametrize(
+    ("test", "step", "text"),
+    [
+        (JOIN, "members", "ring_join in ring.c; 1 test depends on it"),
+        (POSITION, "positions", f"{POSITION}, which fails"),
+        (POSITION, "x" * 35, POSITION),  # the line must fit in 100 columns
+    ],
+)
+def test_next_links_to_the_step(
+    starter: Path, tmp_path: Path, results: Path, test: str, step: str, text: str
+) -> None:
+    lab, original = tmp_path / "lab.toml", ROOT / "labs/lab1-ring/lab.toml"
+    lab.write_text(
+        original.read_text().replace(f'{test}"', f'{test}", step = "{step}"')
+    )
+    run = bad_ring.judge(starter, test, lab=lab, results=results)
+    assert f"\nNext: {text} (handouts/lab1.html#{step})\n" in run.stdout
+
+
 def test_a_passing_case_suggests_the_other_cases(starter: Path, results: Path) -> None:
     run = bad_ring.judge(starter, EFFICIENCY, "--case=1", results=results)
     assert run.stdout.splitlines()[-1].startswith("Next: omit CASE=")

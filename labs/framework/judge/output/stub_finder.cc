@@ -1,5 +1,6 @@
 #include "judge/output/stub_finder.h"
 
+#include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "judge/support/regex.h"
 
@@ -23,6 +24,7 @@ struct Function {
     // The functions called by this function, in source order, including C
     // library functions.
     std::vector<std::string> calls;
+    bool mentions_todo = false; // also true for a partly written function
 };
 
 struct Code {
@@ -99,6 +101,8 @@ Code ReadCode()
             function.is_stub |=
                 line.find(" return DYN_ETODO;") != std::string::npos ||
                 line.find("{.code = DYN_ETODO}") != std::string::npos;
+            function.mentions_todo |=
+                line.find("DYN_ETODO") != std::string::npos;
             AddCalls(line, &function.calls);
         }
     }
@@ -172,6 +176,22 @@ Place FirstStubCalledBy(const Place &function)
     return stub != nullptr ? stub->place : function;
 }
 
+// Returns the first unfinished function in the file that is named after the
+// test's part. A self-learner's other files keep the stubs of side trips, so
+// their first stub is rarely the one that the test reached.
+const Function *UnfinishedInPartOf(const std::string &test)
+{
+    for (const Part &part : TheLab().parts) {
+        if (!TheLab().self_study || part.id != GradedAs(test).part)
+            continue;
+        for (const Function &function : TheCode().functions)
+            if (function.mentions_todo && !function.place.function.empty() &&
+                function.place.file == part.name + ".c")
+                return &function;
+    }
+    return nullptr;
+}
+
 // Returns a file's text after its opening comments, which vary by release.
 std::string TextFromFirstInclude(const std::string &path)
 {
@@ -199,7 +219,7 @@ std::optional<Place> FindStarterShop(const std::string &suite)
     return std::nullopt;
 }
 
-Place FindStubFor(const Unimplemented &where)
+Place FindStubFor(const Unimplemented &where, const std::string &test)
 {
     if (!where.function.empty())
         return FirstStubCalledBy({where.function, where.file.empty()
@@ -210,6 +230,8 @@ Place FindStubFor(const Unimplemented &where)
     if (!where.program.empty() && open != TheCode().opens.end() &&
         !open->second.function.empty())
         return FirstStubCalledBy(open->second);
+    if (const Function *function = UnfinishedInPartOf(test))
+        return function->place;
     for (const Function &function : TheCode().functions)
         if (function.is_stub && !function.place.function.empty())
             return function.place;

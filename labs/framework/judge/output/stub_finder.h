@@ -20,8 +20,9 @@ struct Place {
 
 // Returns the function that the student should implement next. This is the
 // first stub reachable from `where`, or else the function that `where` names.
-// If `where` is empty, returns the first stub in the lab's files.
-Place FindStubFor(const Unimplemented &where);
+// If `where` is empty, returns the first stub in the lab's files. In a
+// self-study folder, the file of `test`'s part takes precedence.
+Place FindStubFor(const Unimplemented &where, const std::string &test = "");
 
 // The starter shop has no stubs: it works, but misses the goal. If `suite`
 // tests the shop and shop.c is unmodified, returns that file with an empty

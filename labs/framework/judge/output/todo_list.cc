@@ -10,6 +10,24 @@ namespace judge
 // Takes the place of a function's name; see FindStarterShop.
 constexpr char kImproveStarter[] = "improve the starter";
 
+// Formats the Next: line, with a link to the test's step in the handout. The
+// detail is omitted if the link would not fit otherwise.
+static std::string NextLine(const std::string &task, const std::string &detail,
+                            const std::string &test)
+{
+    constexpr size_t kMaxColumns = 100;
+    const std::string &step = GradedAs(test).step;
+    const std::string start = "Next: " + task;
+
+    if (step.empty())
+        return start + detail + "\n";
+    const std::string link =
+        " (handouts/" + TheLab().id + ".html#" + step + ")";
+    const bool fits = (start + detail + link).size() <= kMaxColumns;
+
+    return start + (fits ? detail : "") + link + "\n";
+}
+
 void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)
 {
     Place next = *verdict.unimplemented;
@@ -20,7 +38,10 @@ void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)
 
     if (function.tests++ == 0)
         function = {next.function, next.file, verdict.test, test.place, 1};
-    function.place = std::min(function.place, test.place);
+    if (test.place < function.place) {
+        function.place = test.place;
+        function.test = verdict.test;
+    }
     function.shown |= shown;
     function.is_side_trip &= test.is_side_trip;
 }
@@ -61,10 +82,10 @@ std::string TodoList::Next(const Verdict *failure) const
     std::string fix;
 
     if (failure != nullptr) {
-        fix = "Next: " + failure->test +
-              (failure->status == Status::InfraError
-                   ? ", which could not run; see its message above\n"
-                   : ", which fails\n");
+        fix = failure->status == Status::InfraError
+                  ? "Next: " + failure->test +
+                        ", which could not run; see its message above\n"
+                  : NextLine(failure->test, ", which fails", failure->test);
         if (order.empty() || order[0].is_side_trip)
             return fix + (failure->again.empty()
                               ? ""
@@ -75,18 +96,20 @@ std::string TodoList::Next(const Verdict *failure) const
     const Function &first = order[0];
     const std::string &source = TheOptions().source;
     const std::string stub =
-        first.name + (first.file.empty() ? "" : " in " + first.file) + "; " +
-        std::to_string(first.tests) +
+        first.name + (first.file.empty() ? "" : " in " + first.file);
+    const std::string count =
+        "; " + std::to_string(first.tests) +
         (first.tests == 1 ? " test depends on it" : " tests depend on it");
 
     if (failure != nullptr && GradedAs(failure->test).place < first.place)
-        return fix + "      then " + stub + "\n";
+        return fix + "      then " + stub + count + "\n";
     if (failure != nullptr)
-        return "Next: " + stub + ". Then fix the failure above.\n";
+        return NextLine(stub, count + ". Then fix the failure above.",
+                        first.test);
     if (first.name == kImproveStarter)
-        return "Next: " + stub + "\n      make shop" +
+        return NextLine(stub, count, first.test) + "      make shop" +
                (source == "starter" ? "" : " SRC=" + source) + "\n";
-    return "Next: " + stub + "\n";
+    return NextLine(stub, count, first.test);
 }
 
 } // namespace judge

@@ -33,7 +33,7 @@ class TodoList
   private:
     struct Function {
         std::string name, file; // `file` is empty if unknown
-        std::string test;       // the first test that reached the stub
+        std::string test;       // the earliest test that reached the stub
         // The position in lab.toml of the earliest dependent test.
         std::pair<size_t, size_t> place;
         int tests = 0;

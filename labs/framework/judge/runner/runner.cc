@@ -561,7 +561,8 @@ class Runner
         verdict->harm = violation.unimplemented ? Harm::None : violation.harm;
         verdict->unimplemented.reset();
         if (violation.unimplemented)
-            verdict->unimplemented = FindStubFor(*violation.unimplemented);
+            verdict->unimplemented =
+                FindStubFor(*violation.unimplemented, verdict->test);
         else if (!TheOptions().quiet)
             verdict->unimplemented = FindStarterShop(info_.suite);
     }
