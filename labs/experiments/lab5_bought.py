@@ -44,6 +44,7 @@ def measure() -> Goals | None:
 
 
 def _draw_rule(axes: Axes, goals: Goals, name: str) -> None:
+    rule = goals[""][name]
     for row, goal in enumerate(goals.values()):
         count, label = 0, "the day was stopped" if goal is None else "not checked"
         if goal is not None and goal[name]["checked"]:
@@ -52,14 +53,14 @@ def _draw_rule(axes: Axes, goals: Goals, name: str) -> None:
         box = {"facecolor": "white", "linewidth": 0, "pad": 1}
         axes.annotate(
             label,
-            (count, row),
+            # Keep the label clear of the dashed line.
+            (max(count, rule["limit"]) if 4 * count > rule["limit"] else count, row),
             (4, 0),
             textcoords="offset points",
             va="center",
             fontsize=9,
             bbox=box,
         )
-    rule = goals[""][name]
     axes.axvline(rule["limit"], color=INK, linewidth=1, linestyle="--")
     axes.set_title(f"{rule['title']} (limit: {rule['limit']})", fontsize=10)
     axes.set_xscale("symlog", linthresh=1, linscale=0.5)
