@@ -352,13 +352,17 @@ StoryStep ChangeStep(const StoryScope &scope, const std::vector<size_t> &events)
                        *scope.MessageOf(index)->to);
             continue;
         }
-        // The trigger of a deletion would reveal whether it was justified.
-        if (scope.is_neutral && event.kind == "delete")
-            changes.push_back({WritePhrase(scope, index), {*event.n}});
-        else
-            AddToGroup(&changes,
-                       WritePhrase(scope, index) + WriteCause(scope, index),
-                       *event.n);
+        // In an examination, a deletion's trigger would reveal whether it was
+        // justified. The order matters for handoff, so writes are not regrouped.
+        const std::string text = WritePhrase(scope, index) +
+                                 (scope.is_neutral && event.kind == "delete"
+                                      ? ""
+                                      : WriteCause(scope, index));
+
+        if (event.kind == "delete" || changes.empty() ||
+            changes.back().first != text)
+            changes.push_back({text, {}});
+        changes.back().second.insert(*event.n);
         step.holds[*event.n] = HoldsPhrase(scope, index);
         step.rank = StoryStep::kState;
     }
