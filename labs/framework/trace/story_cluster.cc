@@ -77,7 +77,8 @@ class ClusterNarrator
     }
 
     // Selects the puts of the story's keys. A get is selected only if it
-    // changed a replica, or overlaps a named get on the same node. The last get is also selected if the violation names no operation or event.
+    // changed a replica, or overlaps a named get on the same node. The last get
+    // is also selected if the violation names no operation or event.
     void FindOperations()
     {
         std::optional<uint64_t> last_get;

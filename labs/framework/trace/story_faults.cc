@@ -62,7 +62,8 @@ std::string LinksClause(const Trace &trace, const std::vector<size_t> &events)
     return ListPhrase(links);
 }
 
-// Returns the nodes that handled, or were sent, anything that the story follows.
+// Returns the nodes that handled, or were sent, anything that the story
+// follows.
 std::set<uint64_t> NodesInvolved(const StoryScope &scope)
 {
     std::set<uint64_t> nodes;

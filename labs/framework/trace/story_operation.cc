@@ -353,7 +353,8 @@ StoryStep ChangeStep(const StoryScope &scope, const std::vector<size_t> &events)
             continue;
         }
         // In an examination, a deletion's trigger would reveal whether it was
-        // justified. The order matters for handoff, so writes are not regrouped.
+        // justified. The order matters for handoff, so writes are not
+        // regrouped.
         const std::string text = WritePhrase(scope, index) +
                                  (scope.is_neutral && event.kind == "delete"
                                       ? ""

@@ -141,7 +141,8 @@ void StoryScope::FindHandlers()
 }
 
 // A monitor may end the run by crashing and restarting the faulty node, without
-// advancing the time. Finds the node's last messages before and after that crash.
+// advancing the time. Finds the node's last messages before and after that
+// crash.
 void StoryScope::FindCrashDemo()
 {
     size_t last_sender = kNoEvent;

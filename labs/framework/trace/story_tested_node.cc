@@ -41,7 +41,8 @@ bool IsRoutine(const StoryScope &scope, size_t handler)
     return true;
 }
 
-// Returns whether a handler deals only with keys that the story does not follow.
+// Returns whether a handler deals only with keys that the story does not
+// follow.
 bool IsAboutOtherKeys(const StoryScope &scope, const StoryStep &step)
 {
     bool has_key = false;
@@ -83,7 +84,8 @@ StoryStep CountingStep(const StoryScope &scope,
 }
 
 // Replaces runs of steps about other keys with counts. In a very long story,
-// only the evidence, the last fault, the last write of the key and the last few steps remain.
+// only the evidence, the last fault, the last write of the key and the last few
+// steps remain.
 std::vector<StoryStep> FoldSteps(const StoryScope &scope,
                                  const std::vector<StoryStep> &steps)
 {

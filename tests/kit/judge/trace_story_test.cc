@@ -48,7 +48,8 @@ const char kGetFails[] = R"("e":"violation","rule":"R","text":"t","ops":[1])";
 
 std::string ReadRequest(int message)
 {
-    return R"("e":"send","n":1,"to":2,"kind":"read?","operation":0,"key":"x","m":)" +
+    return R"("e":"send","n":1,"to":2,"kind":"read?","operation":0,)"
+           R"("key":"x","m":)" +
            std::to_string(message);
 }
 
@@ -76,7 +77,8 @@ TEST(StoryTest, FollowsTheStuckKey)
          R"("e":"recv","n":1,"from":2,"m":2)",
          R"("e":"delete","n":1,"key":"\\xf1\\x00\\x00\\x00\\x02x1")",
          R"("e":"delete","n":1,"key":"\\xf1\\x00\\x00\\x00\\x02x")", kGetStarts,
-         R"("e":"violation","rule":"R","text":"n2 lacks key x1, value \"n2\"")"});
+         R"("e":"violation","rule":"R",)"
+         R"("text":"n2 lacks key x1, value \"n2\"")"});
 
     EXPECT_EQ(story.sentence, "Node 2 lacks key x1, value \"n2\".");
     EXPECT_EQ(StepTexts(story), Sentences{"Node 1 deletes the hint for node 2 "

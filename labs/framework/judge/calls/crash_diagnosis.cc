@@ -265,7 +265,8 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
     };
     const std::string access =
         excerpt(" of size ", "^(READ|WRITE) of size [0-9]+");
-    // Example: "0x60.. is located 0 bytes to the right of 4-byte region [0x60.."
+    // Example: "0x60.. is located 0 bytes to the right of 4-byte region
+    // [0x60.."
     const std::string where = excerpt(" is located ", "located[^[]*[^[ ]");
     ViolationKind kind = ViolationKind::Sanitizer;
     std::string cause = "memory error",
@@ -350,10 +351,12 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
     const auto place = Match(text, "^([^:]+:)([0-9]+):[0-9]+: runtime error: ");
     std::vector<std::string> frames = NextStack(lines, at);
 
-    // The stack is missing if the sanitizer died while inspecting a bad address.
+    // The stack is missing if the sanitizer died while inspecting a bad
+    // address.
     if (!place.empty() && frames.empty())
         frames = {"code at " + Printable(place[1])};
-    // In optimised code, the sanitizer's line is more accurate than the stack's.
+    // In optimised code, the sanitizer's line is more accurate than the
+    // stack's.
     if (!place.empty() && !frames.empty() &&
         frames[0].find(" at " + place[1]) != std::string::npos) {
         frames[0] = frames[0].substr(0, frames[0].rfind(':') + 1) + place[2];

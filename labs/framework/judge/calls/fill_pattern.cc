@@ -15,8 +15,9 @@ namespace
 unsigned node_host_fill = 0xa5;
 constexpr unsigned kLocalFill = 0xfe; // gcc's -ftrivial-auto-var-init=pattern
 
-// Returns whether `value` is within `slack` of a signed or unsigned integer whose
-// `bytes` bytes all equal `fill`. The slack allows for an offset or an increment.
+// Returns whether `value` is within `slack` of a signed or unsigned integer
+// whose `bytes` bytes all equal `fill`. The slack allows for an offset or an
+// increment.
 bool IsNearFill(uint64_t value, unsigned fill, int bytes, uint64_t slack)
 {
     const uint64_t mask = UINT64_MAX >> (64 - 8 * bytes);

@@ -68,7 +68,8 @@ const Verdict *FailureList::Best() const
     for (const Verdict &failure : failures_)
         if (best == nullptr || key(failure) < key(*best))
             best = &failure;
-    // Among the directed tests of one rule, the shortest run is easiest to follow.
+    // Among the directed tests of one rule, the shortest run is easiest to
+    // follow.
     for (const Verdict &failure : failures_)
         if (failure.stopped_by_monitor && HaveSameCause(failure, *best) &&
             !failure.random_run &&

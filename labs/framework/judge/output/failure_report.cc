@@ -415,13 +415,15 @@ std::string FailureReport::Place(const Violation &violation) const
            ")\n";
 }
 
-// Returns the anchor of the handout section for this test's part.
+// Returns the anchor of the handout section for this test's step or part.
 std::string FailureReport::Anchor() const
 {
     if (info_.search_anchor != nullptr)
         return info_.search_anchor;
     const auto test = TheLab().tests.find(name_);
 
+    if (test != TheLab().tests.end() && !test->second.step.empty())
+        return test->second.step;
     if (test != TheLab().tests.end())
         for (const Part &part : TheLab().parts)
             if (part.id == test->second.part)

@@ -39,7 +39,8 @@ bool is_brief = false, run_stopped = false;
 std::string run_folder; // empty unless run-judges.sh started this judge
 const bool on_terminal = isatty(STDOUT_FILENO) != 0;
 
-// Reads and removes an environment variable, so that explorers do not inherit it.
+// Reads and removes an environment variable, so that explorers do not inherit
+// it.
 std::string TakeVariable(const char *name)
 {
     const char *found = std::getenv(name);
@@ -132,7 +133,8 @@ void PrintVerdict(const Verdict &v, const std::string &earlier)
         PrintReport(v);
 }
 
-// Returns whether a test gets a line in a brief run, instead of only being counted.
+// Returns whether a test gets a line in a brief run, instead of only being
+// counted.
 bool IsNoteworthy(const Verdict &v, const std::string &earlier)
 {
     if (!v.Succeeded())
@@ -215,7 +217,8 @@ bool PassesShortPath()
     return ran_short_path && failed + infra_errors == side_trip_todos;
 }
 
-// Ends a brief run. Optional lines are dropped until the failure fits on a screen.
+// Ends a brief run. Optional lines are dropped until the failure fits on a
+// screen.
 void PrintLastScreen(const Verdict &v)
 {
     // Of the 24 rows, the heading and the counts take two. Another two are left

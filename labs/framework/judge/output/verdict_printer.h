@@ -3,11 +3,12 @@
 //
 // scripts/run-judges.sh controls the output with two environment variables:
 //
-// - If JUDGE_BRIEF is not empty, each cause of failure gets one line, and the run
-//   ends with the summary of one failure. Otherwise every test gets a line.
-// - JUDGE_RUN names a folder that is shared by the judges of one run. Each judge
-//   adds to the file `verdicts`, and writes the closing text for all verdicts so
-//   far to `summary` instead of printing it. The file `stopped` marks a hang.
+// - If JUDGE_BRIEF is not empty, each cause of failure gets one line, and the
+//   run ends with the summary of one failure. Otherwise every test gets a line.
+// - JUDGE_RUN names a folder that is shared by the judges of one run. Each
+//   judge adds to the file `verdicts`, and writes the closing text for all
+//   verdicts so far to `summary` instead of printing it. The file `stopped`
+//   marks a hang.
 #pragma once
 
 #include "judge/output/verdict.h"

@@ -28,8 +28,8 @@ struct ExplorerFailure {
 // missing or could not run.
 //
 // The first time that a case is suspiciously slow, the explorer is paused while
-// `hangs` runs that case in hosts. If it returns true, that case is the result. An
-// infinite loop therefore does not have to time out in both processes.
+// `hangs` runs that case in hosts. If it returns true, that case is the result.
+// An infinite loop therefore does not have to time out in both processes.
 std::optional<ExplorerFailure>
 RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
             const std::function<bool(uint64_t)> &hangs);

@@ -112,7 +112,8 @@ std::vector<size_t> Order(bool longest_first)
     return order;
 }
 
-// For each test, sends a line with its index, and later a line with its verdict.
+// For each test, sends a line with its index, and later a line with its
+// verdict.
 [[noreturn]] void RunWorker(Taken *taken, const std::vector<size_t> &order,
                             int verdicts)
 {
@@ -165,13 +166,15 @@ class Printer
         ShowProgress(printed_ + waiting_.size(), plan.size());
     }
 
-    // Returns whether a hang has ended the run. Its verdict may still be waiting.
+    // Returns whether a hang has ended the run. Its verdict may still be
+    // waiting.
     bool Stopped() const
     {
         return stopped_;
     }
 
-    // Counts the unfinished tests, and prints the verdicts that waited for them.
+    // Counts the unfinished tests, and prints the verdicts that waited for
+    // them.
     void Finish()
     {
         while (printed_ < plan.size())

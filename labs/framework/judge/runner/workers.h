@@ -5,8 +5,8 @@
 // prints the verdicts in the suggested order of work, so that the most basic
 // failure comes first.
 //
-// If a hang ends the run (StopsAtFirstHang), all workers are killed, because the
-// other tests could take just as long. The grader does not use workers.
+// If a hang ends the run (StopsAtFirstHang), all workers are killed, because
+// the other tests could take just as long. The grader does not use workers.
 #pragma once
 
 #include "judge/api/graded_test.h"
