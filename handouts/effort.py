@@ -73,7 +73,7 @@ def reading_table(labs: list[Lab], with_pages: bool) -> str:
 
 
 def step_sizes(lab: Lab) -> list[tuple[steps.Step, int, int]]:
-    """Returns each step, with the words to read and the lines to write."""
+    """Returns (step, number of words to read, number of lines to write) tuples."""
     sizes = []
     for _, group in groupby(directives.steps_of(lab), lambda step: step.part):
         of_part = list(group)
@@ -89,7 +89,7 @@ def words_before_cluster(lab: Lab) -> int:
 
 
 def path_table(labs: list[Lab]) -> str:
-    """Formats the sizes of a self-learner's steps."""
+    """Formats a table with the size of each required step in the self-study course."""
     rows = []
     for lab in labs:
         sizes = step_sizes(lab)

@@ -1,4 +1,4 @@
-"""Tells the code that a student wrote from the provided code, and ranks it."""
+"""Ranks the statements that a student wrote, excluding the provided code."""
 
 from __future__ import annotations
 

@@ -92,7 +92,7 @@ STORES = {
 
 
 def _step_count(moves: str) -> int:
-    """Estimates how many steps of a story the moves will take."""
+    """Estimates the number of story steps that the moves will produce."""
     verbs = "put|get|update|start|reboot|connect|deliver store|deliver all merge"
     return len(re.findall(verbs, moves))
 

@@ -38,7 +38,7 @@ PRACTICE_RUNS_PER_FLAW = 2
 
 @dataclass(frozen=True)
 class Flaw:
-    """A table of flaws.toml."""
+    """One entry in flaws.toml."""
 
     mutant: str
     moves: str
@@ -117,7 +117,7 @@ def draw(flaw: Flaw, seed: int, flawed: Runner, reference: Runner) -> WrongStep:
         wrong = next((index for index, (a, b) in pairs if a != b), None)
         if not wrong or not _is_marked_move(run, wrong, schedule):
             continue
-        # Sloppy quorums allow stale reads, so the history cannot confirm the harm.
+        # Skip the history check for sloppy quorums, where stale reads are legal.
         if store.is_sloppy or _harms_a_client(flawed, schedule.script):
             setting = store.description.format(*sorted(order[: store.n]))
             key = flaw.mistake, flaw.guarantee, flaw.repair

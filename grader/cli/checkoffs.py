@@ -70,8 +70,9 @@ def checkoffs(args: argparse.Namespace) -> int:
 
 
 def prepare_marks(lab_results: LabResults, rows: Sequence[Row]) -> Path | None:
-    """Writes a blank marks file if course.toml gives the check-off points and marking
-    has not begun. Returns its path if it exists. Never overwrites the file."""
+    """Writes a blank marks file if course.toml assigns points to the check-off and
+    marking has not begun. Returns the file's path if it exists. Never overwrites an
+    existing file."""
     from grader.report.pages.marks_table import table_to_paste  # not in the autograder
 
     path = lab_results.folder / decision_files.FOLDER / f"{CHECKOFF}.toml"

@@ -52,7 +52,7 @@ def _counting_result(name: str, course: Course, lab: Lab, out: Path) -> Result |
 
 
 def _replaced_file(path: Path, lab: Lab, stored: Sequence[str]) -> str:
-    """Returns the name of the file that a loose file stands for."""
+    """Returns the name of the submission file that `path` replaces."""
     if path.name in (*stored, FILE_NAME):
         return path.name
     if name := match_lab_file(path.name, (*lab.files, *lab.needs)):
@@ -64,7 +64,7 @@ def _replaced_file(path: Path, lab: Lab, stored: Sequence[str]) -> str:
 
 
 def _completed(source: Source, result: Result, lab: Lab, out: Path) -> Source:
-    """Adds the stored files, so that a correction needs only those that changed."""
+    """Fills in the stored files, so that a correction can omit unchanged files."""
     stored = {
         name: Upload(name, out / file_store.FOLDER / digest)
         for name, digest in result.stored.items()
@@ -84,7 +84,7 @@ def _completed(source: Source, result: Result, lab: Lab, out: Path) -> Source:
 def as_attempt(
     source: Source, course: Course, lab: Lab, out: Path, is_only_lab: bool
 ) -> Source:
-    """Addresses a submission to the result that counts for its author."""
+    """Turns a submission into a new attempt on its author's current result."""
     source = replace(source, by_hand=source.path.name)
     result = _counting_result(source.student.name, course, lab, out)
     if result is None:
@@ -97,12 +97,13 @@ def as_attempt(
 
 
 def contested(sources: Sequence[Source], lab: Lab, out: Path) -> dict[str, float]:
-    """Returns the names of the results that need a stored choice in order to count,
-    each with the order of its student's latest upload."""
+    """Finds the results that count only if the instructor's choice is recorded. Maps
+    each result's name to the sort order of that student's latest upload."""
     stored = list(results_in(out))
     orders = {each.student.file: attempt_log.last_upload(each) for each in stored}
     found, file = {}, sources[0].student.file
-    # Store no choice before the first download, whose uploads may be the older ones.
+    # Do not record a choice for a new student before the first download is graded,
+    # because the uploads in that download may be older than this submission.
     has_download = any(each.receipt.platform for each in stored)
     if sources[0].by_hand and (file in orders or has_download):
         found[file] = orders.get(file, 0)

@@ -85,7 +85,8 @@ def guard_secret(course: Course, command: str) -> Iterator[None]:
     for path in (secret, *_derived_files(grades)):
         _make_private(path)
     if command in NEED_SECRET and (grades / REPLACED).exists():
-        # Otherwise, deleted seeds would be recovered from the results.
+        # Derive missing seeds from the new secret. Otherwise, the old seeds would be
+        # recovered from the stored results.
         for lab in course.labs:
             if _is_graded(course, lab) and not seeds.load(course.results(lab)):
                 if new := seeds.of_secret(grades, lab):

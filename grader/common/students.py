@@ -101,7 +101,7 @@ class Source:
     receipt: Receipt = Receipt()
     # For a regrade, the content hash of each file. `path` is then the results folder.
     stored: Mapping[str, str] = field(default_factory=dict, hash=False)
-    # The name of the file or folder, if it was passed to grade on its own.
+    # The file or folder name, if this submission was passed to `grade` individually.
     by_hand: str = ""
 
 

@@ -117,7 +117,7 @@ class Choice:
     adjacent: list[LoadedFile] = field(default_factory=list)
     # similarly named files that were not selected
     similar: list[str] = field(default_factory=list)
-    names: set[str] = field(default_factory=set)  # of all files, selected or not
+    names: set[str] = field(default_factory=set)  # all file names, selected or not
     ignored: list[str] = field(default_factory=list)  # remarks about unusable files
     # The files in archives that may hold written work; see answers_file.py.
     packed_answers: list[LoadedFile] = field(default_factory=list)

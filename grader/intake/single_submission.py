@@ -42,7 +42,7 @@ def _is_own_work(folder: Item) -> bool:
 
 
 def _is_own_folder(folder: Item) -> bool:
-    """Returns whether a folder has a lab's files, and none that name a student."""
+    """Returns whether a folder contains lab files and nothing named after a student."""
     items = folder.children()
     names = {each.name for each in items}
     split = tuple(f"{name.removesuffix('.c')}_" for name in names & lab_file_names())

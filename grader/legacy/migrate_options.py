@@ -17,19 +17,22 @@ from grader.results.statuses import Status
 
 # The string that those releases recorded for --with-reference. Never reword it.
 _REQUESTED = "the instructor requested it"
-# Replaces that string when an exception for one student is regraded. Never reword it.
+# Replaces _REQUESTED when a result with a per-student exception is regraded. Never
+# reword it.
 _EXCEPTION = "the instructor requested it for this submission"
 _RELEASES = ("1.", "2.0.", "2.1.")  # these did not apply options to the whole class
 
 
 def _own_files(grades: list[Result]) -> set[str]:
-    """Returns the earlier labs' files for which some student's own version was used."""
+    """Returns the names of the files from earlier labs for which at least one student
+    was graded with their own version instead of the reference."""
     return {need.file for each in grades for need in each.needs if need.whose == "own"}
 
 
 def reference_exceptions(out: Path) -> dict[str, dict[str, str]]:
-    """Finds the results for which an earlier release applied --with-reference to only
-    part of the class. Returns the reason for each file, by the name of the result."""
+    """Finds the results that an earlier release graded with --with-reference while the
+    rest of the class used their own files. Returns the reasons for using the reference,
+    keyed by result name and then by file name."""
     grades = list(results_in(out))
     own = _own_files(grades)
     found: dict[str, dict[str, str]] = {}

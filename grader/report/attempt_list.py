@@ -50,7 +50,7 @@ def _item(entry: Entry, result: Result, attempt: LogEntry) -> Item:
 
 
 def items(entry: Entry) -> list[Item]:
-    """Returns the attempts. Those of one result are in the order of their arrival."""
+    """Returns the student's attempts, grouped by result and in order of arrival."""
     results = filter(None, (*entry.overruled, *entry.others, entry.result))
     found = [_item(entry, r, attempt) for r in results for attempt in attempt_log.of(r)]
     if (

@@ -1,5 +1,5 @@
-"""Records what an exported cell was computed from, so that any copy of the folder can
-explain why it changes, or notice that it lacks one of those inputs."""
+"""Records the inputs from which an exported cell was computed. Any copy of the results
+folder can then explain why the cell changed, or detect that an input is missing."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ class Basis(NamedTuple):
     excused: bool
     column: str
     scale: str  # the column's maximum, and whether the score was scaled to it
-    files: list[str]  # of marks and adjustments, relative to the lab's folder
+    files: list[str]  # mark and adjustment files, relative to the lab's folder
     since: float  # identifies the version of the attempt log
     accepted: bool = False  # --overwrite has accepted the loss of any inputs
 
@@ -46,7 +46,7 @@ def explain(old: Basis | None, new: Basis) -> str:
 
 
 class Inputs:
-    """The inputs of one lab's cells in this copy of the folder."""
+    """The inputs to one lab's gradebook cells, as found in this results folder."""
 
     def __init__(
         self, lab_results: LabResults, column: str, maximum: float | None, scaled: bool
@@ -72,7 +72,7 @@ class Inputs:
         return grade_changes.history(self.out)
 
     def recovered(self, row: Row, value: str) -> Basis | None:
-        """Looks up a value that an earlier release exported in the log of grades."""
+        """Uses the grade log to find the basis of a value from an earlier release."""
         keys = list(grade_changes.keys_of(row))
         for old in (each[key] for each in self.history for key in keys if key in each):
             points = old.total or 0, old.total_max, self.target or old.total_max
@@ -90,7 +90,8 @@ class Inputs:
         if before.author and not (self.out / name).exists():
             yield f"{self.out.name}/{name}"
         elif self.versions.get(before.author, old.since) < old.since:
-            # Two copies may have graded the same attempt at different times.
+            # Two copies of the folder may have graded the same attempt at different
+            # times.
             if before.submission != now.submission:
                 yield f"a newer version of {self.out.name}/{name}"
 

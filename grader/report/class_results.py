@@ -435,8 +435,8 @@ def is_ordered(results: Sequence[Result]) -> bool:
 
 def _ranked(pairs: list[Pair], scheme: Scheme) -> list[Pair]:
     """Sorts a student's results so that the one that counts comes last. That is the
-    chosen attempt or an upload that arrived after it. Without a choice, it is the
-    latest attempt if the order is known, and otherwise the best one."""
+    attempt that the instructor chose, or any later upload. If none was chosen, it is
+    the latest attempt, or the best one if their order is unknown."""
     if len(pairs) < 2:
         return pairs
     results = [result for result, _ in pairs]

@@ -82,8 +82,8 @@ def reasons(old: Grade, new: Grade) -> Iterator[str]:
 
 
 def _change(old: Grade, new: Grade) -> tuple[float, str]:
-    """Returns the change in the share of the points, and a description. Ignores the
-    marks while some are missing."""
+    """Returns the change in the score as a fraction of the maximum, and a description.
+    Compares only the code scores while marks are still missing."""
     before, old_max, after, new_max = old.code, old.code_max, new.code, new.code_max
     if new.total is not None and old.total is not None:
         before, old_max = old.total, old.total_max

@@ -207,8 +207,8 @@ class _Writer:
         return number(float(Decimal(cell).quantize(step, ROUND_HALF_UP)))
 
     def previous(self, line: int, index: int, written: WrittenCells) -> str:
-        """Returns the grader's value in a cell. For an empty cell, returns the last one
-        that was exported. Returns "" if there is no such value."""
+        """Returns the cell's value if the grader wrote it, or the last exported value
+        if the cell is empty. Returns "" if there is no such value."""
         history = written.values.get(self.roster.students[line].key, [])
         old = _canonical(self.roster.rows[line][index])
         if old.lower() not in self.format.ungraded:

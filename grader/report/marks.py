@@ -105,9 +105,9 @@ def split_key(key: str) -> tuple[str, str]:
 def take_tables(
     lines: dict[Key, Line], student_keys: Collection[str], checkoff: Line | None = None
 ) -> tuple[Table, ...]:
-    """Removes the tables of marks from `lines`, and returns them. A section with only
+    """Removes the marks tables from `lines` and returns them. A section with only
     `student_keys` is kept, because it belongs to a student whose name happens to match
-    the name of a marks table. `checkoff` has the points from course.toml, if any."""
+    a table name. `checkoff` holds the check-off points from course.toml, if any."""
     found: dict[str, dict[Key, Line]] = {}
     for key, line in list(lines.items()):
         size = 2 if key[0] == WRITTEN and key[2:] else 1

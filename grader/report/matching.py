@@ -50,7 +50,7 @@ class Person:
     records: list[Student] = field(default_factory=list)  # those from rosters first
     lines: dict[int, list[int]] = field(default_factory=dict)  # rows of the roster
     submissions: dict[int, list[int]] = field(default_factory=dict)  # indexes
-    # The own submissions that a `submission` line has replaced.
+    # This student's submissions that were overridden by a `submission` line.
     overruled: dict[int, list[int]] = field(default_factory=dict)
     adjustments: dict[int, Adjustment] = field(default_factory=dict)
     # Also keyed by table, and then by the code of the marked answer, which may be "".

@@ -20,7 +20,7 @@ def _in_order(path: Path) -> list[Result]:
 
 
 def _is_newer(theirs: Result, ours: Result) -> bool:
-    """Without a choice, the later attempt wins, even if it was graded first."""
+    """Unless an attempt was chosen, the later one wins, even if it was graded first."""
     if attempt_log.prevails(ours, theirs):
         return False
     if attempt_log.prevails(theirs, ours):

@@ -21,15 +21,15 @@ from grader.results.result import read_json
 
 NAME = "written.jsonl"
 LEGACY_NAME = "written.json"
-BASIS = "basis of "  # the prefix of a key
+BASIS = "basis of "  # key prefix for the lines that hold a Basis
 
 
 @dataclass
 class WrittenCells:
-    """Both tables are keyed by Student.key."""
+    """Both dictionaries are keyed by Student.key. `bases` is then keyed by value."""
 
     values: dict[str, list[str]] = field(default_factory=dict)  # oldest first
-    bases: dict[str, dict[str, Basis]] = field(default_factory=dict)  # then by value
+    bases: dict[str, dict[str, Basis]] = field(default_factory=dict)
 
     def basis(self, key: str, value: str) -> Basis | None:
         return self.bases.get(key, {}).get(value)

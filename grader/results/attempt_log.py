@@ -18,7 +18,7 @@ from grader.results.statuses import Chosen, Status
 
 
 def entry_for(result: Result, by_hand: str = "") -> LogEntry:
-    """Describes a result's own attempt. See Source for `by_hand`."""
+    """Creates the log entry for a result's current attempt. See Source.by_hand."""
     receipt, work = result.receipt, (attempts.seen(result)[-1], result.submission[:12])
     if by_hand:
         return LogEntry(*work, one_line(by_hand, 60), 0, by_hand=True)
@@ -48,7 +48,7 @@ def has_choice(result: Result) -> bool:
 
 
 def last_upload(result: Result) -> float:
-    """Returns the order of the latest upload, or 0 if it is unknown."""
+    """Returns the sort order of the latest upload, or 0 if it is unknown."""
     return max(entry.order for entry in of(result))
 
 
@@ -70,9 +70,9 @@ def _is_new(upload: LogEntry, log: Sequence[LogEntry]) -> bool:
 
 
 def is_overruled(upload: LogEntry, known: Sequence[Result], request: Chosen) -> bool:
-    """Returns whether a chosen attempt takes priority over `upload`. `known` has the
-    stored results, newest first, and `request` is the scope of this command's choice.
-    """
+    """Returns whether an attempt that the instructor chose takes priority over
+    `upload`. `known` holds the stored results, newest first. `request` says whether
+    this command chooses attempts for one student, for the class or not at all."""
     holder = next((each for each in known if each.status != Status.REFUSED), None)
     if holder is None or request == Chosen.FOR_STUDENT:
         return False
@@ -95,8 +95,9 @@ def _is_default(entry: LogEntry, fresh: Result, last: Result, request: Chosen) -
 def record(
     fresh: Result, entry: LogEntry, last: Result | None, request: Chosen, force: bool
 ) -> None:
-    """Makes `entry` the current attempt of `fresh`, which will replace `last`. The
-    request is stored as a choice if it makes a difference, or with `force`."""
+    """Records `entry` as the current attempt in `fresh`, the result that will replace
+    `last`. If `request` is set, the attempt is marked as chosen by the instructor, but
+    only if it would not count otherwise or `force` is set."""
     log = list(of(last)) if last else []
     before = current(last) if last else None
     if before and _is_same(entry, before) and request != Chosen.FOR_STUDENT:
@@ -115,8 +116,9 @@ def record(
 
 
 def preferred(results: Sequence[Result]) -> list[Result]:
-    """Applies the last choice to one student's results under different names. Returns
-    the uploads that have replaced that choice, or else the chosen result, if any."""
+    """Applies the instructor's latest choice to a student who has results under several
+    names. Returns the results uploaded after that choice, or else the chosen result.
+    Returns an empty list if no attempt was ever chosen."""
     log = [entry for each in results for entry in of(each)]
     since = max((entry.since for entry in log if entry.chosen), default=None)
     if since is None:
@@ -128,7 +130,8 @@ def preferred(results: Sequence[Result]) -> list[Result]:
 
 def prevails(one: Result, other: Result) -> bool:
     """Compares one student's results from two copies of a folder. Returns whether `one`
-    must be kept because of a choice, or because it has replaced that choice."""
+    must be kept, because the instructor chose it or because it supersedes the chosen
+    attempt."""
     own, theirs = current(one), current(other)
     if own.chosen and not theirs.chosen:
         return not prevails(other, one)

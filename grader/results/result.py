@@ -152,9 +152,10 @@ class LogEntry:
     since: float  # the Unix time at which this attempt last became the current one
     order: float = 0  # see attempts.order()
     file_time: str = ""
-    by_hand: bool = False  # it was passed to grade on its own, not in a download
+    by_hand: bool = False  # passed to `grade` individually, not in a download
     chosen: Chosen = Chosen.NO
-    # For a choice, the highest order in the student's results under any name.
+    # For a chosen attempt, the highest `order` among all of the student's results,
+    # including those stored under other names.
     horizon: float = 0
 
 
@@ -555,7 +556,7 @@ def graded(path: Path, fresh: Result) -> Result | None:
         return None
     attempt = load(next_path(path))
     if attempt is not None and attempt.submission != fresh.submission:
-        # The graded submission is current again, so drop the attempt without a grade.
+        # The graded submission is current again, so discard the ungraded attempt.
         next_path(path).unlink(missing_ok=True)
         return current
     return None if attempt is not None and attempt.key == fresh.key else current

@@ -73,7 +73,8 @@ class Plan:
     # For a regrade, the result that each submission must match, by student file name.
     previous: Mapping[str, Result] = field(default_factory=dict)
     named: bool = False  # the instructor selected the students with --only
-    # The results that need a stored choice to count, each with its LogEntry.horizon.
+    # Maps result names to LogEntry.horizon, for the results that count only if the
+    # instructor's choice is recorded.
     contested: Mapping[str, float] = field(default_factory=dict)
     # Additional reference files for individual results; see migrate_options.py.
     exceptions: Mapping[str, Mapping[str, str]] = field(default_factory=dict)

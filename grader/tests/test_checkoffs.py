@@ -259,7 +259,7 @@ def test_an_earlier_package_is_not_asked_about_added_parts(
     topics = questions.TOPICS[lab.id]
     (added, *_) = (topic for topic in topics if topic.part == "E")
     older_topic = next(topic for topic in topics if topic.part == "A")
-    monkeypatch.delitem(questions.STORE_PARTS, lab.id)  # makes room for both
+    monkeypatch.delitem(questions.STORE_PARTS, lab.id)  # lets both topics fit
     monkeypatch.setitem(questions.TOPICS, lab.id, [added, older_topic])
     assert run("checkoffs", lab.id, tmp_path) == 0
     sheet = page(tmp_path, "sheets/student")

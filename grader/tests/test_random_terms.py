@@ -48,10 +48,10 @@ class Model:
 
     authors: list[str]  # by student
     points: dict[str, Fraction]
-    graded: dict[str, Attempt] = field(default_factory=dict)  # the ones that count
+    graded: dict[str, Attempt] = field(default_factory=dict)  # attempts that count
     latest: dict[str, int] = field(default_factory=dict)  # the last upload's serial
     cells: dict[int, str] = field(default_factory=dict)  # on the platform
-    bases: dict[int, dict[str, object]] = field(default_factory=dict)  # of those cells
+    bases: dict[int, dict[str, object]] = field(default_factory=dict)  # cell inputs
     marks: dict[str, int] = field(default_factory=dict)  # by answer
     bonuses: dict[int, int] = field(default_factory=dict)
     is_scaled: bool = True
@@ -63,7 +63,8 @@ class Model:
                 self.graded[author], self.latest[author] = attempt, attempt.serial
 
     def basis(self, student):
-        """Returns a cell's inputs, keyed by the word that announces their change."""
+        """Returns a cell's inputs. Each key is the word that the grader must print when
+        that input changes."""
         attempt = self.graded[self.authors[student]]
         return {
             "another": attempt.serial,
@@ -197,7 +198,7 @@ class Term:
         self.grade(lab, -1, interrupt=True)
 
     def choose(self, lab):
-        """The instructor selects a student's attempt in any download."""
+        """The instructor picks an attempt from a random download to be graded."""
         model = self.models[lab]
         folder, attempts = self.random.choice(self.downloads[lab])
         author = self.random.choice(sorted(attempts))
@@ -227,7 +228,8 @@ class Term:
         model.graded[author] = old._replace(serial=self.serial, failed=failed)
 
     def colleague(self, lab):
-        """A colleague changes and exports grades, and at first shares only one file."""
+        """A colleague changes and exports grades in a copy of the folder, but initially
+        shares only written.jsonl."""
         self.collect(lab)
         model, local = self.models[lab], shutil.ignore_patterns(".local")
         before, copy = dict(model.cells), shutil.copytree(".", "../copy", ignore=local)

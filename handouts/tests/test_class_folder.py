@@ -81,7 +81,8 @@ def last_screen(output: str) -> str:
 
 
 def test_a_run_ends_with_the_cause(home: Path) -> None:
-    """Warnings, stubs, scenarios, other causes and the blame compete for space."""
+    """The failure must stay on the screen despite compiler warnings, stubs, scenarios,
+    other failures and the hint about earlier labs."""
     starter = home / "starter"
     for name in LABS["lab3"].sources:
         if name != "dvv.c":

@@ -154,7 +154,7 @@ def test_the_short_path_never_leads_to_a_side_trip(
 
 
 def test_each_step_leads_to_the_next_one(tmp_path: Path) -> None:
-    lab = self_study_labs()[2]  # it has a side trip between two parts of the path
+    lab = self_study_labs()[2]  # has an optional part between two required parts
     folder, passed = Folder(tmp_path, [lab]), ""
     folder.write("starter/lab3.c", "int work;")
     for step in directives.steps_of(lab):

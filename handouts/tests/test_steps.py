@@ -20,8 +20,8 @@ from labs.course.lab import ROOT, Lab, all_labs, lab_of
 LABS = build.self_study_labs()
 HEADERS = headers.find(ROOT, LABS)
 FUNCTIONS = {name for header in HEADERS.values() for name in header.functions}
-# The reference calls these only to survive invalid input and failed allocations, or
-# for a side trip.
+# The reference solution calls these functions only to handle invalid input and failed
+# allocations, or in optional parts.
 NOT_NEEDED = """ring_config_is_valid ring_member_index ring_list_across_places
     vclock_truncate siblings_open siblings_close siblings_swap dvv_open dvv_close
     dvv_swap cart_reserve merkle_is_key merkle_is_node""".split()
@@ -69,7 +69,7 @@ def test_the_path_quotes_every_function_that_the_reference_needs(lab: Lab) -> No
 @pytest.mark.parametrize("lab", [*LABS, *all_labs()], ids=lambda x: x.id + x.track)
 def test_a_handout_quotes_each_function_of_its_starters_once(lab: Lab) -> None:
     text = directives.expand(lab)
-    for name in set(lab.files) - {"shop.c"}:  # its handlers already work
+    for name in set(lab.files) - {"shop.c"}:  # shop.c has no stubs
         stubs = headers.declared_functions(starter.starter_of(lab, name))
         assert set(stubs) & FUNCTIONS <= set(quoted_functions(text))
     anchors = quoted_functions(text) + re.findall(r"\{#([\w-]+)\}", text)

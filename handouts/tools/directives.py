@@ -167,7 +167,7 @@ def for_counting(lab: Lab, text: str) -> str:
 
 @cache  # every part's hours depend on it
 def reading_of(lab: Lab) -> reading.Reading:
-    """Returns the lab's required reading, which excludes side trips."""
+    """Returns the lab's required reading, which excludes the optional sections."""
     text = for_counting(lab, side_trips.path_of(source_of(lab)))
     if trips := {part.id for part in short_path.side_trips(lab)}:
         needed = (name for name in lab.files if to_write(lab, name).keys() - trips)
@@ -176,8 +176,9 @@ def reading_of(lab: Lab) -> reading.Reading:
 
 
 def work_of(lab: Lab, part: str) -> tuple[int, int]:
-    """Returns the number of lines to write and words to read for a part, or for the lab
-    without its side trips. A part's words are estimated from its lines of code."""
+    """Returns the number of lines to write and words to read for a part, or for all
+    required parts if `part` is empty. A part's word count is estimated from its lines
+    of code."""
     required = size(lab, "") - sum(size(lab, p.id) for p in short_path.side_trips(lab))
     lines = size(lab, part) if part else required
     return lines, reading_of(lab).total * lines // (required or 1)
@@ -483,7 +484,7 @@ def fill_file(lab: Lab, path: Path) -> str:
 
 
 def source_of(lab: Lab) -> str:
-    """Returns the course's sections of the handout, with their directives."""
+    """Returns the handout sections that the course uses, with directives unexpanded."""
     return side_trips.moved_to_end(lab, filter_for_course(lab, read(text_of(lab))))
 
 

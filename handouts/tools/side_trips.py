@@ -1,4 +1,4 @@
-"""Arranges a self-learner's handout: first the path, and then the side trips."""
+"""Moves the optional sections ("side trips") to the end of a self-study handout."""
 
 from __future__ import annotations
 
@@ -33,5 +33,6 @@ def moved_to_end(lab: Lab, markdown: str) -> str:
 
 
 def path_of(markdown: str) -> str:
-    """Returns an arranged handout without its side trips."""
+    """Returns the handout text before the optional sections, which must already have
+    been moved to the end."""
     return markdown.partition(HEADING)[0]

@@ -30,7 +30,7 @@ class Step:
     title: str
     anchor: str
     text: str  # Markdown, with its directives not yet expanded
-    tests: tuple[str, ...]  # without those of earlier steps
+    tests: tuple[str, ...]  # excludes the tests from earlier steps
 
 
 def _arguments(text: str, directive: str) -> list[str]:
@@ -76,7 +76,7 @@ def check(lab: Lab, argument: str) -> str:
 
 
 def functions(lab: Lab, step: Step) -> list[str]:
-    """Returns the functions of the headers that students write in a step."""
+    """Returns the names of the public functions that students implement in a step."""
     return [
         name
         for argument in _arguments(step.text, "write")
@@ -91,8 +91,8 @@ def _definitions(code: str) -> dict[str, str]:
 
 
 def lines(lab: Lab, steps: Sequence[Step]) -> list[int]:
-    """Returns the lines that the reference solution adds to the starter in each step of
-    one part. A helper counts towards the first step that uses it."""
+    """Returns the number of lines that the reference solution adds to the starter code
+    in each step of one part. A helper counts towards the first step that uses it."""
     part = steps[0].part.id
     files = [name for name in lab.files if part in starter.to_write(lab, name)]
     left = _definitions("".join(starter.to_write(lab, name)[part] for name in files))

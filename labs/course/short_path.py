@@ -1,4 +1,4 @@
-"""The path through the course. For a self-learner, every other part is a side trip."""
+"""Lists the required self-study parts. All others are optional "side trips"."""
 
 from __future__ import annotations
 
@@ -16,7 +16,8 @@ PATH = {
 
 
 def side_trips(lab: Lab) -> tuple[Part, ...]:
-    """A class has no side trips, and neither has a lab that an instructor added."""
+    """Returns the parts that a self-learner may skip. There are none in a taught class,
+    or in a lab that an instructor added."""
     if not lab.self_study or lab.id not in PATH:
         return ()
     return tuple(part for part in lab.parts if part.name not in PATH[lab.id])

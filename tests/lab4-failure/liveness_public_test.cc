@@ -276,7 +276,7 @@ class BusyCluster
 
     Trial &t_;
     const BusyConditions conditions_;
-    bool has_restarted_ = false; // refers to the stale node
+    bool has_restarted_ = false; // whether the stale node has restarted
     const Setup setup_;
     World world_;
     const Placement placement_;

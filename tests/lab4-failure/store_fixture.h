@@ -56,7 +56,8 @@ uint64_t ConvergenceMs(const Setup &setup, uint64_t keys = 1);
 struct RepairFinding : Finding {
     node_id node = 0; // the node whose replica is out of date
 };
-// Like ExpectWithin, but a failure names that node's latest wipe or outage.
+// Like ExpectWithin, but a failure also reports the stale node's latest wipe or
+// outage.
 void ExpectRepairedWithin(World *world, uint64_t ms, uint64_t pause_ms,
                           const std::function<RepairFinding()> &check);
 // Checks that all owners of each key hold the same non-empty encoded set.

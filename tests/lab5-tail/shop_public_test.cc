@@ -45,8 +45,9 @@ GRADED_RACE(
     ExpectGoal(t, "blackout");
 }
 
-// With W = 1, the shop must create the second copy itself, and wait for it. A
-// day cannot check this, since it destroys a disk only while all nodes are up.
+// With W = 1, the shop must write the second copy itself, and wait for that
+// write. The sales day tests cannot check this, because they destroy a disk
+// only while all nodes are up.
 void ExpectTwoCopies(Trial &t)
 {
     ScriptedShop shop(t);

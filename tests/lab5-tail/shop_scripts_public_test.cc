@@ -335,7 +335,7 @@ void ExpectLimitedRetries(Trial &t, shop_action action)
 }
 
 // Catches retries without a limit, deadline or backoff. They accumulate during
-// an outage, and overwhelm the store when it returns.
+// an outage, and overwhelm the store when it recovers.
 GRADED_TEST(Shop, LimitsItsRetries,
             "If all calls for a request keep failing, the shop eventually "
             "stops retrying them, or backs off.")

@@ -168,7 +168,7 @@ class LabSummary:
     most_failed: list[TestRate]
     part_means: list[tuple[Part, float]]
     fell: list[tuple[Row, Entry]]
-    attempts: list[tuple[Row, list[attempt_list.Item]]]  # of students with several
+    attempts: list[tuple[Row, list[attempt_list.Item]]]  # only if more than one
     waivers: Waivers
     marks: list[MarkSummary]
 

@@ -37,8 +37,9 @@ def _calls(report: str) -> list[str]:
 
 
 def story(report: str) -> str:
-    """Returns what a student gets to see: the last steps of the failed run, and its
-    outcome. For a cluster, this omits the broken rule, which often names the repair."""
+    """Returns the excerpt shown to the student: the last steps of the failed run, and
+    its outcome. For cluster tests, the violated rule is omitted because it often gives
+    away the fix."""
     report = plain(report)
     fields, found = _fields(report), _STORY.search(report)
     seen = _wrapped("Seen", fields.get("Seen", ""), 3)

@@ -16,7 +16,7 @@ QUOTED_LINES_MAX = 16
 def code_question(
     candidate: Candidate, source: bytes, test: str, report: str, command: str
 ) -> CodeQuestion:
-    """`report` is the failure of `test` without the candidate's lines."""
+    """`report` is the output of `test` after the candidate's lines were removed."""
     bare = COMMENTS.sub(lambda match: match[1] or b"\n" * match[0].count(b"\n"), source)
     # Blank lines and comments are not printed, so they do not count towards the limit.
     removed, lines = candidate.statement.lines, lines_of(bare)

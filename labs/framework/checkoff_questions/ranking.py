@@ -29,7 +29,7 @@ MIN_SCORE, GOOD_SCORE = -2.0, 3.0
 # therefore treated as equals if they are good, and every score gets a random bonus.
 EQUALS, JITTER = 8, 2.0
 ATTEMPTS = 8
-# After a failed attempt, other candidates in the same function lose this much score.
+# Subtracted from the scores of a function's other candidates after a failed attempt.
 RETRY_PENALTY = 3.0
 
 # Words in identifiers that suggest that code is about the subject of the labs.

@@ -64,7 +64,7 @@ class CodeQuestion:
 
 @dataclass(frozen=True)
 class WrongStep:
-    """The story of a flawed store's run. Only the key shows the fields from `wrong`."""
+    """A run of a flawed store. `wrong` and later fields appear only in the key."""
 
     setting: str
     steps: Sequence[str]

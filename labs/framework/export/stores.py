@@ -14,8 +14,9 @@ from pathlib import Path
 from labs.course.errors import UserError
 
 FRAMEWORK = Path("labs/framework")
-# The store refers to these functions of side trips, but does not call them with its
-# default settings. Their stubs do not make a self-learner's file unfinished.
+# Functions from optional parts, which the store references but never calls with its
+# default settings. A self-learner's file counts as finished even if they are still
+# stubs.
 SIDE_TRIP_FUNCTIONS = """join_partitions leave_partitions ring_owner ring_partition
     vclock_truncate""".split()
 

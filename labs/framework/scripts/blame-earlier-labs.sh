@@ -31,7 +31,7 @@ passes_without() {
 
 # The second check excludes failures that only the explorer can reproduce.
 if [ -z "$failed" ] || ! passes_without "$files" "$@" || passes_without '' "$@"; then exit 0; fi
-# The failure above must stay on the screen, so the result replaces this line.
+# The result overwrites this progress line, so that the failure stays on the screen.
 [ ! -t 1 ] || printf 'The failed tests pass without your files from earlier labs. Finding the cause ...'
 suspects=$files
 for file in $files; do

@@ -54,8 +54,8 @@ unfinished_parts() {
 }
 unfinished_part() { unfinished_parts "$1" main "${2:-}" | head -n 1; }
 
-# unfinished_step LAB PART prints the anchor of the part's first step in the handout that
-# has such a test. A package lists its tests in the order of the steps.
+# unfinished_step LAB PART prints the handout anchor of the part's first step with a
+# test that has not passed. A package lists its tests in step order.
 unfinished_step() {
     tests_of "$1" | while read -r name _ part_name _; do
         [ "$part_name" = "$2" ] || continue

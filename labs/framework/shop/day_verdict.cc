@@ -27,7 +27,7 @@ struct PlayedDay {
     Scorecard card;
 };
 
-// SEED= selects other days at home, but never in grading.
+// SEED= overrides the seed in a student's own runs, but not during grading.
 uint64_t FirstPublicSeed()
 {
     const Options &options = TheOptions();
@@ -162,8 +162,9 @@ std::optional<Scorecard> CheckSecretDays(Trial &t, const std::string &name,
 
 // ---- Editions 4 and 5 ----
 
-// The shop must meet the goal with both seeds at home, but with only one of the
-// secret seeds in grading. Returns the first scorecard that meets the goal.
+// The shop must meet the goal with both seeds in a student's own runs, but with
+// only one of the secret seeds during grading. Returns the first scorecard that
+// meets the goal.
 Scorecard ExpectGoalPerSeed(Trial &t, const std::string &name)
 {
     const bool is_grading = TheOptions().race.has_value();
@@ -177,7 +178,7 @@ Scorecard ExpectGoalPerSeed(Trial &t, const std::string &name)
         const PlayedDay day(name, first_seed + i);
 
         losses += !day.card.Meets("lost");
-        // Edition 4 limits invented pages, but edition 5 does not.
+        // The "invented" rule has a limit in edition 4, but not in edition 5.
         const bool is_forgiven =
             is_grading && (i + 1 < days || first_met) &&
             losses <= day.record.day.rules->forgiven_losses &&

@@ -2,9 +2,9 @@
 // of starting hosts for its nodes. This applies to real nodes too, because they
 // re-execute this program.
 //
-// Lab 5's judge links the reference store, which it can trust. The program of
-// `make shop` links the student's store, and produces no grades.
-// dynamo-cluster uses hosts, so it must not link this file.
+// This is safe in lab 5's judge, which links the trusted reference store. `make
+// shop` links the student's store, but is never used for grading.
+// dynamo-cluster runs its nodes in hosts, so it must not link this file.
 #include "shop/counted_node.h"
 
 // A package has no store for an architecture that it was not built for. Only

@@ -6,8 +6,8 @@
 namespace judge
 {
 
-// Returns "key NAME", with the name escaped as in a trace. The story of a
-// failure follows the first key that its text names in this form.
+// Returns "key NAME", with the name escaped as in a trace. A failure's story
+// focuses on the first key that the violation mentions in this form.
 inline std::string KeyText(std::string_view key)
 {
     return "key " + TraceBytes(key);

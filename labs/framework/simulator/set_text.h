@@ -31,8 +31,9 @@ struct StaleReplica {
     std::string text;
 };
 
-// Compares the encoded sets of a key's replicas, and describes one replica that
-// lacks a version of another. Prefers `suspect`, which must be in `sets`.
+// Compares the encoded version sets of a key's replicas, and describes a
+// replica that is missing a version held by another. Prefers `suspect`, which
+// must be in `sets`.
 StaleReplica DescribeStaleReplica(const std::string &key, bool dotted,
                                   const std::map<node_id, std::string> &sets,
                                   node_id suspect);

@@ -26,7 +26,7 @@ bool IsReadOrItsReply(message_kind kind)
            kind == MESSAGE_ASK_VERSIONS || kind == MESSAGE_VERSIONS;
 }
 
-// Waits for the message that shows the damage, and then updates the violation.
+// Waits for the message that exposes the bug, and then updates the violation.
 class DamageWatcher : public Monitor
 {
   public:
@@ -62,7 +62,7 @@ void World::State::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
 {
     const uint32_t node = broken->node - 1;
     const Setup original = setup;
-    // One of these monitors is the caller, so they must stay alive.
+    // Keep the suspended monitors alive, because one of them is our caller.
     auto suspended = std::exchange(monitors, {});
     bool found = false;
 

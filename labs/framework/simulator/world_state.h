@@ -144,8 +144,8 @@ struct World::State final : MonitoredCluster {
         // The undo log of the unsynced writes, oldest first.
         std::vector<Undo> undo;
         bool unsynced = false;
-        // The events of the latest wipe, and of the latest crash or cut of an
-        // incoming link.
+        // The event numbers of the node's latest wipe, its latest crash, and
+        // the latest cut of one of its incoming links.
         std::optional<uint64_t> wiped_at, crashed_at, cut_at;
         bool paused = false;
         std::vector<Event> parked; // events queued during a pause

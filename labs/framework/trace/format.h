@@ -13,7 +13,7 @@ constexpr char kIgnoredReply[] = "env_reply has no effect: ";
 // The prefix of a note about a message that the library refused to send.
 constexpr char kNotSent[] = "not sent: ";
 
-// The prefix of a note that stands for an administrator's request.
+// The prefix of a note that records an administrator's request.
 constexpr char kAdminCommand[] = "administrator command: ";
 
 // The prefixes of the notes in which a test of one node records a client's

@@ -49,8 +49,8 @@ void AddDeliveries(const StoryScope &scope, StoryStep *step)
     step->events.assign(events.begin(), events.end());
 }
 
-// Marks the step of the faulty event. If the violation names none, marks the
-// first step that is wrong in itself.
+// Marks the step that contains the faulty event. If there is no such event,
+// picks the first step that is already flagged as wrong.
 void MarkWrongStep(const StoryScope &scope, Story *story)
 {
     bool is_found = false;
@@ -68,8 +68,8 @@ void MarkWrongStep(const StoryScope &scope, Story *story)
     }
 }
 
-// Attaches debug output to the step of its handler, or else to the latest step
-// of its operation.
+// Attaches debug output to the step for the handler that printed it, or else to
+// the latest step of the same operation.
 void AttachNotes(const StoryScope &scope, Story *story)
 {
     constexpr size_t kMaxNotes = 6;
@@ -101,8 +101,9 @@ void AttachNotes(const StoryScope &scope, Story *story)
     }
 }
 
-// Rewrites the reference at the start of `text`, such as "op 3 (get x)",
-// "at #178" or "n3". Returns its length, or 0, and its replacement.
+// Rewrites the reference at the start of `text`, such as "op 3 (get x)", "at
+// #178" or "n3". Returns the reference's length (0 if there is none) and its
+// replacement.
 std::pair<size_t, std::string> RewriteReference(const StoryScope &scope,
                                                 const Story &story,
                                                 const std::string &text)

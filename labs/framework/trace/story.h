@@ -23,8 +23,8 @@ struct Story {
 Story BuildStory(const Trace &trace, const TraceLinks &links);
 
 // Describes every operation on `key`, every change to its replicas and every
-// crash in uniform wording, for an examination. The story has no verdict, and
-// omits network faults. The trace need not contain a violation.
+// crash in neutral wording, for use in check-off questions. The story has no
+// verdict, and omits network faults. The trace need not contain a violation.
 Story BuildNeutralStory(const Trace &trace, const TraceLinks &links,
                         const std::string &key);
 

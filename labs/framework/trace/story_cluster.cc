@@ -54,7 +54,8 @@ class ClusterNarrator
                     OperationStep(scope_, *group.op, group.events, first));
                 first = first == 0 ? steps.size() : first;
             }
-        // If the latest named operation is still open, it is probably stuck.
+        // If the last operation that the violation mentions is still pending,
+        // it is probably stuck.
         if (!scope_.ops.empty() &&
             links_.operations.at(*scope_.ops.rbegin()).end > scope_.end &&
             (scope_.faulty == kNoEvent || scope_.shows_timers))
@@ -63,7 +64,8 @@ class ClusterNarrator
     }
 
   private:
-    // The handler of a client's request continues the step that sent it.
+    // The handler for a client request is merged into the step that sent the
+    // request.
     void AddHandlerStep(size_t handler, std::vector<StoryStep> *steps) const
     {
         const std::vector<size_t> invoke = {
@@ -76,9 +78,10 @@ class ClusterNarrator
             steps->push_back(HandlerStep(scope_, handler));
     }
 
-    // Selects the puts of the story's keys. A get is selected only if it
-    // changed a replica, or overlaps a named get on the same node. The last get
-    // is also selected if the violation names no operation or event.
+    // Selects the puts to the story's keys. A get is selected only if it
+    // changed a replica, or if it overlaps a get on the same node that the
+    // violation mentions. The last get is also selected if the violation
+    // mentions no operation or event.
     void FindOperations()
     {
         std::optional<uint64_t> last_get;
@@ -193,8 +196,9 @@ class ClusterNarrator
             SelectRead(*op, index);
     }
 
-    // A read is placed where the replica sent its reply, so that it agrees with
-    // the replica's state in the story. A late one is placed where it arrived.
+    // A read is placed at the point where the replica sent its reply, so that
+    // it agrees with the replica's state in the story. A late reply is placed
+    // at the point where it arrived.
     void SelectRead(uint64_t op, size_t index)
     {
         const OperationLink &operation = links_.operations.at(op);

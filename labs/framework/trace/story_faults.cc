@@ -62,8 +62,7 @@ std::string LinksClause(const Trace &trace, const std::vector<size_t> &events)
     return ListPhrase(links);
 }
 
-// Returns the nodes that handled, or were sent, anything that the story
-// follows.
+// Returns the nodes that handled or were sent anything relevant to the story.
 std::set<uint64_t> NodesInvolved(const StoryScope &scope)
 {
     std::set<uint64_t> nodes;
@@ -86,7 +85,7 @@ std::set<uint64_t> NodesInvolved(const StoryScope &scope)
 std::set<size_t> RelevantFaults(const StoryScope &scope)
 {
     const std::set<uint64_t> nodes = NodesInvolved(scope);
-    // The start of each fault that is in effect, by its kind and its nodes.
+    // The event that started each active fault, keyed by fault kind and nodes.
     std::map<std::string, size_t> active;
     std::set<size_t> faults;
     size_t last_result = 0;
@@ -97,7 +96,7 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
         if (active.count(fault) > 0)
             faults.insert(active[fault]);
     };
-    // A recovery is relevant if its fault was.
+    // Include a recovery only if the corresponding fault was included.
     const auto update = [&](const std::string &fault, bool starts, size_t i) {
         if (starts)
             active.emplace(fault, i);
@@ -113,7 +112,8 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
 
         if (kind == "return" || kind == "abandon")
             last_result = i;
-        // A pause during which no operation ended has only delayed messages.
+        // Omit a pause if no operation completed during it, because its only
+        // effect was to delay messages.
         if (kind == "resume" && !scope.shows_timers)
             if (const auto pause = active.find(id("pause", *event.n));
                 pause != active.end() && pause->second > last_result)

@@ -102,7 +102,8 @@ bool IsRelevantWrite(const StoryScope &scope, size_t index)
         scope.MessageOf(scope.links.events[index].handler);
     const StoreKey::Kind kind = scope.StoreKeyOf(index).kind;
 
-    // A node's own operation numbers play no part in deduplicating a forward.
+    // A node does not use its own operation numbers to deduplicate forwarded
+    // puts.
     if (kind == StoreKey::kOperationLimit && scope.is_about_forwarding &&
         message != nullptr && IsForwardLabel(*message->label))
         return false;

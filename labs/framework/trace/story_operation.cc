@@ -77,7 +77,8 @@ class OperationWriter
 
     StoryStep Write(const std::vector<size_t> &events)
     {
-        // The exact time of an unremarkable put's success does not matter.
+        // If a put succeeds and the violation does not mention it, the exact
+        // time at which it returned does not matter.
         const bool is_brief =
             is_put_ && !is_named_ && name_.empty() &&
             std::count(events.begin(), events.end(), operation_.end) > 0 &&
@@ -352,9 +353,9 @@ StoryStep ChangeStep(const StoryScope &scope, const std::vector<size_t> &events)
                        *scope.MessageOf(index)->to);
             continue;
         }
-        // In an examination, a deletion's trigger would reveal whether it was
-        // justified. The order matters for handoff, so writes are not
-        // regrouped.
+        // In a check-off question, showing what triggered a deletion would give
+        // away whether it was correct. Writes are not regrouped, because their
+        // order matters for handoff.
         const std::string text = WritePhrase(scope, index) +
                                  (scope.is_neutral && event.kind == "delete"
                                       ? ""

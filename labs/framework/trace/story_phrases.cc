@@ -61,8 +61,8 @@ std::string RecordPhrase(const StoryScope &scope, const std::string &version,
 {
     if (version == "0.0" && quoted == "\"\"")
         return "nothing";
-    // A test of one node invents versions, so the order of the steps does not
-    // show which value is newer.
+    // Single-node tests use arbitrary versions, so the order of the steps does
+    // not show which value is newer.
     return Abbreviated(quoted) +
            (!version.empty() && (scope.shows_versions || scope.trace.run.tested)
                 ? " (version " + version + ")"

@@ -63,7 +63,8 @@ std::optional<std::string> StoryScope::KeyOf(size_t index) const
         key = message->key;
     if (!key)
         return std::nullopt;
-    // The size of a truncated store key includes its prefix.
+    // Drop the size from a truncated key. A store key's size includes its
+    // prefix, so it would not match the client key's size.
     const std::string name = Abbreviated(*key);
     const size_t size = name.find("...(");
     return size == std::string::npos ? name : name.substr(0, size) + "...";
@@ -125,7 +126,7 @@ void StoryScope::FindHandlers()
         if (IsLibraryWarning(trace.events[i]))
             warning = i;
     events.push_back(warning);
-    // The step of an operation already describes its start and its result.
+    // An operation's step already describes its invocation and its result.
     for (const size_t index : events)
         if (index < end &&
             (!trace.events[index].op || BeginsHandler(trace.events[index])))

@@ -13,7 +13,7 @@ namespace judge
 {
 
 struct StoryStep {
-    // If a story must be shortened, the steps of the lowest rank go first.
+    // If a story must be shortened, the lowest-ranked steps are dropped first.
     enum Rank { kDetail, kState, kEvidence };
 
     std::string kind; // "operation", "fault", "change" or "message"
@@ -30,10 +30,10 @@ struct StoryStep {
     std::vector<std::string> notes = {}; // the nodes' debug output
 };
 
-// Returns the operations, faults and changes of replicas in a cluster's run.
+// Returns the steps of a cluster run: operations, faults and replica changes.
 std::vector<StoryStep> ClusterSteps(const StoryScope &scope);
 
-// Returns the inputs and reactions of a node that a test drives by itself.
+// Returns the steps of a single-node test: the node's inputs and responses.
 std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope);
 
 // Describes one handler: its trigger, followed by its effects in order.

@@ -1,4 +1,4 @@
-// story_tested_node.cc: selects the steps for a node that a test drives alone.
+// story_tested_node.cc: selects the story steps for a single-node test.
 #include "trace/faulty_event.h"
 #include "trace/story_phrases.h"
 #include "trace/story_steps.h"
@@ -55,7 +55,7 @@ bool IsAboutOtherKeys(const StoryScope &scope, const StoryStep &step)
     return has_key;
 }
 
-// Returns one step that counts the inputs and crashes of several steps.
+// Collapses several steps into one that gives the number of inputs and crashes.
 StoryStep CountingStep(const StoryScope &scope,
                        const std::vector<StoryStep> &steps)
 {
@@ -129,7 +129,7 @@ std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
 
     if (suspect != kNoEvent)
         causes = EventsLeadingTo(scope.trace, scope.links, suspect);
-    // If the suspect is a duplicate, its very first delivery matters too.
+    // If the suspect message is a duplicate, include its first delivery too.
     size_t first = suspect;
     for (size_t at = suspect; at != kNoEvent;
          at = EarlierDelivery(scope.trace, scope.links, at))

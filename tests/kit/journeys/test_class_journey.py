@@ -113,7 +113,7 @@ def take_lab_2(student, site, download):
 
 
 def handle_appeal(instructor, kit):
-    """Repeats one of Quinn's failures, as "An appeal" describes."""
+    """Reproduces one of Quinn's failures by following the section "An appeal"."""
     test, extract = (manual(f"dynamo-labs {name}") for name in ("test", "extract"))
     report = instructor(test, status=1)
     name = re.findall(r"FAILED ([\w.]+)", report)[0]

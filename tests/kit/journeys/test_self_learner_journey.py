@@ -83,7 +83,7 @@ def test_a_self_learner(tmp_path):
 
     typed = follow(learner, f"Next:\n  {command}")
     assert list(learner.folder.glob("build/figures/lab5/bought/*.svg"))
-    for name in ("ring.c", "vclock.c"):  # the side trips in these files are still stubs
+    for name in ("ring.c", "vclock.c"):  # their optional functions are still stubs
         assert "DYN_ETODO" in (learner.folder / "starter" / name).read_text()
     assert {f"make cluster LAB=lab{n}" for n in range(1, 5)} <= set(typed)
     assert not [command for command in typed if "PART=" in command]
@@ -94,7 +94,7 @@ def test_a_self_learner(tmp_path):
     assert re.findall(r"reference version of (\S+):", output) == ["coordinator.c"]
     assert {*(f"make test-{lab}" for lab in LABS), "make shop"} <= set(typed)
     assert "Next: ring_shares" in learner("make test-lab1 PART=metrics", status=2)
-    # An unfinished handler is not mistaken for the stub of a side trip.
+    # An unfinished handler must not be mistaken for a stub in an optional part.
     stubs = (learner.folder / "labs/starter/coordinator").read_text()
     stubs = stubs.replace("return DYN_ETODO", "return DYN_OK")
     (learner.folder / "starter/coordinator.c").write_text(stubs)

@@ -1,6 +1,7 @@
 """Builds the solution of a student who has finished only some steps of a handout.
 
-The parts on the path have a section for each step, and the others have a table.
+In the parts that self-learners must complete, each step has its own handout section.
+The optional parts list their steps in a table instead.
 """
 
 from __future__ import annotations
@@ -84,7 +85,7 @@ class Row:
 
 
 def path(lab: Lab, track: str) -> list[Row]:
-    """Returns the steps of the path, and then a task that stands for the side trips."""
+    """Returns the required steps, followed by one task for all optional parts."""
     course = replace(syllabus.chosen(lab, syllabus.Syllabus(track)), self_study=True)
     rows = []
     for step in directives.steps_of(course):

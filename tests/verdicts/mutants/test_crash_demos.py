@@ -1,4 +1,4 @@
-"""Checks that a bug which needs a crash is reported with that crash and its damage."""
+"""Checks that reports of crash recovery bugs show the crash and its consequences."""
 
 import json
 import subprocess
@@ -12,8 +12,8 @@ from tests.verdicts import workbench
 from tests.verdicts.mutants import mutant
 from tests.verdicts.mutants.test_failure_steps import build, outline
 
-# For each mutant: the kind of the faulty message, whether it follows the crash, and
-# the kind of the message in which the restarted node shows the damage.
+# For each mutant: the kind of the faulty message, whether it is sent after the crash,
+# and the kind of the restarted node's message that exposes the bug.
 DEMOS = {
     "lab2-register-answers-before-storing": ("stored", False, "value"),
     "lab2-register-operations-forgotten": ("version?", False, "version?"),

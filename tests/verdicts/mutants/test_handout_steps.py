@@ -1,6 +1,6 @@
-"""Checks that the tests of each step in a handout pass before the later steps are
-implemented. On the path, they must not all pass any earlier, or `Next:` would skip the
-step."""
+"""Checks that each handout step's tests pass before the later steps are implemented. A
+required step must also have a test that fails until the step is implemented. Otherwise
+the `Next:` line would skip that step."""
 
 from __future__ import annotations
 
@@ -30,8 +30,9 @@ def all_steps() -> dict[Step, set[str]]:
 
 
 STEPS = all_steps()
-# Monitors watch the tests of the register and the coordinator, so a new rule can easily
-# break their steps.
+# The register and coordinator tests run under monitors, so a new monitor rule can
+# easily make them fail on a partial solution. The quick run therefore covers these
+# steps.
 MONITORED = (
     "#get",
     "#put",

@@ -25,7 +25,8 @@ HARMFUL = [
     if load(name).harm
 ]
 NODES = r"[Nn]odes? ((?:\d+(?:, | and ))*\d+)"
-# Each pattern claims that its nodes appear in this field of this kind of event.
+# (pattern, event kind, field): the nodes that the pattern captures must appear in that
+# field of an event of that kind.
 NODE_CLAIMS = [
     (NODES + " stores? ", "put", "n"),
     (NODES + " deletes? ", "delete", "n"),
@@ -46,7 +47,7 @@ NODE_CLAIMS = [
     (r'(?:It|The node|and|,) sends "[^.]*? to ' + NODES, "send", "to"),
     (r"""(?:puts "[^"]*"|'s get|starts a get) at """ + NODES, "invoke", "n"),
 ]
-# Each pattern claims that the step has an event with these fields.
+# If a step's text matches the pattern, the step must have an event with these fields.
 EVENT_CLAIMS = [
     ("succeeds|successfully", {"e": "return", "code": 0}),
     ("returns nothing", {"e": "return", "values": []}),
@@ -86,7 +87,7 @@ def unsupported_claims(step, trace):
             fields.items() <= event.items() for event in events
         ):
             yield pattern
-    # A put is named by its value, which is part of an earlier step.
+    # A put is identified by its value, which may come from an earlier step.
     for value in re.findall(r'put of "([^"]*?)(?:"|\.\.\.)', text):
         if not any(e.get("do") and e.get("value", "").startswith(value) for e in trace):
             yield value

@@ -1,4 +1,4 @@
-"""Checks that a failed repair is reported as one key that one node lacks."""
+"""Checks that the report of a failed repair names one key and a node that lacks it."""
 
 import re
 from pathlib import Path

@@ -38,7 +38,7 @@ def build(name: str, source: str) -> Path:
 
 
 def judge(out: Path, test: str, *flags: str, secret: int = 0) -> Result:
-    """Runs a test as at home or, with a secret, as in grading."""
+    """Runs a test as a student would, or as the grader would if `secret` is given."""
     if secret:
         (out / "secret").write_text(str(secret))
         flags += (f"--race={out / 'secret'}", f"--seed={secret + 100}")
@@ -54,7 +54,7 @@ def text_of(result: Result) -> str:
 
 CACHE_HIT = "order->carts[i] = visible_items(shop->cache[key->partition]);"
 RENEW = "shop->expiry_ms[key->partition] = env_now_ms(env) + CACHE_MS;"
-# Without anti-entropy, this shop reads its keys in turn whenever it is idle.
+# This shop disables anti-entropy, and instead reads its keys one by one while idle.
 IDLE_REPAIR = {
     "settings->w = 2;": "settings->w = 2; settings->sync_ms = 0;",
     "uint32_t credit;": """uint32_t credit, swept;
@@ -141,8 +141,8 @@ def test_home_and_grading_name_the_same_worst_seed() -> None:
 
 @pytest.fixture(scope="module")
 def is_secret_day(tmp_path_factory: pytest.TempPathFactory) -> str:
-    """Returns a C condition that holds for an instance's first random number on any
-    day except those of the seeds 1 and 2."""
+    """Returns a C condition that detects secret seeds. It is true if the shop's first
+    random number differs from those drawn with seeds 1 and 2."""
     folder = tmp_path_factory.mktemp("probe")
     prints = {"(void)env;": f'printf("drew %d\\n", (int){DRAW});'}
     out = build("probe", "#include <stdio.h>\n" + edited(REFERENCE, prints))

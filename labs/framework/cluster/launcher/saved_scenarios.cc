@@ -54,7 +54,7 @@ std::optional<ScenarioResult> TestScenario(const LaunchOptions &options,
     }
 }
 
-// Returns the start of a failure's text, which must fit on one screen.
+// Formats a failure's text, truncated to fit on one screen.
 std::string ScenarioSeenField(const std::string &failure)
 {
     constexpr int kMaxRows = 14;

@@ -122,8 +122,8 @@ std::string FormatFrames(const std::vector<std::string> &frames,
     return text;
 }
 
-// Returns the index of the first line from `from` on that contains `text`, or
-// lines.size() if there is none.
+// Returns the index of the first line at or after `from` that contains `text`,
+// or lines.size() if there is none.
 size_t FindLine(const std::vector<std::string> &lines, size_t from,
                 const char *text)
 {
@@ -132,7 +132,8 @@ size_t FindLine(const std::vector<std::string> &lines, size_t from,
     return from;
 }
 
-// Returns the student's frames in the first stack trace from line `from` on.
+// Returns the student's frames in the first stack trace at or after line
+// `from`.
 std::vector<std::string> NextStack(const std::vector<std::string> &lines,
                                    size_t from)
 {
@@ -255,7 +256,8 @@ std::string BlockHistory(const std::vector<std::string> &lines, size_t at)
 // Summarises the AddressSanitizer report that starts at line `at`.
 Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
 {
-    // Returns the part that matches `pattern` of the first line with `text`.
+    // Finds the first line that contains `text`, and returns the substring that
+    // matches `pattern`.
     const auto excerpt = [&](const char *text, const char *pattern) {
         const size_t i = FindLine(lines, at, text);
         const auto match =
@@ -284,7 +286,8 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
                           "): " + error.meaning + "\n";
             break;
         }
-    // On x86, the kernel does not report an address as large as a fill pattern.
+    // On x86, a fill pattern is a non-canonical address, so the kernel does not
+    // report its value.
     if (FindLine(lines, at, "dereference of a high value address") <
         lines.size())
         details = "The pointer or index is probably uninitialised: it is "

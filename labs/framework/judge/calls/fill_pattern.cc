@@ -22,7 +22,7 @@ bool IsNearFill(uint64_t value, unsigned fill, int bytes, uint64_t slack)
 {
     const uint64_t mask = UINT64_MAX >> (64 - 8 * bytes);
     const uint64_t pattern = fill * 0x0101010101010101u & mask;
-    // Small negative numbers are too common to count.
+    // Ignore small negative numbers, which often occur legitimately.
     const uint64_t extended =
         fill >= 0x80 && bytes > 1 ? pattern | ~mask : pattern;
 

@@ -18,7 +18,7 @@ bool HaveSameCause(const Verdict &a, const Verdict &b)
     return !a.cause.empty() && a.cause == b.cause;
 }
 
-// A lower rank explains more.
+// Failures with a lower rank are more informative.
 int FailureRank(const Verdict &v)
 {
     if (v.status == Status::InfraError)
@@ -59,7 +59,8 @@ const Verdict *FailureList::Best() const
     const auto key = [this](const Verdict &v) {
         const int rank = FailureRank(v);
 
-        // A test that passes without monitors is about something else.
+        // If a test passes without monitors, it was not written to catch this
+        // bug, so prefer another test.
         return std::tuple(rank, rank == 0 ? -CountAlike(v) : 0, v.random_run,
                           v.passes_without_monitors, GradedAs(v.test).place);
     };
@@ -68,8 +69,8 @@ const Verdict *FailureList::Best() const
     for (const Verdict &failure : failures_)
         if (best == nullptr || key(failure) < key(*best))
             best = &failure;
-    // Among the directed tests of one rule, the shortest run is easiest to
-    // follow.
+    // Among the directed tests that violate the same rule, prefer the shortest
+    // run, which is easiest to follow.
     for (const Verdict &failure : failures_)
         if (failure.stopped_by_monitor && HaveSameCause(failure, *best) &&
             !failure.random_run &&
@@ -94,12 +95,12 @@ std::string FailureList::DescribeOthers() const
 
 std::string Gist(const Verdict &verdict)
 {
-    // The node and the time would take up half of the available space.
+    // Strip the node and time prefix, which would take up half of the line.
     const auto field = Match(
         verdict.summary,
         "Seen +([Oo]n [a-z ]*node [0-9][^:]*: )?([^\n]*(\n {12}[^\n]*)*)");
     const std::string seen = field.empty() ? verdict.message : field[2];
-    // The diagnosis of a memory error starts with a complete headline.
+    // For a memory error, the first line is already a complete summary.
     std::istringstream words(
         FailureRank(verdict) == 0 ? seen.substr(0, seen.find('\n')) : seen);
     std::string text;

@@ -16,9 +16,9 @@ class FailureList
     // failure has a new cause.
     std::string Add(const Verdict &verdict);
 
-    // Returns the failure that explains the most, or null if there is none: the
-    // most frequent memory error, then a crash or hang, then a directed test,
-    // then a random run. Ties are broken by the suggested order of work.
+    // Returns the most informative failure, or null if there is none: the most
+    // frequent memory error, then a crash or hang, then a directed test, then a
+    // random run. Ties are broken by the suggested order of work.
     const Verdict *Best() const;
 
     // Returns a note such as "and 36 more like it; 2 other causes above" about

@@ -177,8 +177,8 @@ Place FirstStubCalledBy(const Place &function)
 }
 
 // Returns the first unfinished function in the file that is named after the
-// test's part. A self-learner's other files keep the stubs of side trips, so
-// their first stub is rarely the one that the test reached.
+// test's part. A self-learner's other files still contain stubs for optional
+// parts, so their first stub is rarely the one that the test reached.
 const Function *UnfinishedInPartOf(const std::string &test)
 {
     for (const Part &part : TheLab().parts) {

@@ -38,7 +38,7 @@ class TodoList
         std::pair<size_t, size_t> place;
         int tests = 0;
         bool shown = false;
-        bool is_side_trip = true; // only tests of side trips depend on it
+        bool is_side_trip = true; // only optional tests depend on it
     };
 
     std::vector<Function> InOrder() const;

@@ -166,15 +166,15 @@ class Printer
         ShowProgress(printed_ + waiting_.size(), plan.size());
     }
 
-    // Returns whether a hang has ended the run. Its verdict may still be
-    // waiting.
+    // Returns whether a hang has ended the run. The hung test's verdict may not
+    // have been printed yet.
     bool Stopped() const
     {
         return stopped_;
     }
 
-    // Counts the unfinished tests, and prints the verdicts that waited for
-    // them.
+    // Prints the verdicts that are still queued behind unfinished tests. If a
+    // hang ended the run, the unfinished tests are recorded as skipped.
     void Finish()
     {
         while (printed_ < plan.size())

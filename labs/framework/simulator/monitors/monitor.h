@@ -20,10 +20,10 @@
 namespace judge
 {
 
-// Describes how to demonstrate a violation that a restarted copy has revealed.
-// If the run is traced, the simulator crashes and restarts the node itself and
-// provides this input, so that the report and the debuggers show the damage.
-// The verdict never depends on the result.
+// Describes how to demonstrate a violation that was detected on a restarted
+// copy of a node. If the run is traced, the simulator crashes and restarts the
+// original node and sends it this input, so that the report and the debuggers
+// show the bug's effect. The verdict never depends on the result.
 struct CrashDemo {
     enum Input {
         Get,       // a client's get at the restarted node
@@ -35,11 +35,12 @@ struct CrashDemo {
     Input input;
     std::string key;
     // Called for each message about `key` that the restarted node sends. If the
-    // message shows the damage, returns a replacement for BrokenRule::seen.
+    // message exposes the bug, returns a replacement for BrokenRule::seen.
     // Otherwise returns an empty string.
     std::function<std::string(const message &)> explain;
     node_id peer = 0;
-    // Whether that message is the faulty event, instead of BrokenRule::at.
+    // Whether to blame the message that `explain` accepts, instead of the event
+    // at BrokenRule::at.
     bool blames_restarted_node = false;
     // For Get and Put, optionally selects messages that stay in flight.
     std::function<bool(const message &)> is_delayed = {};
@@ -76,7 +77,7 @@ class MonitoredCluster
     virtual uint64_t NowUs() const = 0;
     virtual uint64_t LatestEvent() const = 0;  // its number in the trace
     virtual bool AssumesNoCrashes() const = 0; // see Trial::AssumeNoCrashes
-    // Returns the number under which the latest delivered message was sent.
+    // Returns the trace's number for the most recently delivered message.
     virtual uint64_t LatestDelivery() const = 0;
 
     // Records the violation in the trace and fails the test.

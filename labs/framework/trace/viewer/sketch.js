@@ -99,7 +99,8 @@ function timerMarks(step) {
   return kind === "fire" ? [laneLabel(index, fields.n, "timer", `${tags.name ?? ""} timer`)] : [];
 }
 
-// Groups cut or join events around as few nodes as possible. Returns [node, events] pairs.
+// Groups cut or join events by a shared endpoint, largest group first. Returns [node, events]
+// pairs.
 function groupLinks(changes) {
   if (changes.length === 0) return [];
   const touching = (node) => changes.filter(({ fields }) => [fields.from, fields.to].includes(node));
@@ -139,7 +140,7 @@ function storeMarks(step) {
   });
 }
 
-// Returns the periods in which a fault of the story affects a node, in the format of `intervals`.
+// Returns the periods in which the story's faults affect a node, in the format of `intervals`.
 // `since` is the index of the step that introduces the fault.
 function storyIntervals(steps) {
   const stepOf = (index) => steps.findIndex((step) => step.events.includes(index));
@@ -159,8 +160,9 @@ function storyIntervals(steps) {
 
 // ---- Layout ----
 
-// Returns a step's marks in the order of their events. If there are more than `maxMessages`
-// messages, the earliest kinds are omitted. Drawing part of a kind would misstate a quorum.
+// Returns a step's marks in event order. If there are more than `maxMessages` messages, whole
+// message kinds are omitted, earliest first. Drawing only some messages of one kind would
+// misrepresent the quorum.
 function marksOf(step, { maxMessages, merge }) {
   const all = messageMarks(step);
   let sent = all;
