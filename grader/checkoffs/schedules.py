@@ -33,8 +33,10 @@ _VALUES = (
 )
 _SIBLINGS = (
     "A put should supersede exactly the versions that its client has read, and their "
-    'ancestors. "Stores" lists the whole resulting set.'
+    'ancestors. A put without "having read" has an empty context. "Stores" lists the '
+    "whole resulting set."
 )
+_UNACKNOWLEDGED_HANDOFF = "put 1 13; heal; wait 2000; deliver all merge from $3 to $2"
 
 
 @dataclass(frozen=True)
@@ -82,10 +84,14 @@ STORES = {
         4,
         2,
         "A store has N = R = W = 2, with sloppy quorums and without anti-entropy. "
-        f"Nodes {{}} and {{}} own the key. Read repair may create hints. {_SIBLINGS}",
+        "Nodes {} and {} own the key. Read repair may create hints. A handoff that "
+        f"changes nothing is not shown. {_SIBLINGS}",
         (
             *("put 1 12", "get 1 12", "get 1 13", "reboot 1", "get 1 12; update 2 12"),
             *("put 1 13; connect 1234", "get 1 12; update 1 14; connect 1234"),
+            # These delete a hint correctly, in a step that shows no handoff.
+            f"{_UNACKNOWLEDGED_HANDOFF}; reboot 2; deliver all merged",
+            "put 1 13; get 2 12; connect 1234",
         ),
     ),
 }

@@ -111,6 +111,8 @@ def draw(flaw: Flaw, seed: int, flawed: Runner, reference: Runner) -> WrongStep:
             continue
         if any(event.get("lost") for event in run.events):
             continue  # losing an unsynced write is legal, but looks like a second bug
+        if any(" puts " in step and " store" not in step for step in steps):
+            continue  # a put that no node stores looks like a misprint
         correct = [step["text"] for step in reference.scenario(schedule.script).story]
         # At least one step must follow the wrong one.
         pairs = enumerate(zip(steps[:-1], correct))

@@ -26,6 +26,9 @@ def test_every_flaw_gives_varied_questions(lab, tmp_path, monkeypatch):
     assert len({tuple(each.steps) for each in drawn}) == len(drawn)
     assert len({each.wrong for each in drawn}) >= 4
     assert all(1 < each.wrong < len(each.steps) for each in drawn)
+    if lab.id == "lab4":  # a deletion on its own must not give the answer away
+        correct = [step for each in drawn for step in each.steps[: each.wrong - 1]]
+        assert any("deletes" in step and "handoff" not in step for step in correct)
     monkeypatch.setattr(wrong_step, "ATTEMPTS", 5)
     with pytest.raises(GraderError, match="no run exposes"):
         wrong_step.draw(flaw, 0, reference, reference)

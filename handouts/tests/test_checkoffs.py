@@ -228,7 +228,7 @@ def test_every_sheet_and_key_prints_on_one_page(tmp_path):
         f"{line}\n" * 12,
     )
     run = WrongStep(
-        hostile[:280], [hostile[:130]] * 6 + [hostile[:73]] * 3, 2, *[line] * 3
+        hostile[:360], [hostile[:130]] * 6 + [hostile[:73]] * 3, 2, *[line] * 3
     )
     sheets = []
     for lab, topic in (

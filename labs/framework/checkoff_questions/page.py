@@ -136,7 +136,8 @@ def _answer_run(number: int, run: WrongStep) -> str:
         f"<p><b>Guarantee.</b> {escape(run.guarantee)}</p>"
         f"<p><b>Repair.</b> {escape(run.repair)}</p>"
         "<p>Give a third each for the step, the guarantee and any repair that prevents "
-        "this step. A later step earns nothing, even if the harm shows there.</p>"
+        "this step. A correct description of the violation counts as naming the "
+        "guarantee. A later step earns nothing, even if the harm shows there.</p>"
     )
     return _run_section(number, body)
 
