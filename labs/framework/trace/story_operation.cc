@@ -201,12 +201,19 @@ class OperationWriter
         step_.rank = StoryStep::kState;
     }
 
+    // Many bugs treat the coordinator's own replica specially.
+    std::string Replicas(const std::set<uint64_t> &nodes) const
+    {
+        return NodesPhrase(nodes) +
+               (is_named_ && nodes == std::set{*invoke_.n} ? " itself" : "");
+    }
+
     std::string TakeReads()
     {
         std::vector<std::string> reads;
 
         for (const auto &[values, nodes] : std::exchange(reads_, {}))
-            reads.push_back(values + " from " + NodesPhrase(nodes));
+            reads.push_back(values + " from " + Replicas(nodes));
         return " reads " + ListPhrase(reads);
     }
 
@@ -294,7 +301,7 @@ class OperationWriter
             step_.events.push_back(i);
         }
         if (!acknowledged.empty())
-            text += ", acknowledged by " + NodesPhrase(acknowledged);
+            text += ", acknowledged by " + Replicas(acknowledged);
         if (!duplicated.empty())
             text += " (with a duplicate reply from " + NodesPhrase(duplicated) +
                     ")";

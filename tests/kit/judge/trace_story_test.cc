@@ -59,10 +59,10 @@ TEST(StoryTest, HasOperationsFaultsAndChanges)
         StepTexts(StoryOfTrace(kStaleGet)),
         (Sentences{"Client 0 puts \"b\" at node 1. Node 1 stores a new value. "
                    "Node 2 misses a \"store\" from node 1, which is sent only "
-                   "once. The put succeeds, acknowledged by node 1.",
+                   "once. The put succeeds, acknowledged by node 1 itself.",
                    "Node 1 crashes.",
-                   "Client 1's get at node 2 reads nothing from node 2, and "
-                   "returns nothing."}));
+                   "Client 1's get at node 2 reads nothing from node 2 itself, "
+                   "and returns nothing."}));
 }
 
 TEST(StoryTest, IsEmptyWithoutAViolation)

@@ -391,7 +391,9 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
     if (violation.kind == ViolationKind::Expectation) {
         if (timeline.broken_rule)
             summary.seen = timeline.story.sentence;
-        if (!IsSameRule(info_.rule, violation.expected))
+        // A monitor can stop any test, whose own rule would then mislead.
+        if (violation.rule.empty() &&
+            !IsSameRule(info_.rule, violation.expected))
             summary.rule = info_.rule;
         summary.story = timeline.story;
         summary.optional_command = commands.debug;

@@ -53,6 +53,9 @@ uint64_t HashName(const std::string &name)
 // See "Which cases run" in tests/README.md.
 constexpr uint64_t kStandardSeed = 1, kFirstBoundaryCase = 10000;
 
+// A directed run with more events is as hard to follow as a random one.
+constexpr uint64_t kLongRunEvents = 1000;
+
 int failures_shrunk = 0; // number of failures shrunk so far
 
 class Runner
@@ -579,8 +582,9 @@ class Runner
         Outcome shown = std::move(first);
 
         trace_head_ = report_->TraceHead(number);
-        verdict->random_run = info_.real || info_.explored > 0 ||
-                              shown.draws_faults || shown.violation->is_summary;
+        verdict->random_run =
+            info_.real || info_.explored > 0 || shown.draws_faults ||
+            shown.violation->is_summary || shown.events > kLongRunEvents;
         const bool is_endless = IsEndless(kind);
         if (!is_endless && !info_.real && !shown.violation->is_summary)
             shown = ShrinkAndConfirm(number, std::move(shown), &shrink_steps);

@@ -139,6 +139,9 @@ SentMessages ProbeCopy(const NodeSetup &setup, const Entries &store,
         result = probe(copy);
         copy.Close();
     } catch (Violation &violation) {
+        // A leak's location identifies the bug, whichever node it occurred in.
+        if (violation.kind == ViolationKind::Leak)
+            throw;
         violation.seen = "on a copy of node " + std::to_string(setup.self) +
                          " that was restarted with the node's current store: " +
                          violation.seen;
