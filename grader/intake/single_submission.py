@@ -67,6 +67,8 @@ def find(location: Path, author: str) -> Source | None:
     if item.is_folder:
         if _is_working_folder(item):
             name = item.name
+        elif not author and all(each.is_folder for each in item.children()):
+            return None  # a class, even if its only student's folder has a generic name
         elif _is_own_folder(item):
             name = ""
         else:

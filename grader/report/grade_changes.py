@@ -87,7 +87,6 @@ def _change(old: Grade, new: Grade) -> tuple[float, str]:
     before, old_max, after, new_max = old.code, old.code_max, new.code, new.code_max
     if new.total is not None and old.total is not None:
         before, old_max = old.total, old.total_max
-    if new.total is not None:
         after, new_max = new.total, new.total_max
     if before is None or not (old_max and new_max):
         return 0, ""
@@ -147,6 +146,8 @@ def update(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> lis
             new = old  # the new grade is unknown until the regrade
         if old and entry.has_withheld_marks and new.code == old.code:
             new = old  # the new total is unknown until the new answer is marked
+        if old and old.total is not None and new.total is None and new.code == old.code:
+            new = old  # compare with the last known total once the marks are complete
         if new.code is not None:
             after[next(keys_of(row))] = new
         if old and old != new and not entry.adjustment.excused:

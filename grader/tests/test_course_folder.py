@@ -100,7 +100,7 @@ def test_mistakes_in_the_course_file_are_explained(run, fall, old, new, words):
 
 def test_code_grades_are_returned_before_the_checkoff(run, fall):
     def exported():
-        run("collect", "--lab=lab1", "--roster=roster.csv")
+        assert "Lowered" not in run("collect", "--lab=lab1", "--roster=roster.csv")
         (path,) = fall.rglob("import.csv")
         return {r[3]: r[5] for r in csv.reader(path.read_text().splitlines()[2:])}
 
