@@ -33,8 +33,8 @@ struct antientropy_config {
      * afterwards. */
     bool load_later;
     /* If you call this function with `context` and a range's new tree, the node
-     * also hashes and empties that tree over many events. The tree must then
-     * stay open until antientropy_close. */
+     * hashes that tree in small batches, and likewise empties it before calling
+     * antientropy_close. The tree must stay open until then. */
     void (*tree_opened)(void *context, struct merkle *tree);
     void *context;
 };

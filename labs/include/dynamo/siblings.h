@@ -64,8 +64,8 @@ int siblings_context(const struct siblings *set, struct vclock **context);
  * If `most` is not 0, the oldest *other* entries are removed until the clock
  * has at most `most` entries. Without its new entry, the version would look
  * obsolete and be lost.
- * DYN_EEXIST (optional): the clock has too many entries and the new entry is
- * the oldest. The set is unchanged. */
+ * If truncation is needed and the new entry is the oldest, you may instead
+ * return DYN_EEXIST and leave the set unchanged. */
 int siblings_put(struct siblings *set, const struct vclock *context,
                  node_id node, uint64_t time_ms, struct slice value,
                  size_t most);

@@ -38,7 +38,7 @@ void vclock_close(struct vclock *clock);
 
 /* Sets the node's counter and the entry's timestamp. The caller must pass a
  * counter that is strictly higher than the current one. An equal or lower
- * counter is an invalid argument, which only the full track tests. */
+ * counter is an invalid argument. */
 int vclock_raise(struct vclock *clock, node_id node, uint64_t counter,
                  uint64_t time_ms);
 

@@ -419,7 +419,7 @@ def test_each_behaviour_is_diagnosed(behaviour: str, run: Judge) -> None:
     assert "      1  ring_open(ring 0, strategy 1" in judged.message
     assert "      2  ring_leave(ring 0, node 1)" in judged.message
     if expected.kind != "expectation":
-        assert "ring_leave(ring 0, node 1)  -> did not return" in judged.message
+        assert "ring_leave(ring 0, node 1)  -> no result" in judged.message
 
 
 def test_the_scaffolding_does_not_crash(run: Judge) -> None:
@@ -511,7 +511,7 @@ def test_a_random_case_is_shrunk_and_replayed(run: Judge, results: Path) -> None
     first = run("heap_overflow", EFFICIENCY, "--seed=0x5eed")
     check_report(first, EFFICIENCY)
     check_line(first, "heap_overflow")
-    assert "load_efficiency([1])  -> did not return" in first.message
+    assert "load_efficiency([1])  -> no result" in first.message
     again = re.search(r"SEED=(\w+) CASE=(\d+)", first.message)
     assert again is not None
     flags = (f"--seed={again[1]}", f"--case={again[2]}")

@@ -105,7 +105,7 @@ std::string FormatStep(const std::vector<Step> &steps, size_t index)
                        FormatStepText(steps[index].call);
 
     if (answer != " ")
-        text += answer.empty() ? "  -> did not return" : "  -> " + answer;
+        text += answer.empty() ? "  -> no result" : "  -> " + answer;
     return text + "\n";
 }
 
