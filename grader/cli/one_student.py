@@ -64,7 +64,8 @@ def _replaced_file(path: Path, lab: Lab, stored: Sequence[str]) -> str:
 
 
 def _completed(source: Source, result: Result, lab: Lab, out: Path) -> Source:
-    """Fills in the stored files, so that a correction can omit unchanged files."""
+    """Adds missing files from their stored copies, so that a correction can omit
+    unchanged files."""
     stored = {
         name: Upload(name, out / file_store.FOLDER / digest)
         for name, digest in result.stored.items()

@@ -30,7 +30,7 @@ def _own_files(grades: list[Result]) -> set[str]:
 
 
 def reference_exceptions(out: Path) -> dict[str, dict[str, str]]:
-    """Finds the results that an earlier release graded with --with-reference while the
+    """Finds the students whom an earlier release graded with --with-reference while the
     rest of the class used their own files. Returns the reasons for using the reference,
     keyed by result name and then by file name."""
     grades = list(results_in(out))

@@ -48,7 +48,7 @@ def has_choice(result: Result) -> bool:
 
 
 def last_upload(result: Result) -> float:
-    """Returns the sort order of the latest upload, or 0 if it is unknown."""
+    """Returns the sort key of the latest upload, or 0 if it is unknown."""
     return max(entry.order for entry in of(result))
 
 

@@ -71,7 +71,7 @@ class Fault(StringEnum):
 
 
 class Chosen(StringEnum):
-    """Whether, and for whom, the instructor chose an attempt."""
+    """Whether the instructor chose an attempt, and the scope of that choice."""
 
     NO = ""
     FOR_CLASS = "class"  # with --again for a whole download

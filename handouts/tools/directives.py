@@ -212,8 +212,8 @@ def failure_example(lab: Lab, of: str) -> str:
 
 
 def story_example(lab: Lab, of: str) -> str:
-    """Returns only the story of the example. The rest of the report names a test and
-    commands that other labs' packages do not have."""
+    """Returns only the example report's story, because its other fields refer to a test
+    that other labs' packages do not have."""
     story = re.search(r"(?m)^  What happened.*\n(?:   .*\n)+", failure_example(lab, of))
     return f"``````text\n{story[0]}``````" if story else ""
 

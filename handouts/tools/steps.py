@@ -43,7 +43,7 @@ def _matching(lab: Lab, part: Part, pattern: str) -> list[str]:
 
 
 def find(lab: Lab, markdown: str) -> list[Step]:
-    """Returns the steps of a handout whose conditions have been evaluated."""
+    """Returns a handout's steps. Its conditionals must already be evaluated."""
     sections = {section[1]: section[0] for section in SECTION.finditer(markdown)}
     found: list[Step] = []
     for part in lab.parts:

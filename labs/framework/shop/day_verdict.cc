@@ -127,8 +127,9 @@ std::optional<PlayedDay> PlaySecretDay(const std::string &name, uint64_t seed)
     }
 }
 
-// Fails the test if another seed also loses items. These seeds are hashes of
-// the secret, so the report can show them without revealing the ranked day.
+// Fails the test if another seed also loses items. The additional seeds are
+// hashes of the secret, so the report can show them without revealing the seed
+// that is used for the ranking.
 void ExpectNoSecondLoss(Trial &t, const std::string &name, uint64_t secret)
 {
     for (uint64_t i = 1; i < kSecretSeeds; i++) {

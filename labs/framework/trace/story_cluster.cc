@@ -78,10 +78,10 @@ class ClusterNarrator
             steps->push_back(HandlerStep(scope_, handler));
     }
 
-    // Selects the puts to the story's keys. A get is selected only if it
-    // changed a replica, or if it overlaps a get on the same node that the
-    // violation mentions. The last get is also selected if the violation
-    // mentions no operation or event.
+    // Selects the puts to the story's keys, and the gets that changed a
+    // replica. If the violation mentions a get, this also selects concurrent
+    // gets with the same coordinator. If it mentions no operation or event,
+    // this selects the last get.
     void FindOperations()
     {
         std::optional<uint64_t> last_get;
@@ -228,8 +228,9 @@ class ClusterNarrator
                events_[scope_.faulty].label == "store";
     }
 
-    // Returns whether this is the first loss of a message that never got
-    // through. Crashes and partitions have their own steps.
+    // Returns whether neither this message nor any retransmission was
+    // delivered. Each such message is reported once. Crashes and partitions
+    // have their own steps.
     bool IsNotableLoss(size_t index, std::optional<uint64_t> op)
     {
         const TraceEvent *message = scope_.MessageOf(index);

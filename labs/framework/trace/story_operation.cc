@@ -112,7 +112,8 @@ class OperationWriter
     }
 
   private:
-    // Returns the operation's full name the first time, if the step needs it.
+    // Returns the subject of the next sentence. Only the first sentence of a
+    // step needs the operation's full name.
     std::string Subject()
     {
         return name_.empty() ? "the " + *invoke_.action

@@ -113,7 +113,8 @@ def take_lab_2(student, site, download):
 
 
 def handle_appeal(instructor, kit):
-    """Reproduces one of Quinn's failures by following the section "An appeal"."""
+    """Reproduces one of Quinn's test failures, as the instructor's manual describes for
+    an appeal."""
     test, extract = (manual(f"dynamo-labs {name}") for name in ("test", "extract"))
     report = instructor(test, status=1)
     name = re.findall(r"FAILED ([\w.]+)", report)[0]

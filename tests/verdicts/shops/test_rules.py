@@ -1,4 +1,4 @@
-"""Checks the verdicts of shops that break a single rule, or that are close to a limit.
+"""Checks the verdicts for shops that break a single rule, or that are close to a limit.
 The mutants of shop.c cover the remaining rules."""
 
 from __future__ import annotations

@@ -358,8 +358,8 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
     // address.
     if (!place.empty() && frames.empty())
         frames = {"code at " + Printable(place[1])};
-    // In optimised code, the sanitizer's line is more accurate than the
-    // stack's.
+    // In optimised code, the line number in the sanitizer's message is more
+    // accurate than the one in the stack trace.
     if (!place.empty() && !frames.empty() &&
         frames[0].find(" at " + place[1]) != std::string::npos) {
         frames[0] = frames[0].substr(0, frames[0].rfind(':') + 1) + place[2];
