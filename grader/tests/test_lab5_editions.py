@@ -118,7 +118,7 @@ def test_a_class_of_edition_4_keeps_its_points_and_days(run, track, in_course):
 )
 def test_only_a_new_class_is_asked_about_the_cost(edition, title):
     record = editions.freeze(KIT, syllabus.parse("core", "all"), edition)
-    assert record.questions[-1].title == title
+    assert record.questions and record.questions[-1].title == title
 
 
 def test_a_download_does_not_choose_the_edition_of_a_course(run):

@@ -12,12 +12,14 @@ from grader.common.errors import GraderError
 from labs.course import puzzles
 from labs.course.lab import lab_of
 from labs.framework.checkoff_questions.questions import PRACTICE_RUNS
+from labs.framework.checkoff_questions.sheet import WrongStep
 
 pytestmark = pytest.mark.parametrize("lab", list(map(lab_of, STORES)), ids=list(STORES))
 
 
 def test_every_flaw_gives_varied_questions(lab, tmp_path, monkeypatch):
-    reference, drawn = store_runner(lab, None, tmp_path), []
+    reference = store_runner(lab, None, tmp_path)
+    drawn: list[WrongStep] = []
     for flaw in flaws_of(lab.id):
         flawed = store_runner(lab, flaw, tmp_path)
         for _ in range(2):

@@ -65,6 +65,9 @@ std::string DeliveryRemark(const StoryScope &scope, size_t recv)
         return " (a reply to an older request)";
     if (link.relation.rfind("duplicate", 0) == 0)
         return " (a duplicate)";
+    // BuildStory replaces the request's event number with its step.
+    if (link.relation.rfind("reply to", 0) == 0)
+        return " (the " + link.relation + ")";
     if (link.relation == "retransmission")
         return " (a retransmission)";
     return "";

@@ -89,7 +89,7 @@ def test_only_read_only_calls_are_omitted() -> None:
 def test_a_replayed_acknowledgement_is_labelled(tmp_path: Path) -> None:
     bug = edit("handoff.c", "handoff_hint_id(set) != message->operation", "false")
     report = output("lab4", *bug, "Handoff.DeletesOnlyAcknowledgedHints", tmp_path)
-    assert re.search(r"\[handoff, reply to #\d+", " ".join(report.split())), report
+    assert "(the reply to step 2)" in " ".join(report.split()), report
 
 
 def test_a_rule_that_needs_a_later_part_is_todo(tmp_path: Path) -> None:
