@@ -143,7 +143,7 @@ def test_stops_in_the_handler_of_the_faulty_event() -> None:
         if e["e"] == "recv" and e["n"] == faulty["n"]
     )
     assert re.search(rf"  Event     #{faulty['i']} .*stored", report)
-    assert re.search(rf"=> +#{faulty['i']} ", report)
+    assert re.search(rf"\[#{faulty['i']}\]\s+<- first wrong step", report)
 
     output = make(*debug_command(report), gdb=SHOW_MESSAGE)
     assert "FAIL" not in output  # the saved run is reused
