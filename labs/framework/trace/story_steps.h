@@ -14,7 +14,7 @@ namespace judge
 
 struct StoryStep {
     // If a story must be shortened, the lowest-ranked steps are dropped first.
-    enum Rank { kDetail, kState, kEvidence };
+    enum Rank { kDetail, kState, kEvidence, kDecisive };
 
     std::string kind; // "operation", "fault", "change" or "message"
     std::optional<uint64_t> node = {}; // the node that acts

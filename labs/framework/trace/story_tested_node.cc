@@ -101,7 +101,7 @@ std::vector<StoryStep> FoldSteps(const StoryScope &scope,
     for (size_t i = 0; i < steps.size(); i++) {
         const StoryStep &step = steps[i];
         const bool is_kept =
-            steps.size() <= kLong || step.rank == StoryStep::kEvidence ||
+            steps.size() <= kLong || step.rank >= StoryStep::kEvidence ||
             i == last_fault || i == last_write || i + kRecent >= steps.size();
 
         if (!is_kept &&
@@ -114,6 +114,8 @@ std::vector<StoryStep> FoldSteps(const StoryScope &scope,
                                              : CountingStep(scope, run));
         run.clear();
         folded.push_back(step);
+        if (i == last_fault)
+            folded.back().rank = StoryStep::kDecisive;
     }
     return folded;
 }
@@ -134,7 +136,6 @@ std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
     for (size_t at = suspect; at != kNoEvent;
          at = EarlierDelivery(scope.trace, scope.links, at))
         first = at;
-    causes.push_back(first);
     for (size_t i = 0; i < scope.end; i++)
         if (scope.trace.events[i].n == scope.trace.run.tested &&
             (BeginsHandler(scope.trace.events[i]) || faults.count(i) > 0))
@@ -162,6 +163,8 @@ std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
             if (is_evidence || IsLastFiring(scope, index) ||
                 std::count(causes.begin(), causes.end(), index) > 0)
                 steps.back().rank = StoryStep::kEvidence;
+            if (index == first || index == suspect)
+                steps.back().rank = StoryStep::kDecisive;
         }
     }
     return FoldSteps(scope, steps);

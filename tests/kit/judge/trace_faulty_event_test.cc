@@ -130,12 +130,16 @@ TEST(FaultyEventTest, ALongStoryKeepsTheCrashAndTheFirstDelivery)
     other_puts(300);
     trace.Message(2, 1, "forward", 13);
     trace.Write();
-    const std::string story = FormatStory(
+    const Story steps =
         BuildFailureTimeline(
             WithViolation(trace.text, {"R", "forwarded as operation 13"}), "R",
             96)
-            .story);
+            .story;
+    const std::string story = FormatStory(steps),
+                      brief = FormatShortStory(steps, 5);
 
+    EXPECT_EQ(Times(brief, "number 13 "), 2u) << brief;
+    EXPECT_EQ(Times(brief, "crashes"), 1u) << brief;
     EXPECT_EQ(Times(story, "\"forward\" with number 13 "), 2u) << story;
     EXPECT_EQ(Times(story, "crashes, then restarts"), 1u) << story;
     EXPECT_EQ(Times(story, "handles 40 \"forward\" messages"), 2u) << story;
