@@ -221,8 +221,8 @@ bool PassesShortPath()
 // screen.
 void PrintLastScreen(const Verdict &v)
 {
-    // Of the 24 rows, the heading and the counts take two. Another two are left
-    // for the lines from blame-earlier-labs.sh and make, or from watch.sh.
+    // The screen has 24 rows. The heading and the counts take two, and two are
+    // reserved for the output of make, blame-earlier-labs.sh or watch.sh.
     constexpr size_t kRows = 20;
     const std::string body = v.summary.empty() ? v.message : v.summary;
     const std::string others = failure_list.DescribeOthers();
