@@ -20,7 +20,7 @@ const ByzantineMode kLies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
 
 // Catches an implementation that trusts a single replica, or that waits for the
 // Byzantine replica to reply.
-GRADED_WORLD(Masking, ToleratesOneByzantineNode, 8, 30,
+GRADED_WORLD(Masking, ToleratesOneByzantineNode, /*cases=*/8, /*explored=*/30,
              "No matter what a Byzantine replica does, a get that overlaps "
              "no put succeeds and returns the value of the last put.")
 {
@@ -39,7 +39,7 @@ GRADED_WORLD(Masking, ToleratesOneByzantineNode, 8, 30,
 
 // Catches an implementation that hard-codes f = 1, or that trusts a value
 // reported by only f replicas.
-GRADED_WORLD(Masking, ToleratesTwoByzantineNodes, 12, 0,
+GRADED_WORLD(Masking, ToleratesTwoByzantineNodes, /*cases=*/12, /*explored=*/0,
              "Nine replicas tolerate two Byzantine nodes, just as five "
              "replicas tolerate one.")
 {
@@ -65,7 +65,8 @@ GRADED_WORLD(Masking, ToleratesTwoByzantineNodes, 12, 0,
 
 // Catches an implementation that is safe only as long as every correct replica
 // replies.
-GRADED_WORLD(Masking, IsSafeUnderCrashesAndMessageLoss, 8, 300,
+GRADED_WORLD(Masking, IsSafeUnderCrashesAndMessageLoss, /*cases=*/8,
+             /*explored=*/300,
              "A get that overlaps no put returns the value of the last put, "
              "even with a Byzantine replica, lost messages and crashes of "
              "correct replicas.")
@@ -133,8 +134,10 @@ void ExpectSecondQuery(Trial &t, ByzantineMode lie)
     setup.give_up_ms = 40000;
     setup.liars = {{liar, lie}};
     World world(t, setup);
-    PutNow(&world, Node(1), "x", "a", BudgetMs(setup),
-           "a put that reaches W correct replicas succeeds");
+    RegisterClient client{&world,
+                          "a put that reaches W correct replicas succeeds",
+                          BudgetMs(setup)};
+    client.Put(Node(1), "x", "a");
     // Start three concurrent puts that each need one more version reply, from
     // the reader. Cut their outgoing links before that reply arrives. Each
     // coordinator then stores only its own value, so all correct replicas
@@ -143,17 +146,17 @@ void ExpectSecondQuery(Trial &t, ByzantineMode lie)
     world.Pause(reader);
     for (const uint32_t node : writers)
         puts.push_back(world.BeginPut(node, "x", ValueName(IdOf(node))));
-    world.Quiet(setup.retry_ms + 10);
+    world.Quiet(setup.retry_ms + kSlackMs);
     for (const uint32_t node : writers)
         for (const uint32_t to : OthersThan(setup, {liar}))
             if (node != to)
                 world.Cut(node, to);
     world.Resume(reader);
-    world.Quiet(10);
+    world.Quiet(kSlackMs);
     for (const uint32_t node : writers)
         world.Join(node, reader);
     const int get = world.BeginGet(reader, "x");
-    world.Quiet(10);
+    world.Quiet(kSlackMs);
     JoinAll(&world);
     for (const int put : puts) {
         Await(&world, put, setup.give_up_ms);
@@ -168,7 +171,7 @@ void ExpectSecondQuery(Trial &t, ByzantineMode lie)
 
 // Catches an implementation that, after R inconclusive replies, waits only for
 // the remaining replica. That replica may be Byzantine and never reply.
-GRADED_WORLD(Masking, RetriesInconclusiveReads, 1, 0,
+GRADED_WORLD(Masking, RetriesInconclusiveReads, /*cases=*/1, /*explored=*/0,
              "If no value is vouched for by f + 1 replicas, a get keeps "
              "querying, and completes once enough of them agree.")
 {
@@ -254,7 +257,7 @@ void ExpectPutsIgnoreForgeries(Trial &t, Setup setup)
 
 // Catches an implementation that adopts the highest counter in any reply. Its
 // counter overflows when a Byzantine node reports 2^64 - 1.
-GRADED_WORLD(Masking, IgnoresForgedCounters, 4, 0,
+GRADED_WORLD(Masking, IgnoresForgedCounters, /*cases=*/4, /*explored=*/0,
              "A Byzantine replica cannot inflate a put's counter by "
              "reporting a forged version, and the put still waits for W "
              "replicas.")

@@ -100,16 +100,16 @@ GRADED_REAL(RealRegister, IsLinearizableWhileProcessesAreKilled,
         store.Restart(victim);
         store.Get(victim, "x");
     }
-    store.Crash(2);
-    store.Crash(3);
-    const int waiting = store.BeginPut(1, "x", "last");
+    store.Crash(/*node=*/2);
+    store.Crash(/*node=*/3);
+    const int waiting = store.BeginPut(/*node=*/1, "x", "last");
     store.Settle();
-    store.Restart(3);
+    store.Restart(/*node=*/3);
     store.ExpectCode(waiting, DYN_OK,
                      "a coordinator retries until a quorum has replied");
     if (TheLab().edition >= 6)
         store.KillAndRestart({1, 3});
-    store.Get(3, "x");
+    store.Get(/*node=*/3, "x");
     store.Expect(IsLinearizable);
 }
 

@@ -12,7 +12,8 @@ namespace
 
 // Catches hard-coded intervals, a limit on the number of retries, and retries
 // that invalidate the replies to earlier attempts.
-GRADED_WORLD(RegisterSizes, MeetsLivenessBudgetInAnyCluster, 1, 0,
+GRADED_WORLD(RegisterSizes, MeetsLivenessBudgetInAnyCluster, /*cases=*/1,
+             /*explored=*/0,
              "Requests meet the liveness budget of register.h for any N and "
              "retry_ms, after long outages, and over slow links.")
 {
@@ -20,7 +21,8 @@ GRADED_WORLD(RegisterSizes, MeetsLivenessBudgetInAnyCluster, 1, 0,
 }
 
 // Catches assumptions that hold only for an odd N or for the default timers.
-GRADED_WORLD(RegisterSizes, IsLinearizableInAnyCluster, 6, 30,
+GRADED_WORLD(RegisterSizes, IsLinearizableInAnyCluster, /*cases=*/6,
+             /*explored=*/30,
              "The register is linearizable for any cluster size, ring and "
              "timers, and any R + W > N.")
 {

@@ -25,11 +25,10 @@ void EndStalled(World *world, const Setup &setup, uint32_t node, int op,
 }
 
 // Runs an operation that can reach a quorum, and checks that it succeeds.
-void ExpectCompletes(World *world, const Setup &setup, uint32_t node,
-                     bool is_put, const std::string &key,
-                     const std::string &value)
+void ExpectCompletes(World *world, const Setup &setup,
+                     const ClientOperation &next)
 {
-    const int op = world->Invoke(node, is_put, key, value);
+    const int op = world->Invoke(next.node, next.is_put, next.key, next.value);
 
     Await(world, op, 5 * setup.retry_ms);
     ExpectReplyCode(
@@ -54,7 +53,8 @@ void InterruptPut(Trial &t, World *world, const Setup &setup, uint32_t node,
 
 // Catches an implementation that undoes too much after a failed put, or that
 // treats a repeated value as if it had already been written.
-GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, 3, 40,
+GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, /*cases=*/3,
+             /*explored=*/40,
              "The register stays linearizable if puts time out or are "
              "interrupted, and if clients write the same value again.")
 {
@@ -74,8 +74,9 @@ GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, 3, 40,
 
                 if (absent != node)
                     CutFromAll(&world, absent);
-                ExpectCompletes(&world, setup, node, is_put, "x",
-                                is_put ? next_value() : "");
+                ExpectCompletes(&world, setup,
+                                is_put ? PutVia(node, "x", next_value())
+                                       : GetVia(node, "x"));
                 JoinAll(&world);
             };
 
@@ -84,7 +85,7 @@ GRADED_WORLD(Register, IsLinearizableAfterInterruptedPuts, 3, 40,
                 InterruptPut(t, &world, setup, writer, next_value(), ending);
                 run_without_a_replica(writer, /*is_put=*/true);
                 const uint32_t node = DrawNode(t, setup);
-                run_without_a_replica(node, t.Choose(3) == 2);
+                run_without_a_replica(node, /*is_put=*/t.Choose(3) == 2);
             }
             world.Expect(Linearizable(world.Operations()));
             world.Close();
@@ -109,8 +110,8 @@ class InterruptedSeries
         const std::vector<uint32_t> replicas = ReplicasOf(setup_, key);
         const uint32_t holder = is_replica_ ? kCoordinator : replicas[0];
         const uint32_t absent = replicas[replicas[2] == holder ? 1 : 2];
-        int op =
-            StartStalledPut(&world_, setup_, kCoordinator, key, "a", {holder});
+        int op = StartStalledPut(&world_, setup_, kCoordinator, key, "a",
+                                 /*reached=*/{holder});
 
         if (stalls_get) {
             EndStalled(&world_, setup_, kCoordinator, op, Ending::Timeout);
@@ -119,7 +120,7 @@ class InterruptedSeries
         }
         EndStalled(&world_, setup_, kCoordinator, op, ending);
         if (other_key)
-            Complete(then_put || t_.Choose(2) == 1, NextKey());
+            Complete(/*is_put=*/then_put || t_.Choose(2) == 1, NextKey());
         // The get's quorum includes the replica that holds the partially
         // written value. If possible, the put's quorum excludes that replica.
         CutFromAll(&world_, then_put && !is_replica_ ? holder : absent);
@@ -153,8 +154,9 @@ class InterruptedSeries
 
     void Complete(bool is_put, const std::string &key)
     {
-        ExpectCompletes(&world_, setup_, kCoordinator, is_put, key,
-                        is_put ? "b" : "");
+        ExpectCompletes(&world_, setup_,
+                        is_put ? PutVia(kCoordinator, key, "b")
+                               : GetVia(kCoordinator, key));
     }
 
     Trial &t_;
@@ -167,7 +169,7 @@ class InterruptedSeries
 // Catches an implementation that keeps state from a failed operation, such as a
 // cached write-back, or that forgets the version of a failed put.
 GRADED_WORLD(
-    Register, RecoversFromInterruptedOperations, 1, 0,
+    Register, RecoversFromInterruptedOperations, /*cases=*/1, /*explored=*/0,
     "After a put or a write-back has stalled, timed out or crashed, the "
     "next operation through the same coordinator is correct.")
 {

@@ -132,7 +132,8 @@ class ScheduledGet
 
 // Catches mistakes that need three different versions, or a read reply that
 // arrives during the write-back. Random runs rarely produce these.
-GRADED_WORLD(Register, GetIsSafeFromAnyReplicaStates, 1, 0,
+GRADED_WORLD(Register, GetIsSafeFromAnyReplicaStates, /*cases=*/1,
+             /*explored=*/0,
              "A get is linearizable whichever versions the replicas hold, and "
              "in whatever order they reply.")
 {

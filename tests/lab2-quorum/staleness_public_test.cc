@@ -50,7 +50,7 @@ GRADED_TEST(StalenessSingleTrial, MatchesWorkedExample,
 
 // Checks fresh_after_us, which quantifies the "eventual" in eventual
 // consistency, as well as the put and get latencies.
-GRADED_PROPERTY(StalenessSingleTrial, HandlesRandomDelays, 80,
+GRADED_PROPERTY(StalenessSingleTrial, HandlesRandomDelays, /*cases=*/80,
                 "A get is fresh if at least one of the first r replicas to "
                 "reply had already received the value when the get's request "
                 "arrived, or received both at the same time.")
@@ -65,7 +65,7 @@ GRADED_PROPERTY(StalenessSingleTrial, HandlesRandomDelays, 80,
 }
 
 // The staleness model must agree with the quorum intersection rule from part A.
-GRADED_PROPERTY(Staleness, OverlappingQuorumsAreNeverStale, 30,
+GRADED_PROPERTY(Staleness, OverlappingQuorumsAreNeverStale, /*cases=*/30,
                 "If R + W > N, every get that starts after the put has "
                 "returned is fresh, so the fresh fraction is exactly 1.")
 {
@@ -109,7 +109,7 @@ GRADED_TEST(StalenessMonteCarlo, MatchesExactDistribution,
 }
 
 GRADED_PROPERTY(
-    FreshReads, ComputesFractionAndQuantile, 60,
+    FreshReads, ComputesFractionAndQuantile, /*cases=*/60,
     "staleness_fresh returns the fraction of gets that are fresh at a given "
     "time. staleness_wait returns the earliest time at which a given "
     "fraction is fresh.")
@@ -159,7 +159,7 @@ GRADED_PROPERTY(
 }
 
 // Larger quorums need more live replicas, which reduces availability.
-GRADED_PROPERTY(Availability, MatchesBinomialDistribution, 60,
+GRADED_PROPERTY(Availability, MatchesBinomialDistribution, /*cases=*/60,
                 "staleness_available returns the probabilities that at least "
                 "r, at least w, and at least max(r, w) of the n replicas are "
                 "up.")
@@ -196,7 +196,8 @@ GRADED_TEST(BadInput, StalenessRejectsInvalidArguments,
                      StudentMany(t, sizes, {one, one, one, one}, &seed,
                                  /*count=*/2, &outcomes),
                      Show(sizes));
-        t.ExpectCode(DYN_EINVAL, StudentAvailable(t, sizes, 0.5, &availability),
+        t.ExpectCode(DYN_EINVAL,
+                     StudentAvailable(t, sizes, /*up=*/0.5, &availability),
                      Show(sizes));
     }
     for (const Legs &legs :

@@ -48,7 +48,7 @@ GRADED_TEST(Quorum, RejectsInvalidArguments,
 
 // If a write is acknowledged one vote too early, a single disk failure may be
 // enough to lose it.
-GRADED_PROPERTY(Quorum, IsReachedWithEnoughYesVotes, 40,
+GRADED_PROPERTY(Quorum, IsReachedWithEnoughYesVotes, /*cases=*/40,
                 "A quorum is reached as soon as any `needed` voters have "
                 "voted yes, and not before.")
 {
@@ -68,7 +68,7 @@ GRADED_PROPERTY(Quorum, IsReachedWithEnoughYesVotes, 40,
 
 // Without QUORUM_IMPOSSIBLE, a client would have to wait for its timeout even
 // though the quorum can no longer be reached.
-GRADED_PROPERTY(Quorum, IsImpossibleAfterTooManyNoVotes, 40,
+GRADED_PROPERTY(Quorum, IsImpossibleAfterTooManyNoVotes, /*cases=*/40,
                 "A quorum becomes impossible exactly when the no votes leave "
                 "fewer than `needed` voters that have voted yes or could "
                 "still do so.")
@@ -90,17 +90,17 @@ GRADED_TEST(Quorum, CountsEachVoterOnce,
 {
     VoteTwin twin(t, /*voters=*/{4, 2, 9}, /*needed=*/2);
 
-    twin.VoteYes(2);
-    twin.VoteYes(2);
-    twin.VoteYes(2);
+    twin.VoteYes(/*voter=*/2);
+    twin.VoteYes(/*voter=*/2);
+    twin.VoteYes(/*voter=*/2);
     twin.CompareDecision();
-    twin.VoteNo(2);
+    twin.VoteNo(/*voter=*/2);
     twin.CompareCounts();
-    twin.VoteNo(9);
-    twin.VoteYes(9);
+    twin.VoteNo(/*voter=*/9);
+    twin.VoteYes(/*voter=*/9);
     twin.CompareDecision();
     twin.CompareCounts();
-    twin.VoteYes(4);
+    twin.VoteYes(/*voter=*/4);
     twin.CompareDecision();
 }
 
@@ -142,7 +142,7 @@ GRADED_TEST(Quorum, LateVotesDoNotChangeTheDecision,
 }
 
 // A coordinator uses this list to decide which requests to resend.
-GRADED_PROPERTY(Quorum, ListsOutstandingVoters, 30,
+GRADED_PROPERTY(Quorum, ListsOutstandingVoters, /*cases=*/30,
                 "quorum_silent returns the number of voters that have not "
                 "voted. It stores as many of them as fit in the array.")
 {
@@ -161,7 +161,8 @@ GRADED_TEST(BadInput, QuorumRejectsNullPointers,
             "they return a count. quorum_close accepts NULL.")
 {
     ExpectQuorumNullsRefused(t);
-    VoteTwin(t, {1, 2}, 1).CompareSilent(0); // an empty array may be NULL
+    VoteTwin(t, {1, 2}, /*needed=*/1)
+        .CompareSilent(/*capacity=*/0); // an empty array may be NULL
 }
 
 // ---- Part A: sizes ----
@@ -184,7 +185,7 @@ void ExpectNumber(Trial &t, const char *name, uint32_t expected, uint32_t seen)
              std::string(name) + " " + std::to_string(seen));
 }
 
-GRADED_PROPERTY(QuorumProperties, ComputesMinimumOverlaps, 60,
+GRADED_PROPERTY(QuorumProperties, ComputesMinimumOverlaps, /*cases=*/60,
                 "Each overlap is the minimum number of nodes that any two "
                 "subsets of the given sizes have in common.")
 {
@@ -201,7 +202,7 @@ GRADED_PROPERTY(QuorumProperties, ComputesMinimumOverlaps, 60,
                  facts.write_write_shared);
 }
 
-GRADED_PROPERTY(QuorumProperties, ComputesFaultTolerance, 40,
+GRADED_PROPERTY(QuorumProperties, ComputesFaultTolerance, /*cases=*/40,
                 "A read needs R of the N nodes, and a write needs W. A "
                 "register that both reads and writes needs max(R, W).")
 {
@@ -243,7 +244,7 @@ GRADED_TEST(QuorumProperties, RejectsInvalidSizes,
                  "quorum_facts with N = 3 and f = 3");
 }
 
-GRADED_PROPERTY(MaskingProperties, ReportsSafetyAndLiveness, 60,
+GRADED_PROPERTY(MaskingProperties, ReportsSafetyAndLiveness, /*cases=*/60,
                 "masking_safe is true exactly when R + W - N >= 2f + 1. "
                 "masking_live is true exactly when R and W are both at most "
                 "N - f.")
@@ -273,7 +274,8 @@ GRADED_TEST(Quorum, HandlesAllocationFailure,
         std::iota(voters.begin(), voters.end(), 1);
         ExpectHandlesAllocationFailures(
             t, "quorum_open",
-            [&] { return StudentOpenQuorum(t, voters, count, 2); }, [] {});
+            [&] { return StudentOpenQuorum(t, voters, count, /*needed=*/2); },
+            [] {});
     }
 }
 
@@ -334,12 +336,13 @@ GRADED_TEST(MaskingChoose, SelectsHighestVersionWithEnoughVotes,
     }
 }
 
-GRADED_PROPERTY(MaskingChoose, HandlesRandomReplies, 60,
+GRADED_PROPERTY(MaskingChoose, HandlesRandomReplies, /*cases=*/60,
                 "For any set of replies, masking_choose picks the pair with "
                 "the highest version among those that f + 1 distinct nodes "
                 "vouch for.")
 {
-    CompareChoice(t, ChooseReplies(t, 9), static_cast<uint32_t>(t.Choose(4)));
+    CompareChoice(t, ChooseReplies(t, /*max=*/9),
+                  static_cast<uint32_t>(t.Choose(4)));
 }
 
 // If no correct replica reports a value, that value may never have been

@@ -9,7 +9,7 @@ namespace
 
 // ---- Part F: the cart ----
 
-GRADED_PROPERTY(Cart, AddsAndRemovesItems, 60,
+GRADED_PROPERTY(Cart, AddsAndRemovesItems, /*cases=*/60,
                 "After any sequence of additions and removals, a cart "
                 "contains exactly the remaining items.")
 {
@@ -35,7 +35,7 @@ GRADED_PROPERTY(Cart, AddsAndRemovesItems, 60,
 }
 
 GRADED_PROPERTY(
-    CartMerge, ComputesUnion, 60,
+    CartMerge, ComputesUnion, /*cases=*/60,
     "A merged cart contains the items of both carts. An item that is in both "
     "gets the larger count.")
 {
@@ -52,7 +52,7 @@ GRADED_PROPERTY(
     ExpectSameCart(t, into, MergedCarts(a, b), "the cart is unchanged");
 }
 
-GRADED_PROPERTY(CartReconcile, MergesAllSiblings, 60,
+GRADED_PROPERTY(CartReconcile, MergesAllSiblings, /*cases=*/60,
                 "cart_reconcile merges all values returned by a get, "
                 "regardless of their order.")
 {
@@ -76,7 +76,7 @@ GRADED_PROPERTY(CartReconcile, MergesAllSiblings, 60,
 }
 
 GRADED_PROPERTY(
-    CartEncoding, MatchesWireFormat, 50,
+    CartEncoding, MatchesWireFormat, /*cases=*/50,
     "cart_encode produces the format specified in cart.h, and cart_decode "
     "restores the same cart.")
 {
@@ -263,50 +263,47 @@ std::string ValueOf(Trial &t, const std::vector<std::string> &found,
     return cart->Bytes();
 }
 
-GRADED_WORLD(CartStore, MergesConcurrentAddAndRemove, 1, 0,
+GRADED_WORLD(CartStore, MergesConcurrentAddAndRemove, /*cases=*/1,
+             /*explored=*/0,
              "When two clients update the same cart concurrently, the merged "
              "cart contains both clients' additions. An item that one client "
              "removed resurfaces, because the other client's cart still "
              "contains it.")
 {
-    const Setup setup = StoreOf("dvv", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+    const Setup setup = StoreOf("dvv", /*nodes=*/3, kN3R2W2);
     World world(t, setup);
     const std::string rule =
         "a get returns the values that were written, except those that have "
         "been superseded";
+    StoreClient client{t, &world, rule, kPutMs, kGetMs};
     const auto found = [&](int get) { return OperationOf(world, get).values; };
 
-    PutValue(&world, Node(1), "cart", ValueOf(t, {}, "book", ""),
-             kWithoutContext, kPutMs, rule);
-    const int get =
-        GetValues(&world, Node(2), "cart", {"book=1"}, kGetMs, rule);
-    PutValue(&world, Node(2), "cart", ValueOf(t, found(get), "pen", ""), get,
-             kPutMs, rule);
-    PutValue(&world, Node(2), "cart", ValueOf(t, found(get), "cup", "book"),
-             get, kPutMs, rule);
-    const int both = GetValues(&world, Node(3), "cart",
-                               {"book=1 pen=1", "cup=1"}, kGetMs, rule);
+    client.Put(Node(1), "cart", ValueOf(t, {}, "book", ""));
+    const int get = client.ExpectGet(Node(2), "cart", {"book=1"});
+    client.Put(Node(2), "cart", ValueOf(t, found(get), "pen", ""), get);
+    client.Put(Node(2), "cart", ValueOf(t, found(get), "cup", "book"), get);
+    const int both =
+        client.ExpectGet(Node(3), "cart", {"book=1 pen=1", "cup=1"});
     const std::string cart = ValueOf(t, found(both), "ink", "");
     t.Expect(cart == "book=1 cup=1 ink=1 pen=1",
              "the cart 'book=1 cup=1 ink=1 pen=1', which is the union of "
              "both siblings plus ink",
              "'" + cart + "'");
-    PutValue(&world, Node(1), "cart", cart, both, kPutMs, rule);
-    const int last = GetValues(&world, Node(2), "cart", {cart}, kGetMs, rule);
-    PutValue(&world, Node(3), "cart", ValueOf(t, found(last), "", "book"), last,
-             kPutMs, rule);
+    client.Put(Node(1), "cart", cart, both);
+    const int last = client.ExpectGet(Node(2), "cart", {cart});
+    client.Put(Node(3), "cart", ValueOf(t, found(last), "", "book"), last);
     for (const uint32_t node : AllNodes(setup))
-        GetValues(&world, node, "cart", {"cup=1 ink=1 pen=1"}, kGetMs, rule);
+        client.ExpectGet(node, "cart", {"cup=1 ink=1 pen=1"});
     world.Close();
 }
 
-GRADED_WORLD(CartStore, NoLostItemsUnderMessageLoss, 10, 0,
+GRADED_WORLD(CartStore, NoLostItemsUnderMessageLoss, /*cases=*/10,
+             /*explored=*/0,
              "Several clients update one cart while messages are lost. Every "
              "added item stays in the cart until a client removes it.")
 {
-    Setup setup =
-        StoreOf("dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)),
-                /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf(
+        "dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)), kN3R2W2);
 
     setup.faults = DrawFaults(t, MessageFaultLimits());
     ExpectNoItemIsLost(t, setup, {});

@@ -84,7 +84,7 @@ GRADED_TEST(ClockEntries, ListsSortedEntriesUpToCapacity,
 
 // Treating concurrent versions as ordered loses a write. Treating ordered
 // versions as concurrent makes clients reconcile conflicts that do not exist.
-GRADED_PROPERTY(ClockOrder, ComparesAllCounters, 150,
+GRADED_PROPERTY(ClockOrder, ComparesAllCounters, /*cases=*/150,
                 "Clock a is before or equal to clock b if no node has a "
                 "higher counter in a than in b. A node with no entry has "
                 "counter 0, and timestamps are ignored.")
@@ -104,7 +104,7 @@ GRADED_PROPERTY(ClockOrder, ComparesAllCounters, 150,
 // If a merged context omits part of the history, a put can fail to supersede
 // versions that its client has read. The new version can also get the same
 // clock as an existing version.
-GRADED_PROPERTY(ClockMerge, ComputesLeastUpperBound, 100,
+GRADED_PROPERTY(ClockMerge, ComputesLeastUpperBound, /*cases=*/100,
                 "For each node, a merge keeps the entry with the higher "
                 "counter. If the counters are equal, it keeps the later "
                 "timestamp.")
@@ -121,7 +121,7 @@ GRADED_PROPERTY(ClockMerge, ComputesLeastUpperBound, 100,
     ExpectClock(t, y, b, "the `from` clock is unchanged");
 }
 
-GRADED_PROPERTY(ClockMerge, IsOrderIndependent, 60,
+GRADED_PROPERTY(ClockMerge, IsOrderIndependent, /*cases=*/60,
                 "Merging is commutative, associative and idempotent, so "
                 "replicas that receive the same clocks converge to the same "
                 "clock.")
@@ -164,7 +164,7 @@ GRADED_TEST(Clock, CopiesAreIndependent,
 
 // Different implementations must interoperate in one cluster, and equal clocks
 // must have equal encodings.
-GRADED_PROPERTY(ClockEncoding, MatchesWireFormat, 60,
+GRADED_PROPERTY(ClockEncoding, MatchesWireFormat, /*cases=*/60,
                 "vclock_encode writes the entries in ascending order of node "
                 "ID, as specified in vclock.h, and vclock_decode restores "
                 "the same clock.")
@@ -278,7 +278,7 @@ GRADED_TEST(BadInput, ClockRejectsNullAndOverflow,
 
 // Removing a recent entry causes false conflicts with recent versions.
 GRADED_PROPERTY(
-    Truncation, DropsOldestEntries, 100,
+    Truncation, DropsOldestEntries, /*cases=*/100,
     "Truncation removes the entries with the earliest timestamps until at "
     "most `most` remain.")
 {
@@ -350,7 +350,7 @@ GRADED_TEST(
                      "vclock_lost_write");
         const size_t first = history.first, second = history.second;
         const std::vector<Clock> clocks = ClocksOf(history, most),
-                                 whole = ClocksOf(history, 0);
+                                 whole = ClocksOf(history, /*most=*/0);
 
         t.Expect(first != second &&
                      !DescendsFrom(history, std::max(first, second),

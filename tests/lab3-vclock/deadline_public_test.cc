@@ -164,7 +164,7 @@ class TimedNode
 // request fires during the next one.
 void ExpectDeadlinesKept(Trial &t)
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("vclock", /*nodes=*/4, kN3R2W2);
 
     setup.retry_ms = 20;
     // The deadline precedes the first retry, coincides with a retry, or falls
@@ -179,7 +179,7 @@ void ExpectDeadlinesKept(Trial &t)
             for (const uint64_t ms : {0u, 19u, 20u, 21u, give_up_ms - 2})
                 if (ms < give_up_ms)
                     node.Complete(ms);
-            node.Complete(1);
+            node.Complete(/*ms=*/1);
             node.TimeOut();
             node.Complete(give_up_ms - 2);
             node.Close();

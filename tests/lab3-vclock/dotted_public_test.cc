@@ -10,30 +10,30 @@ namespace
 // ---- Part E: dotted version vectors ----
 
 struct DottedTwin {
-    explicit DottedTwin(Trial &t) : set(t)
+    explicit DottedTwin(Trial &trial) : t(trial), set(trial)
     {
     }
 
+    void Put(Clock context, node_id node, uint64_t time_ms,
+             const std::string &value)
+    {
+        const StudentClock made(t, context);
+        const int expected = model.Put(context, node, time_ms, value);
+
+        t.ExpectCode(expected, set.Put(made, node, time_ms, value), "dvv_put");
+        ExpectClock(t, made, context, "the context is unchanged");
+    }
+
+    void Merge(const DottedTwin &from)
+    {
+        t.ExpectCode(DYN_OK, set.Merge(from.set), "dvv_merge");
+        model.Merge(from.model);
+    }
+
+    Trial &t;
     StudentDvv set;
     DvvModel model;
 };
-
-void PutTo(Trial &t, DottedTwin *twin, Clock context, node_id node,
-           uint64_t time_ms, const std::string &value)
-{
-    const StudentClock made(t, context);
-    const int expected = twin->model.Put(context, node, time_ms, value);
-
-    t.ExpectCode(expected, twin->set.Put(made, node, time_ms, value),
-                 "dvv_put");
-    ExpectClock(t, made, context, "the context is unchanged");
-}
-
-void MergeInto(Trial &t, DottedTwin *into, const DottedTwin &from)
-{
-    t.ExpectCode(DYN_OK, into->set.Merge(from.set), "dvv_merge");
-    into->model.Merge(from.model);
-}
 
 // In this scenario, the Dynamo paper's vector clocks lose a write.
 GRADED_TEST(DottedPut, KeepsUnreadVersions,
@@ -42,22 +42,22 @@ GRADED_TEST(DottedPut, KeepsUnreadVersions,
 {
     DottedTwin twin(t);
 
-    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/1000, "old");
+    twin.Put({}, /*node=*/1, /*time_ms=*/1000, "old");
     const Clock read = twin.model.Context();
-    PutTo(t, &twin, read, /*node=*/1, /*time_ms=*/1001, "x");
-    PutTo(t, &twin, read, /*node=*/1, /*time_ms=*/1002, "y");
+    twin.Put(read, /*node=*/1, /*time_ms=*/1001, "x");
+    twin.Put(read, /*node=*/1, /*time_ms=*/1002, "y");
     ExpectSameVersions(t, twin.set, twin.model,
                        "'x' and 'y', which both descend from 'old'");
-    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/1003, "blind");
+    twin.Put({}, /*node=*/1, /*time_ms=*/1003, "blind");
     ExpectSameVersions(t, twin.set, twin.model,
                        "'x', 'y' and 'blind', which was written with an empty "
                        "context");
-    PutTo(t, &twin, twin.model.Context(), /*node=*/2, /*time_ms=*/1004, "all");
+    twin.Put(twin.model.Context(), /*node=*/2, /*time_ms=*/1004, "all");
     ExpectSameVersions(t, twin.set, twin.model,
                        "only 'all', which descends from all other versions");
 }
 
-GRADED_PROPERTY(DottedPut, HandlesRandomContexts, 80,
+GRADED_PROPERTY(DottedPut, HandlesRandomContexts, /*cases=*/80,
                 "A put removes the versions whose dots its context covers, "
                 "and adds a new version with the coordinator's next counter.")
 {
@@ -70,8 +70,8 @@ GRADED_PROPERTY(DottedPut, HandlesRandomContexts, 80,
         const node_id node = range.Node(t.Between(1, 3));
 
         // Two puts of the same value are still distinct versions.
-        PutTo(t, &twin, context, node, range.Time(t.Choose(4)),
-              std::string(1, static_cast<char>('a' + i / 2)));
+        twin.Put(context, node, range.Time(t.Choose(4)),
+                 std::string(1, static_cast<char>('a' + i / 2)));
     }
     ExpectSameVersions(t, twin.set, twin.model, "the set");
 }
@@ -84,33 +84,33 @@ GRADED_TEST(DottedMerge, DropsSupersededVersions,
 {
     DottedTwin a(t), b(t), old(t);
 
-    PutTo(t, &a, {}, /*node=*/1, /*time_ms=*/10, "v");
-    MergeInto(t, &b, a);
-    MergeInto(t, &old, a);
-    PutTo(t, &b, b.model.Context(), /*node=*/2, /*time_ms=*/11, "w");
+    a.Put({}, /*node=*/1, /*time_ms=*/10, "v");
+    b.Merge(a);
+    old.Merge(a);
+    b.Put(b.model.Context(), /*node=*/2, /*time_ms=*/11, "w");
     // Two puts of the same value are still distinct versions.
-    PutTo(t, &a, {}, /*node=*/1, /*time_ms=*/12, "w");
-    MergeInto(t, &a, b);
+    a.Put({}, /*node=*/1, /*time_ms=*/12, "w");
+    a.Merge(b);
     ExpectSameVersions(t, a.set, a.model,
                        "both versions with value 'w', but not 'v'");
-    MergeInto(t, &b, old);
+    b.Merge(old);
     ExpectSameVersions(t, b.set, b.model,
                        "only 'w', because 'v' must not reappear");
-    MergeInto(t, &old, b);
+    old.Merge(b);
     ExpectSameVersions(t, old.set, old.model,
                        "only 'w', because 'v' has been superseded");
-    MergeInto(t, &b, a);
+    b.Merge(a);
     ExpectSameVersions(t, b.set, b.model, "both versions with value 'w'");
     // A replica can learn that a version is superseded before receiving it.
     DottedTwin late(t);
-    PutTo(t, &late, a.model.Context(), /*node=*/3, /*time_ms=*/13, "x");
-    MergeInto(t, &late, b);
+    late.Put(a.model.Context(), /*node=*/3, /*time_ms=*/13, "x");
+    late.Merge(b);
     ExpectSameVersions(t, late.set, late.model, "only 'x'");
 }
 
 // Simulates several replicas that merge each other's sets, and clients that put
 // with possibly stale contexts.
-GRADED_PROPERTY(DottedMerge, MatchesModelOnRandomOperations, 100,
+GRADED_PROPERTY(DottedMerge, MatchesModelOnRandomOperations, /*cases=*/100,
                 "If only one of two sets contains a version, a merge keeps "
                 "that version unless the other set's clock covers its dot.")
 {
@@ -135,24 +135,23 @@ GRADED_PROPERTY(DottedMerge, MatchesModelOnRandomOperations, 100,
             if (CounterOf(replica.model.Context(), node) <
                 CounterOf(contexts[1], node))
                 read = 1;
-            PutTo(t, &replica, contexts[read], node, 1000 + i * 7 % 20,
-                  std::string(1, static_cast<char>('a' + i)));
+            replica.Put(contexts[read], node, 1000 + i * 7 % 20,
+                        std::string(1, static_cast<char>('a' + i)));
             break;
         }
         case 1:
             contexts.push_back(replica.model.Context());
             break;
         default:
-            MergeInto(t, &replica,
-                      replicas[(chosen + t.Between(1, replica_count - 1)) %
-                               replica_count]);
+            replica.Merge(replicas[(chosen + t.Between(1, replica_count - 1)) %
+                                   replica_count]);
         }
         ExpectSameVersions(t, replica.set, replica.model, replica.set.Name());
     }
 }
 
 GRADED_PROPERTY(
-    DottedMerge, IsOrderIndependent, 50,
+    DottedMerge, IsOrderIndependent, /*cases=*/50,
     "The order in which sets are merged does not change the result.")
 {
     std::vector<DottedTwin> sets;
@@ -167,19 +166,19 @@ GRADED_PROPERTY(
 
             if (t.Choose(2) == 1)
                 context = {};
-            PutTo(t, &twin, context, node, puts,
-                  std::to_string(node) + std::to_string(puts));
+            twin.Put(context, node, puts,
+                     std::to_string(node) + std::to_string(puts));
         }
         // Sometimes merge in the previous set, so that the sets overlap.
         if (node > 1 && t.Choose(2) == 1)
-            MergeInto(t, &twin, sets[node - 2]);
+            twin.Merge(sets[node - 2]);
         sets.push_back(twin);
     }
     for (const auto &order : orders) {
         DottedTwin merged(t);
 
         for (const size_t i : order)
-            MergeInto(t, &merged, sets[i]);
+            merged.Merge(sets[i]);
         ExpectSameVersions(t, merged.set, merged.model, "the merged set");
         const std::string seen = merged.set.Bytes();
         if (!bytes.empty())
@@ -190,7 +189,7 @@ GRADED_PROPERTY(
 }
 
 GRADED_PROPERTY(
-    DottedEncoding, MatchesWireFormat, 50,
+    DottedEncoding, MatchesWireFormat, /*cases=*/50,
     "dvv_encode produces the format specified in dvv.h, and dvv_decode "
     "restores the same set.")
 {
@@ -201,8 +200,8 @@ GRADED_PROPERTY(
     std::optional<StudentDvv> decoded;
 
     for (uint64_t puts = t.Choose(5); puts > 0; puts--)
-        PutTo(t, &twin, t.Choose(2) == 0 ? Clock{} : ChooseWideClock(t),
-              nodes[t.Choose(4)], puts, values[t.Choose(4)]);
+        twin.Put(t.Choose(2) == 0 ? Clock{} : ChooseWideClock(t),
+                 nodes[t.Choose(4)], puts, values[t.Choose(4)]);
     ExpectBytes(t, twin.set.Bytes(), twin.model.Bytes(),
                 "the encoding of the set");
     t.ExpectCode(DYN_OK, StudentDvv::Decode(t, twin.model.Bytes(), &decoded),
@@ -294,8 +293,8 @@ GRADED_TEST(DottedEncoding, ReportsRequiredBufferSize,
         ExpectCapacityChecked(
             t, "dvv_encode", twin.model.Bytes().size(),
             [&](uint64_t capacity) { return twin.set.Encode(capacity); });
-        PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/5,
-              std::string(static_cast<size_t>(versions), 'v'));
+        twin.Put({}, /*node=*/1, /*time_ms=*/5,
+                 std::string(static_cast<size_t>(versions), 'v'));
     }
 }
 
@@ -311,10 +310,10 @@ GRADED_TEST(BadInput, DottedSetRejectsInvalidArguments,
     Dot dot;
 
     DottedTwin high(t), low(t);
-    PutTo(t, &high, {{1, {1ull << 32, 0}}}, /*node=*/1, /*time_ms=*/0, "a");
-    PutTo(t, &high, {{1, {5, 0}}}, /*node=*/2, /*time_ms=*/0, "b");
-    PutTo(t, &low, {{1, {5, 0}}}, /*node=*/1, /*time_ms=*/0, "c");
-    MergeInto(t, &low, high);
+    high.Put({{1, {1ull << 32, 0}}}, /*node=*/1, /*time_ms=*/0, "a");
+    high.Put({{1, {5, 0}}}, /*node=*/2, /*time_ms=*/0, "b");
+    low.Put({{1, {5, 0}}}, /*node=*/1, /*time_ms=*/0, "c");
+    low.Merge(high);
     ExpectSameVersions(t, low.set, low.model, "'a' and 'b'");
     ExpectDvvNullsRefused(t);
     t.ExpectCode(DYN_EINVAL,
@@ -322,18 +321,18 @@ GRADED_TEST(BadInput, DottedSetRejectsInvalidArguments,
                  "dvv_put with a value of VALUE_SIZE_MAX + 1 bytes");
     t.ExpectCode(DYN_ENOENT, twin.set.At(0, &dot, &value),
                  "dvv_at on an empty set");
-    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/0, longest);
+    twin.Put({}, /*node=*/1, /*time_ms=*/0, longest);
     t.ExpectCode(DYN_ENOENT, twin.set.At(1, &dot, &value),
                  "dvv_at with index 1 on a set of one version");
     t.ExpectCode(DYN_ENOENT, twin.set.At(UINT64_MAX, &dot, &value),
                  "dvv_at with index 2^64 - 1");
-    PutTo(t, &twin, {{1, {1, 0}}, {2, {UINT64_MAX, 3}}}, /*node=*/2,
-          /*time_ms=*/4, "b");
+    twin.Put({{1, {1, 0}}, {2, {UINT64_MAX, 3}}}, /*node=*/2, /*time_ms=*/4,
+             "b");
     ExpectVersions(t, twin.set, twin.model, "the set is unchanged");
-    PutTo(t, &twin, {{1, {1, 0}}, {2, {UINT64_MAX - 1, 3}}}, /*node=*/2,
-          /*time_ms=*/4, "c");
-    PutTo(t, &twin, {{3, {1, 0}}}, /*node=*/2, /*time_ms=*/5, "d");
-    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/6, "e");
+    twin.Put({{1, {1, 0}}, {2, {UINT64_MAX - 1, 3}}}, /*node=*/2, /*time_ms=*/4,
+             "c");
+    twin.Put({{3, {1, 0}}}, /*node=*/2, /*time_ms=*/5, "d");
+    twin.Put({}, /*node=*/1, /*time_ms=*/6, "e");
     ExpectSameVersions(t, twin.set, twin.model, "'c' and 'e'");
 }
 

@@ -11,76 +11,75 @@ namespace
 
 // ---- Part E: dvv_program ----
 
-GRADED_WORLD(DottedStore, KeepsConcurrentPutsThroughOneCoordinator, 1, 0,
+GRADED_WORLD(DottedStore, KeepsConcurrentPutsThroughOneCoordinator, /*cases=*/1,
+             /*explored=*/0,
              "If two clients read the same values and then put through the "
              "same coordinator, both puts are kept.")
 {
-    Setup setup = StoreOf("dvv", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("dvv", /*nodes=*/3, kN3R2W2);
     World world(t, setup);
     const std::string rule =
         "a put supersedes only the values that its client has read";
+    StoreClient client{t, &world, rule, kPutMs, kGetMs};
 
-    PutValue(&world, Node(1), "x", "old", kWithoutContext, kPutMs, rule);
-    const int get =
-        GetLatestValues(t, &world, Node(2), "x", {"old"}, kGetMs, rule);
-    const int b = PutValue(&world, Node(1), "x", "b", get, kPutMs, rule);
-    const int c = PutValue(&world, Node(1), "x", "c", get, kPutMs, rule);
+    client.Put(Node(1), "x", "old");
+    const int get = client.ExpectLatest(Node(2), "x", {"old"});
+    const int b = client.Put(Node(1), "x", "b", get);
+    const int c = client.Put(Node(1), "x", "c", get);
     int both = kWithoutContext;
     for (const uint32_t node : AllNodes(setup))
-        both = GetLatestValues(t, &world, node, "x", {"b", "c"}, kGetMs, rule,
-                               {get, b, c});
-    PutValue(&world, Node(1), "x", "blind", kWithoutContext, kPutMs, rule);
-    GetLatestValues(t, &world, Node(2), "x", {"b", "c", "blind"}, kGetMs, rule);
-    PutValue(&world, Node(3), "x", "both", both, kPutMs, rule);
-    const int all = GetLatestValues(t, &world, Node(2), "x", {"both", "blind"},
-                                    kGetMs, rule);
-    PutValue(&world, Node(2), "x", "all", all, kPutMs, rule);
+        both = client.ExpectLatest(node, "x", {"b", "c"}, {get, b, c});
+    client.Put(Node(1), "x", "blind");
+    client.ExpectLatest(Node(2), "x", {"b", "c", "blind"});
+    client.Put(Node(3), "x", "both", both);
+    const int all = client.ExpectLatest(Node(2), "x", {"both", "blind"});
+    client.Put(Node(2), "x", "all", all);
     for (const uint32_t node : AllNodes(setup))
-        GetLatestValues(t, &world, node, "x", {"all"}, kGetMs, rule);
+        client.ExpectLatest(node, "x", {"all"});
     // Writing the same value again still creates a new version.
-    const int last =
-        GetLatestValues(t, &world, Node(3), "x", {"all"}, kGetMs, rule);
-    PutValue(&world, Node(1), "x", "all", last, kPutMs, rule);
-    PutValue(&world, Node(2), "x", "d", last, kPutMs, rule);
-    GetLatestValues(t, &world, Node(3), "x", {"all", "d"}, kGetMs, rule);
+    const int last = client.ExpectLatest(Node(3), "x", {"all"});
+    client.Put(Node(1), "x", "all", last);
+    client.Put(Node(2), "x", "d", last);
+    client.ExpectLatest(Node(3), "x", {"all", "d"});
     // So does a put that looks like a repetition of the previous one.
-    PutValue(&world, Node(2), "x", "d", last, kPutMs, rule);
-    PutValue(&world, Node(2), "x", "d", kWithoutContext, kPutMs, rule);
-    GetLatestValues(t, &world, Node(3), "x", {"all", "d", "d", "d"}, kGetMs,
-                    rule);
+    client.Put(Node(2), "x", "d", last);
+    client.Put(Node(2), "x", "d");
+    client.ExpectLatest(Node(3), "x", {"all", "d", "d", "d"});
     world.Close();
 }
 
-GRADED_WORLD(DottedStore, NoLostWritesUnderReordering, 16, 200,
+GRADED_WORLD(DottedStore, NoLostWritesUnderReordering, /*cases=*/16,
+             /*explored=*/200,
              "When two clients get and put through the same coordinator, no "
              "acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
 {
-    Setup setup = StoreOf("dvv", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("dvv", /*nodes=*/3, kN3R2W2);
 
     setup.order = Order::Chosen;
     ExpectRacingPutsLoseNothing(t, setup);
 }
 
 GRADED_SCHEDULES(
-    DottedStore, NoLostWritesUnderMessageDelays, 1, 1500, 2, 1000,
+    DottedStore, NoLostWritesUnderMessageDelays, /*turns=*/1, /*cases=*/1500,
+    /*turns_explored=*/2, /*explored=*/1000,
     "No acknowledged put is lost, no matter which one or two messages are "
     "delayed.")
 {
-    Setup setup = StoreOf("dvv", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("dvv", /*nodes=*/3, kN3R2W2);
 
     setup.order = Order::Chosen;
     ExpectRacingPutsLoseNothing(t, setup);
 }
 
-GRADED_WORLD(DottedStore, NoLostWritesWithStaleOrMissingContexts, 10, 50,
+GRADED_WORLD(DottedStore, NoLostWritesWithStaleOrMissingContexts, /*cases=*/10,
+             /*explored=*/50,
              "No put is lost or duplicated when messages are lost, no matter "
              "which nodes the clients use or whether they read before "
              "writing.")
 {
-    Setup setup =
-        StoreOf("dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)),
-                /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf(
+        "dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)), kN3R2W2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.keys = 2;
@@ -88,13 +87,13 @@ GRADED_WORLD(DottedStore, NoLostWritesWithStaleOrMissingContexts, 10, 50,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(DottedStore, NoLostWritesUnderCrashes, 12, 70,
+GRADED_WORLD(DottedStore, NoLostWritesUnderCrashes, /*cases=*/12,
+             /*explored=*/70,
              "No put is lost or duplicated when nodes crash at any point and "
              "restart from their local stores, no matter what the clients do.")
 {
-    Setup setup =
-        StoreOf("dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)),
-                /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf(
+        "dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)), kN3R2W2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.clients = 4;
@@ -109,16 +108,18 @@ GRADED_WORLD(DottedStore, NoLostWritesUnderCrashes, 12, 70,
     world.Close();
 }
 
-GRADED_WORLD(DottedStore, SurvivesACrashAfterEachEffect, 1, 0,
+GRADED_WORLD(DottedStore, SurvivesACrashAfterEachEffect, /*cases=*/1,
+             /*explored=*/0,
              "No put is lost or duplicated, no matter after which effect a "
              "coordinator or a replica crashes.")
 {
     for (const NodeRole role : {NodeRole::PutCoordinator, NodeRole::Replica})
         ExpectSurvivesCrashAfterEachEffect(
-            t, StoreOf("dvv", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2), role);
+            t, StoreOf("dvv", /*nodes=*/4, kN3R2W2), role);
 }
 
-GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, 4, 40,
+GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, /*cases=*/4,
+             /*explored=*/40,
              "For any R + W > N, no put is lost or duplicated when one node "
              "handles the requests of several clients at the same time.")
 {
@@ -137,7 +138,8 @@ GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, 4, 40,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(DottedStore, ReplicatesFullVersionSets, 1, 0,
+GRADED_WORLD(DottedStore, ReplicatesFullVersionSets, /*cases=*/1,
+             /*explored=*/0,
              "dvv_program merges, reads and repairs sets as coordinator.h "
              "specifies. A put replicates the whole set, and never truncates "
              "its clock.")
@@ -153,16 +155,15 @@ GRADED_WORLD(DottedStore, ReplicatesFullVersionSets, 1, 0,
 // Returns the store of a vclock_program node that holds one key.
 Entries StoreOfVclockNode(Trial &t)
 {
-    SingleNode node(
-        t, NodeOf(StoreOf("vclock", /*nodes=*/1, /*n=*/1, /*r=*/1, /*w=*/1),
-                  /*self=*/1));
+    SingleNode node(t, NodeOf(StoreOf("vclock", /*nodes=*/1, kN1R1W1),
+                              /*self=*/1));
 
     node.Put("x", "a");
     node.Close();
     return node.Stored();
 }
 
-GRADED_WORLD(DottedStore, EnforcesLimits, 1, 0,
+GRADED_WORLD(DottedStore, EnforcesLimits, /*cases=*/1, /*explored=*/0,
              "dvv_program rejects the same configurations, local stores, "
              "puts, gets and sets as vclock_program.")
 {
@@ -171,8 +172,7 @@ GRADED_WORLD(DottedStore, EnforcesLimits, 1, 0,
     ExpectLimits(t, "dvv");
     ExpectOpenRefuses(t, "dvv");
     t.ExpectCode(DYN_ECORRUPT,
-                 CodeOfOpen(NodeOf(StoreOf("dvv", /*nodes=*/1, /*n=*/1, /*r=*/1,
-                                           /*w=*/1),
+                 CodeOfOpen(NodeOf(StoreOf("dvv", /*nodes=*/1, kN1R1W1),
                                    /*self=*/1),
                             StoreOfVclockNode(t)),
                  "opening dvv_program on a store that vclock_program wrote");

@@ -24,7 +24,7 @@ void ReportIfFound(Trial &t, World *world, const std::string &pattern)
     world->Expect(finding);
 }
 
-HUNT(Race, LosesAWrite, 16, 3000, "race",
+HUNT(Race, LosesAWrite, /*cases=*/16, /*explored=*/3000, "race",
      "If two clients put through the same coordinator, every acknowledged "
      "put is either returned by later gets or superseded by a client that "
      "had read it.")
@@ -90,17 +90,17 @@ void RunRounds(Trial &t, World *world, const std::string &pattern)
 
             gets.emplace_back(node, world->BeginGet(node, "x"));
         }
-        world->Quiet(5);
+        world->Quiet(/*ms=*/5);
         for (const auto &[node, get] : gets)
             if (Succeeded(OperationOf(*world, get)))
                 world->PutAfter(node, "x", ValueName(number++), get);
-        world->Quiet(5);
+        world->Quiet(/*ms=*/5);
     }
     JoinAll(world);
     for (const uint32_t node : NodeRange(1, kReplicas)) {
         ReportIfFound(t, world, pattern);
         world->BeginGet(node, "x");
-        world->Quiet(5);
+        world->Quiet(/*ms=*/5);
     }
     ReportIfFound(t, world, pattern);
 }
@@ -118,7 +118,8 @@ void SearchTruncation(Trial &t, const std::string &pattern)
     world.Close();
 }
 
-HUNT(TruncatedStore, MakesAFalseConflict, 4, 3000, "part-d",
+HUNT(TruncatedStore, MakesAFalseConflict, /*cases=*/4, /*explored=*/3000,
+     "part-d",
      "A get never returns a value together with a value that supersedes it.")
 {
     SearchTruncation(t, "kept too long");
@@ -127,7 +128,7 @@ HUNT(TruncatedStore, MakesAFalseConflict, 4, 3000, "part-d",
 // This search succeeds only if truncation drops the new version's own entry,
 // which siblings.h forbids. With that bug, between one run in 50 and one in 300
 // loses a write.
-HUNT(TruncatedStore, LosesAWrite, 4, 600, "part-d",
+HUNT(TruncatedStore, LosesAWrite, /*cases=*/4, /*explored=*/600, "part-d",
      "Every acknowledged put is either returned by later gets or superseded "
      "by a client that had read it.")
 {

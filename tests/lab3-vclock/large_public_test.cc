@@ -65,12 +65,12 @@ GRADED_TEST(Siblings, HandlesManyVersions,
     // A clock may have more than ten entries if truncation is disabled or the
     // truncation limit is above ten.
     for (const size_t most : {0, 12}) {
-        const StudentClock context(t, Truncated(all, 11));
+        const StudentClock context(t, Truncated(all, /*most=*/11));
         SiblingsModel expected;
         StudentSiblings put(t);
 
-        expected.Put(Truncated(all, 11), /*node=*/400, /*time_ms=*/500, "w",
-                     most);
+        expected.Put(Truncated(all, /*most=*/11), /*node=*/400, /*time_ms=*/500,
+                     "w", most);
         t.ExpectCode(DYN_OK,
                      put.Put(context, /*node=*/400, /*time_ms=*/500, "w", most),
                      "siblings_put");

@@ -14,8 +14,7 @@ namespace
 // it does not have to send its large sets to other nodes.
 struct LoneCoordinator {
     LoneCoordinator(Trial &trial, const std::string &program)
-        : t(trial),
-          setup(StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1)),
+        : t(trial), setup(StoreOf(program, /*nodes=*/2, kN1R1W1)),
           roles(RolesOf(setup, "x")), node(t, NodeOf(setup, roles.replicas[0]))
     {
     }
@@ -73,8 +72,7 @@ struct LoneCoordinator {
 // supersede values that nobody has read.
 void ExpectOversizedGetFails(Trial &t, const std::string &program)
 {
-    const Setup setup =
-        StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1);
+    const Setup setup = StoreOf(program, /*nodes=*/2, kN1R1W1);
     SingleNode node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
 
     for (const auto &[to, query] : node.Get("x"))
@@ -152,7 +150,7 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
         "a put that would result in a set of STORE_VALUE_MAX + 1 bytes");
     t.Guards(Harm::Unsafe);
     coordinator.ExpectIgnored(
-        one_version(103, room + 1).Bytes(),
+        one_version(/*node=*/103, room + 1).Bytes(),
         "a \"merge\" whose result exceeds STORE_VALUE_MAX bytes");
     t.Guards(Harm::None);
     t.ExpectCode(DYN_OK,
@@ -350,7 +348,7 @@ void ExpectTruncationRejectionFinal(Trial &t)
 }
 
 // Catches a coordinator that mistakes DYN_EEXIST for "already stored".
-GRADED_WORLD(Store, NoLostWritesUnderClockSkew, 1, 0,
+GRADED_WORLD(Store, NoLostWritesUnderClockSkew, /*cases=*/1, /*explored=*/0,
              "If a put's new clock entry is the oldest of too many, the put "
              "either succeeds and is stored, or is rejected and never applied.")
 {
@@ -369,13 +367,13 @@ void ExpectLargestPutWorks(Trial &t, const std::string &program)
     const std::string rule = "keys of KEY_SIZE_MAX bytes and values of "
                              "VALUE_SIZE_MAX bytes are valid";
     const std::string key(KEY_SIZE_MAX, 'k'), value(VALUE_SIZE_MAX, 'v');
-    const Setup setup =
-        StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1);
+    const Setup setup = StoreOf(program, /*nodes=*/2, kN1R1W1);
     const uint32_t other = OthersThan(setup, ReplicasOf(setup, key))[0];
     World world(t, setup);
+    StoreClient client{t, &world, rule, 2 * kSlackMs, kGetMs};
 
-    PutValue(&world, other, key, value, kWithoutContext, /*ms=*/20, rule);
-    GetLatestValues(t, &world, other, key, {value}, kGetMs, rule);
+    client.Put(other, key, value);
+    client.ExpectLatest(other, key, {value});
     world.Close();
 }
 
@@ -385,7 +383,7 @@ void ExpectLimits(Trial &t, const std::string &program)
     ExpectSizeLimit(t, program);
 }
 
-GRADED_WORLD(StoreLimits, RejectsOversizedSets, 1, 0,
+GRADED_WORLD(StoreLimits, RejectsOversizedSets, /*cases=*/1, /*explored=*/0,
              "A put whose set would exceed STORE_VALUE_MAX bytes is rejected "
              "and never applied, and such a \"merge\" gets no reply. A get "
              "that finds more than REPLY_VALUES_MAX versions fails.")
@@ -539,8 +537,7 @@ void ExpectGetCompleteWithoutMemory(Trial &t, const std::string &program)
 
 void ExpectStoreSurvivesAllocationFailures(Trial &t, const std::string &program)
 {
-    const Setup setup =
-        StoreOf(program, /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    const Setup setup = StoreOf(program, /*nodes=*/4, kN3R2W2);
     int keys = 0;
     // Returns a new key that the node replicates if `held` is true, and does
     // not replicate otherwise.

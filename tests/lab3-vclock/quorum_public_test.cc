@@ -12,34 +12,34 @@ namespace
 
 void ExpectOneReplicaSuffices(Trial &t, const std::string &rule)
 {
-    const Setup setup =
-        StoreOf("vclock", /*nodes=*/3, /*n=*/1, /*r=*/1, /*w=*/1);
+    const Setup setup = StoreOf("vclock", /*nodes=*/3, kN1R1W1);
     World world(t, setup);
-    int get = GetLatestValues(t, &world, Node(1), "x", {}, kRelaxedMs, rule);
+    StoreClient client{t, &world, rule, kRelaxedMs};
+    int get = client.ExpectLatest(Node(1), "x", {});
 
     for (const uint32_t node : AllNodes(setup)) {
         const std::string value = "a" + std::to_string(node);
 
-        PutValue(&world, node, "x", value, get, kRelaxedMs, rule);
-        get = GetLatestValues(t, &world, node, "x", {value}, kRelaxedMs, rule);
+        client.Put(node, "x", value, get);
+        get = client.ExpectLatest(node, "x", {value});
     }
     world.Close();
 }
 
 // Catches an implementation that stores a key on the wrong nodes, or that
 // counts a non-replica coordinator towards a quorum.
-GRADED_WORLD(StorePlacement, FollowsPreferenceList, 4, 0,
+GRADED_WORLD(StorePlacement, FollowsPreferenceList, /*cases=*/4, /*explored=*/0,
              "A key is stored on the first N nodes of its preference list. "
              "No other node is needed, no matter which node the client "
              "contacts.")
 {
     const std::string rule =
         "an operation needs only its coordinator and the key's replicas";
-    const Setup setup =
-        StoreOf("vclock", /*nodes=*/6, /*n=*/3, /*r=*/2, /*w=*/2);
+    const Setup setup = StoreOf("vclock", /*nodes=*/6, kN3R2W2);
 
     ExpectOneReplicaSuffices(t, rule);
     World world(t, setup);
+    StoreClient client{t, &world, rule, kRelaxedMs};
 
     for (uint64_t i = 0; i < 4; i++) {
         const std::string key =
@@ -50,21 +50,17 @@ GRADED_WORLD(StorePlacement, FollowsPreferenceList, 4, 0,
 
         for (const uint32_t node : others)
             CutFromAll(&world, node);
-        int get = GetLatestValues(t, &world, replicas[t.Choose(3)], key, {},
-                                  kRelaxedMs, rule);
-        PutValue(&world, replicas[t.Choose(3)], key, "a" + std::to_string(i),
-                 get, kRelaxedMs, rule);
+        int get = client.ExpectLatest(replicas[t.Choose(3)], key, {});
+        client.Put(replicas[t.Choose(3)], key, "a" + std::to_string(i), get);
         JoinTo(&world, other, replicas);
-        get = GetLatestValues(t, &world, other, key, {"a" + std::to_string(i)},
-                              kRelaxedMs, rule);
-        PutValue(&world, other, key, "b" + std::to_string(i), get, kRelaxedMs,
-                 rule);
-        GetLatestValues(t, &world, replicas[t.Choose(3)], key,
-                        {"b" + std::to_string(i)}, kRelaxedMs, rule);
+        get = client.ExpectLatest(other, key, {"a" + std::to_string(i)});
+        client.Put(other, key, "b" + std::to_string(i), get);
+        client.ExpectLatest(replicas[t.Choose(3)], key,
+                            {"b" + std::to_string(i)});
         // The coordinator is not a replica and can now reach only one replica.
         CutFrom(&world, other, {replicas[0], replicas[1]});
         const int few = world.BeginGet(other, key);
-        world.Quiet(300);
+        world.Quiet(6 * setup.retry_ms);
         ExpectWaiting(t, &world, few, "a get waits for R replicas");
         world.Quiet(setup.give_up_ms);
         JoinAll(&world);
@@ -73,11 +69,11 @@ GRADED_WORLD(StorePlacement, FollowsPreferenceList, 4, 0,
 }
 
 // Starts an operation while the replicas are paused, and resumes them one at a
-// time. The operation must complete with replica number `needed`.
+// time. The operation must complete as soon as it has a quorum.
 int RunWithLateReplicas(Trial &t, World *world, const Setup &setup,
-                        uint32_t entry, uint32_t needed,
-                        const std::function<int()> &invoke)
+                        uint32_t entry, const std::function<int()> &invoke)
 {
+    constexpr uint64_t kTwoRoundTripsMs = 4;
     const std::string rule =
         "with N = " + std::to_string(setup.n) +
         ", a get completes once R = " + std::to_string(setup.r) +
@@ -89,17 +85,18 @@ int RunWithLateReplicas(Trial &t, World *world, const Setup &setup,
     for (size_t i = 1; i < replicas.size(); i++)
         world->Pause(replicas[i]);
     const int op = invoke();
-    world->Quiet(entry == replicas[0] ? 0 : 4);
+    const uint32_t needed = OperationOf(*world, op).is_put ? setup.w : setup.r;
+    world->Quiet(entry == replicas[0] ? 0 : kTwoRoundTripsMs);
     for (uint32_t running = 1; running <= setup.n; running++) {
         if (running > 1)
             world->Resume(replicas[running - 1]);
-        world->Quiet(4);
+        world->Quiet(kTwoRoundTripsMs);
         if (running < needed)
             ExpectWaiting(t, world, op, rule);
         else
             ExpectReplyCode(world, op, DYN_OK, rule);
     }
-    world->Quiet(4);
+    world->Quiet(kTwoRoundTripsMs);
     return op;
 }
 
@@ -130,9 +127,8 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
                         "times out otherwise");
     }
     JoinAll(&world);
-    const int first =
-        RunWithLateReplicas(t, &world, setup, entry, setup.r,
-                            [&] { return world.BeginGet(entry, "x"); });
+    const int first = RunWithLateReplicas(
+        t, &world, setup, entry, [&] { return world.BeginGet(entry, "x"); });
     for (uint32_t i = 0; i < setup.r; i++) {
         const Operation &get = OperationOf(world, first);
 
@@ -146,21 +142,21 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
                     {first, puts[i]});
     }
     world.Quiet(RepairMs(setup));
-    const int all = GetValues(&world, replicas.back(), "x", values, kGetMs,
-                              "after read repair, every replica holds the "
-                              "versions from all replies",
-                              {first});
-    const int put = RunWithLateReplicas(t, &world, setup, entry, setup.w, [&] {
+    StoreClient client{t, &world,
+                       "after read repair, every replica holds the "
+                       "versions from all replies",
+                       kGetMs};
+    const int all = client.ExpectGet(replicas.back(), "x", values, {first});
+    const int put = RunWithLateReplicas(t, &world, setup, entry, [&] {
         return world.PutAfter(entry, "x", "all", all);
     });
-    GetValues(&world, replicas.back(), "x", {"all"}, kGetMs,
-              "a put reaches all N replicas, and supersedes the values that "
-              "it has read",
-              {put});
+    client.rule = "a put reaches all N replicas, and supersedes the values "
+                  "that it has read";
+    client.ExpectGet(replicas.back(), "x", {"all"}, {put});
     world.Close();
 }
 
-GRADED_WORLD(Quorums, SupportsAllQuorumSizes, 1, 0,
+GRADED_WORLD(Quorums, SupportsAllQuorumSizes, /*cases=*/1, /*explored=*/0,
              "For every N, R and W with up to five nodes, a get waits for "
              "exactly R replicas and a put for exactly W. Both eventually "
              "update all N replicas.")
@@ -177,7 +173,7 @@ GRADED_WORLD(Quorums, SupportsAllQuorumSizes, 1, 0,
                             t,
                             StoreOf("vclock", /*nodes=*/std::min(n + 1, 5u), n,
                                     r, w),
-                            role == 0);
+                            /*through_replica=*/role == 0);
 }
 
 enum class EarlierRequest { IsPending, HasTimedOut, WasLostInACrash };
@@ -190,7 +186,7 @@ void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program,
                                  bool is_put, EarlierRequest earlier)
 {
     constexpr uint32_t kDelayMs = 30;
-    Setup setup = StoreOf(program, /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf(program, /*nodes=*/4, kN3R2W2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t entry =
         through_replica ? replicas[0] : OthersThan(setup, replicas)[0];
@@ -211,12 +207,12 @@ void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program,
     // A second put may find its coordinator, but its "forward" is lost.
     const bool forwards = is_put && delayed == MESSAGE_FORWARDED;
     int second = forwards ? world.BeginPut(entry, "x", "b") : -1;
-    world.Quiet(1);
+    world.Quiet(/*ms=*/1);
     for (const uint32_t node : OthersThan(setup, {entry}))
         world.Cut(entry, node);
     if (!forwards)
         second = world.Invoke(entry, is_put, "x", "b");
-    world.Quiet(15);
+    world.Quiet(/*ms=*/15);
     if (Succeeded(OperationOf(world, second)))
         t.Guards(Harm::Unsafe);
     ExpectPending(&world, second,
@@ -230,8 +226,7 @@ void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program,
 // get must not inherit it from another get.
 void ExpectCollectedRepliesIgnored(Trial &t, const std::string &program)
 {
-    const Setup setup =
-        StoreOf(program, /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    const Setup setup = StoreOf(program, /*nodes=*/4, kN3R2W2);
     const Roles roles = RolesOf(setup, "x");
     SingleNode node(t, NodeOf(setup, roles.others[0]));
     const auto reply = [&](const SentMessages &queries, node_id replica) {
@@ -269,14 +264,15 @@ void ExpectEarlierRepliesIgnored(Trial &t, const std::string &program)
                                                 first_is_put, is_put, earlier);
 }
 
-GRADED_WORLD(Quorums, IgnoresRepliesToEarlierRequests, 1, 0,
+GRADED_WORLD(Quorums, IgnoresRepliesToEarlierRequests, /*cases=*/1,
+             /*explored=*/0,
              "A reply counts only for the request that caused it, even if "
              "that request has timed out or the node has restarted since.")
 {
     ExpectEarlierRepliesIgnored(t, "vclock");
 }
 
-GRADED_WORLD(Store, SurvivesACrashAfterEachEffect, 1, 0,
+GRADED_WORLD(Store, SurvivesACrashAfterEachEffect, /*cases=*/1, /*explored=*/0,
              "No put is lost or duplicated, no matter after which effect a "
              "coordinator, a replica or a forwarding node crashes.")
 {
@@ -284,18 +280,19 @@ GRADED_WORLD(Store, SurvivesACrashAfterEachEffect, 1, 0,
          {NodeRole::PutCoordinator, NodeRole::Replica, NodeRole::ForwardingNode,
           NodeRole::ForwardedCoordinator, NodeRole::GetCoordinator})
         ExpectSurvivesCrashAfterEachEffect(
-            t, StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2), role);
+            t, StoreOf("vclock", /*nodes=*/4, kN3R2W2), role);
 }
 
 GRADED_WORLD(
-    Store, KeepsEveryKeyWhenAllNodesCrash, 0, 0,
+    Store, KeepsEveryKeyWhenAllNodesCrash, /*cases=*/0, /*explored=*/0,
     "After all nodes have crashed, every key still has its last "
     "acknowledged value, whatever the size and number of keys and values.")
 {
     ExpectEveryKeySurvivesPowerFailure(t, "vclock");
 }
 
-GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, 4, 40,
+GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, /*cases=*/4,
+             /*explored=*/40,
              "No put is lost or duplicated when one node handles the requests "
              "of several clients for different keys at the same time.")
 {
@@ -314,7 +311,7 @@ GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, 4, 40,
 
 // Catches a table of operations that has a fixed size, and client keys that
 // collide with the node's own records in its store.
-GRADED_WORLD(Store, KeysAreIndependent, 1, 0,
+GRADED_WORLD(Store, KeysAreIndependent, /*cases=*/1, /*explored=*/0,
              "A node can handle many requests at once. Every key has its own "
              "set, even if a node uses the same bytes as a key in its store.")
 {
@@ -331,7 +328,7 @@ GRADED_WORLD(Store, KeysAreIndependent, 1, 0,
         for (size_t i = 0; i < kRequests; i++)
             ops.push_back(world.Invoke(
                 Node(1), is_put, "client key " + ValueName(i), ValueName(i)));
-        world.Quiet(20);
+        world.Quiet(2 * kSlackMs);
         for (size_t i = 0; i < kRequests; i++) {
             ExpectReplyCode(&world, ops[i], DYN_OK,
                             "a node handles any number of requests at once");
@@ -350,16 +347,15 @@ GRADED_WORLD(Store, KeysAreIndependent, 1, 0,
                     if (!part.empty() && part.size() <= KEY_SIZE_MAX &&
                         keys.size() < kMaxKeys)
                         keys.insert(part);
+    StoreClient client{t, &world, rule, 2 * kSlackMs, kGetMs};
     for (const std::string &key : keys)
-        PutValue(&world, Node(1), key, "a",
-                 GetLatestValues(t, &world, Node(2), key, {}, kGetMs, rule),
-                 /*ms=*/20, rule);
+        client.Put(Node(1), key, "a", client.ExpectLatest(Node(2), key, {}));
     for (const uint32_t node : AllNodes(setup)) {
         world.Crash(node);
         world.Restart(node);
     }
     for (const std::string &key : keys)
-        GetLatestValues(t, &world, Node(1), key, {"a"}, kGetMs, rule);
+        client.ExpectLatest(Node(1), key, {"a"});
     world.Close();
 }
 

@@ -135,7 +135,7 @@ GRADED_REAL(RealDottedStore, NoLostWritesWhenProcessesAreKilled,
         store.Restart(victim);
         read = store.Get(victim, "x");
     }
-    store.Put(1, "x", "last", read);
+    store.Put(/*node=*/1, "x", "last", read);
     if (TheLab().edition >= 6)
         store.KillAndRestart(store.Nodes());
     for (const node_id node : store.Nodes())

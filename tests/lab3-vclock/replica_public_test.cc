@@ -14,9 +14,8 @@ namespace
 
 void ExpectReplicaReplies(Trial &t, const std::string &program)
 {
-    SingleNode node(
-        t, NodeOf(StoreOf(program, /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2),
-                  /*self=*/1));
+    SingleNode node(t, NodeOf(StoreOf(program, /*nodes=*/3, kN3R2W2),
+                              /*self=*/1));
     VersionSet model(program), other(program);
     const auto expect_set = [&](const std::string &what) {
         ExpectSameSet(t, AskVersions(t, &node, /*from=*/9, "x"), model.Bytes(),
@@ -55,8 +54,9 @@ void ExpectReplicaReplies(Trial &t, const std::string &program)
     bool replied = false;
     for (size_t effects = 1; effects < 100 && !replied; effects++) {
         node.FailAfter(effects);
-        replied = !OfKind(node.Tell(2, MessageOf(MESSAGE_MERGE, /*operation=*/4,
-                                                 "x", other.Bytes())),
+        replied = !OfKind(node.Tell(/*from=*/2,
+                                    MessageOf(MESSAGE_MERGE, /*operation=*/4,
+                                              "x", other.Bytes())),
                           MESSAGE_MERGED)
                        .empty();
         node.CrashAndRestart();
@@ -75,7 +75,7 @@ void ExpectReplicaReplies(Trial &t, const std::string &program)
     node.Close();
 }
 
-GRADED_WORLD(Replica, HandlesReadAndMergeRequests, 1, 0,
+GRADED_WORLD(Replica, HandlesReadAndMergeRequests, /*cases=*/1, /*explored=*/0,
              "A replica replies to \"versions?\" with its set. It replies to "
              "\"merge\" with \"merged\" once it has stored the merged set.")
 {
@@ -192,7 +192,7 @@ void ExpectGetsReturnMerges(Trial &t, const std::string &program)
     ExpectGetReturnsMerge(t, program, std::string(KEY_SIZE_MAX, 'k'), sets);
 }
 
-GRADED_PROPERTY(Get, MergesReplies, 2,
+GRADED_PROPERTY(Get, MergesReplies, /*cases=*/2,
                 "A get returns the value of every version in the replies that "
                 "none of them supersedes, and the context of the merged set.")
 {
@@ -293,7 +293,8 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     node.Close();
 }
 
-GRADED_WORLD(ReadRepair, HandlesRepliesInAnyOrder, 60, 200,
+GRADED_WORLD(ReadRepair, HandlesRepliesInAnyOrder, /*cases=*/60,
+             /*explored=*/200,
              "Every replica that replies within retry_ms of a get's completion "
              "ends up with the merge of all replies. Read repair never removes "
              "a version that the coordinator stored in the meantime.")
@@ -307,7 +308,7 @@ class StaleCoordinator
 {
   public:
     explicit StaleCoordinator(Trial &t)
-        : setup(StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2)),
+        : setup(StoreOf("vclock", /*nodes=*/4, kN3R2W2)),
           roles(RolesOf(setup, "x")), node(t, NodeOf(setup, roles.replicas[0])),
           t_(t)
     {
@@ -338,7 +339,7 @@ class StaleCoordinator
                 !node.RepliedValue().empty())
                 done_ms = ms;
         };
-        observe(node.Get("x"), 0);
+        observe(node.Get("x"), /*ms=*/0);
         for (uint64_t ms = 0;
              ms <= done_ms.value_or(setup.give_up_ms) + RepairMs(setup);
              ms += kStepMs) {
@@ -401,7 +402,7 @@ class StaleCoordinator
 
 // Catches a coordinator that leaves read repair to another operation, or that
 // limits how often it repairs.
-GRADED_WORLD(ReadRepair, FollowsEveryGet, 0, 0,
+GRADED_WORLD(ReadRepair, FollowsEveryGet, /*cases=*/0, /*explored=*/0,
              "Every successful get repairs the stale replicas, whatever else "
              "its coordinator is doing or has done before.")
 {

@@ -16,30 +16,49 @@ namespace
 // The student's set and the reference model. Tests apply the same operations to
 // both.
 struct SetTwin {
-    explicit SetTwin(Trial &t) : set(t)
+    explicit SetTwin(Trial &trial) : t(trial), set(trial)
     {
     }
 
+    void Add(const Clock &clock, const std::string &value)
+    {
+        const StudentClock made(t, clock);
+        const int expected = model.Add(clock, value);
+        const int code = set.Add(made, value);
+
+        if (expected == DYN_OK && code == DYN_EEXIST)
+            t.Guards(Harm::Unsafe);
+        t.ExpectCode(
+            expected, code,
+            expected == DYN_OK
+                ? "siblings_add of a version that no version in the set "
+                  "supersedes"
+                : "siblings_add of a version that is already in the set or is "
+                  "superseded");
+    }
+
+    void Put(const Clock &context, node_id node, uint64_t time_ms,
+             const std::string &value, size_t most = 0)
+    {
+        const StudentClock made(t, context);
+        const std::vector<PutOutcome> outcomes =
+            OutcomesOfPut(model, context, node, time_ms, value, most);
+        const int code = set.Put(made, node, time_ms, value, most);
+        const PutOutcome *expected = &outcomes[0];
+
+        if (outcomes.size() > 1)
+            for (const PutOutcome &outcome : outcomes)
+                if (code == outcome.code && HasVersions(set, outcome.set))
+                    expected = &outcome;
+        t.ExpectCode(expected->code, code, "siblings_put");
+        model = expected->set;
+        ExpectClock(t, made, context, "the context is unchanged");
+    }
+
+    Trial &t;
     StudentSiblings set;
     SiblingsModel model;
 };
-
-void AddTo(Trial &t, SetTwin *twin, const Clock &clock,
-           const std::string &value)
-{
-    const StudentClock made(t, clock);
-    const int expected = twin->model.Add(clock, value);
-    const int code = twin->set.Add(made, value);
-
-    if (expected == DYN_OK && code == DYN_EEXIST)
-        t.Guards(Harm::Unsafe);
-    t.ExpectCode(
-        expected, code,
-        expected == DYN_OK
-            ? "siblings_add of a version that no version in the set supersedes"
-            : "siblings_add of a version that is already in the set or is "
-              "superseded");
-}
 
 std::string Value(uint64_t number)
 {
@@ -48,7 +67,7 @@ std::string Value(uint64_t number)
 
 // Keeping a superseded version shows clients deleted data. Dropping a version
 // that is not superseded loses a write.
-GRADED_PROPERTY(Siblings, DropsOnlySupersededVersions, 100,
+GRADED_PROPERTY(Siblings, DropsOnlySupersededVersions, /*cases=*/100,
                 "A set keeps exactly the versions that no other version "
                 "supersedes, regardless of the order in which they were "
                 "added.")
@@ -58,7 +77,7 @@ GRADED_PROPERTY(Siblings, DropsOnlySupersededVersions, 100,
     const uint64_t adds = t.Choose(8);
 
     for (uint64_t i = 0; i < adds; i++) {
-        AddTo(t, &twin, range.Choose(/*nodes=*/3, /*most=*/2), Value(i));
+        twin.Add(range.Choose(/*nodes=*/3, /*most=*/2), Value(i));
         ExpectSameVersions(t, twin.set, twin.model, "the set");
     }
 }
@@ -70,19 +89,19 @@ GRADED_TEST(
 {
     SetTwin twin(t);
 
-    AddTo(t, &twin, {{1, {2, 0}}, {2, {1, 0}}}, "a");
-    AddTo(t, &twin, {{1, {2, 0}}, {3, {1, 0}}}, "b");
+    twin.Add({{1, {2, 0}}, {2, {1, 0}}}, "a");
+    twin.Add({{1, {2, 0}}, {3, {1, 0}}}, "b");
     ExpectSameVersions(t, twin.set, twin.model, "two siblings");
-    AddTo(t, &twin, {{1, {2, 0}}}, "c");
-    AddTo(t, &twin, {{1, {2, 9}}, {2, {1, 9}}}, "d");
+    twin.Add({{1, {2, 0}}}, "c");
+    twin.Add({{1, {2, 9}}, {2, {1, 9}}}, "d");
     ExpectSameVersions(t, twin.set, twin.model, "the same two siblings");
-    AddTo(t, &twin, {{1, {2, 0}}, {2, {1, 0}}, {3, {1, 0}}}, "e");
+    twin.Add({{1, {2, 0}}, {2, {1, 0}}, {3, {1, 0}}}, "e");
     ExpectSameVersions(t, twin.set, twin.model,
                        "one version that supersedes both siblings");
 }
 
 // Replicas that receive the same versions in different orders must converge.
-GRADED_PROPERTY(SiblingsMerge, KeepsOnlyConcurrentVersions, 80,
+GRADED_PROPERTY(SiblingsMerge, KeepsOnlyConcurrentVersions, /*cases=*/80,
                 "A merge keeps exactly the versions from both sets that no "
                 "other version supersedes, regardless of the merge order.")
 {
@@ -99,7 +118,7 @@ GRADED_PROPERTY(SiblingsMerge, KeepsOnlyConcurrentVersions, 80,
                 stamp.time_ms = stamp.counter;
                 value += Value(node) + std::to_string(stamp.counter);
             }
-            AddTo(t, twin, clock, value);
+            twin->Add(clock, value);
         }
     SetTwin left(t), right(t);
     for (const SetTwin *from : {&a, &b, &c, &a}) {
@@ -120,7 +139,7 @@ GRADED_PROPERTY(SiblingsMerge, KeepsOnlyConcurrentVersions, 80,
 // If the context covers only one sibling, the client's next put fails to
 // supersede the other siblings, even though the client has read them.
 GRADED_PROPERTY(
-    SiblingsContext, CoversAllVersions, 60,
+    SiblingsContext, CoversAllVersions, /*cases=*/60,
     "The context that a get returns is the merge of the clocks of all "
     "versions in the set.")
 {
@@ -129,28 +148,10 @@ GRADED_PROPERTY(
     const uint64_t adds = t.Choose(5);
 
     for (uint64_t i = 0; i < adds; i++)
-        AddTo(t, &twin, range.Choose(/*nodes=*/4, /*most=*/2), Value(i));
+        twin.Add(range.Choose(/*nodes=*/4, /*most=*/2), Value(i));
     ExpectSameClock(t, twin.set.Context(), twin.model.Context(),
                     "the context of the set");
     ExpectSameVersions(t, twin.set, twin.model, "the set is unchanged");
-}
-
-void PutTo(Trial &t, SetTwin *twin, const Clock &context, node_id node,
-           uint64_t time_ms, const std::string &value, size_t most)
-{
-    const StudentClock made(t, context);
-    const std::vector<PutOutcome> outcomes =
-        OutcomesOfPut(twin->model, context, node, time_ms, value, most);
-    const int code = twin->set.Put(made, node, time_ms, value, most);
-    const PutOutcome *expected = &outcomes[0];
-
-    if (outcomes.size() > 1)
-        for (const PutOutcome &outcome : outcomes)
-            if (code == outcome.code && HasVersions(twin->set, outcome.set))
-                expected = &outcome;
-    t.ExpectCode(expected->code, code, "siblings_put");
-    twin->model = expected->set;
-    ExpectClock(t, made, context, "the context is unchanged");
 }
 
 GRADED_TEST(SiblingsPut, SupersedesVersionsCoveredByContext,
@@ -159,16 +160,15 @@ GRADED_TEST(SiblingsPut, SupersedesVersionsCoveredByContext,
 {
     SetTwin twin(t);
 
-    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/1000, "a", /*most=*/0);
+    twin.Put({}, /*node=*/1, /*time_ms=*/1000, "a");
     const Clock read = twin.model.Context();
-    PutTo(t, &twin, read, /*node=*/2, /*time_ms=*/1001, "b", /*most=*/0);
+    twin.Put(read, /*node=*/2, /*time_ms=*/1001, "b");
     ExpectSameVersions(t, twin.set, twin.model,
                        "only 'b', which descends from 'a'");
-    PutTo(t, &twin, read, /*node=*/3, /*time_ms=*/1002, "c", /*most=*/0);
+    twin.Put(read, /*node=*/3, /*time_ms=*/1002, "c");
     ExpectSameVersions(t, twin.set, twin.model,
                        "'b' and 'c', which both descend from 'a'");
-    PutTo(t, &twin, twin.model.Context(), /*node=*/1, /*time_ms=*/1003, "d",
-          /*most=*/0);
+    twin.Put(twin.model.Context(), /*node=*/1, /*time_ms=*/1003, "d");
     ExpectSameVersions(t, twin.set, twin.model,
                        "only 'd', which descends from 'b' and 'c'");
 }
@@ -182,19 +182,18 @@ GRADED_TEST(SiblingsPut, NeverReusesACounter,
     SetTwin three(t), twin(t);
 
     for (const node_id node : {1, 2, 3})
-        AddTo(t, &three, {{node, {5, 10}}}, Value(node));
-    PutTo(t, &three, {{4, {1, 0}}}, /*node=*/2, /*time_ms=*/20, "z",
-          /*most=*/0);
+        three.Add({{node, {5, 10}}}, Value(node));
+    three.Put({{4, {1, 0}}}, /*node=*/2, /*time_ms=*/20, "z");
     ExpectSameVersions(t, three.set, three.model,
                        "'b', 'd', and 'z' with counter 6 for node 2");
-    AddTo(t, &twin, {{1, {5, 10}}}, "a");
-    AddTo(t, &twin, {{2, {3, 10}}}, "b");
+    twin.Add({{1, {5, 10}}}, "a");
+    twin.Add({{2, {3, 10}}}, "b");
     // This client read the key before 'a' was written.
-    PutTo(t, &twin, {{1, {3, 7}}}, /*node=*/1, /*time_ms=*/20, "c", /*most=*/0);
+    twin.Put({{1, {3, 7}}}, /*node=*/1, /*time_ms=*/20, "c");
     ExpectSameVersions(t, twin.set, twin.model,
                        "'b', and 'c' with counter 6 for node 1");
     // This client has read a version that this replica has not received.
-    PutTo(t, &twin, {{2, {8, 7}}}, /*node=*/2, /*time_ms=*/21, "d", /*most=*/0);
+    twin.Put({{2, {8, 7}}}, /*node=*/2, /*time_ms=*/21, "d");
     ExpectSameVersions(t, twin.set, twin.model,
                        "'c', and 'd' with counter 9 for node 2");
 }
@@ -220,8 +219,8 @@ GRADED_TEST(SiblingsPut, ToleratesClockSkew,
     const Clock read = {{2, {1, 100}}, {3, {1, 101}}};
     const size_t most = ChecksTruncation(t) ? 2 : 0;
 
-    AddTo(t, &twin, read, "a");
-    PutTo(t, &twin, read, /*node=*/1, /*time_ms=*/6, "slow", most);
+    twin.Add(read, "a");
+    twin.Put(read, /*node=*/1, /*time_ms=*/6, "slow", most);
     const std::vector<ClockedVersion> all = twin.set.All();
     if (std::none_of(all.begin(), all.end(), [](const auto &each) {
             return each.value == "slow" && each.clock.count(1) > 0;
@@ -229,7 +228,7 @@ GRADED_TEST(SiblingsPut, ToleratesClockSkew,
         t.Guards(Harm::Unsafe);
     ExpectVersions(t, all, twin.model, "the set after the put");
     t.Guards(Harm::None);
-    PutTo(t, &twin, read, /*node=*/1, /*time_ms=*/102, "in time", most);
+    twin.Put(read, /*node=*/1, /*time_ms=*/102, "in time", most);
     ExpectVersions(t, twin.set, twin.model, "the set after a later put");
 }
 
@@ -249,7 +248,7 @@ Clock ChooseContext(const NumberRange &range)
 // succeeds on a replica that lacks the version that the client has read, but
 // that version supersedes it in the next merge.
 GRADED_PROPERTY(
-    SiblingsPut, NeverTruncatesTheNewEntry, 60,
+    SiblingsPut, NeverTruncatesTheNewEntry, /*cases=*/60,
     "If siblings_put succeeds, the new version keeps its coordinator's entry, "
     "even if that entry is the oldest. No older version can then supersede it.")
 {
@@ -279,7 +278,7 @@ GRADED_PROPERTY(
 }
 
 GRADED_PROPERTY(
-    SiblingsPut, HandlesRandomContexts, 150,
+    SiblingsPut, HandlesRandomContexts, /*cases=*/150,
     "A put's clock is its context, updated with the coordinator's next "
     "counter and the current time, and then truncated.")
 {
@@ -288,12 +287,12 @@ GRADED_PROPERTY(
     const uint64_t adds = t.Choose(4);
 
     for (uint64_t i = 0; i < adds; i++)
-        AddTo(t, &twin, range.Choose(/*nodes=*/3, /*most=*/2), Value(i));
+        twin.Add(range.Choose(/*nodes=*/3, /*most=*/2), Value(i));
     const Clock context = ChooseContext(range);
     const node_id node = range.Node(t.Between(1, 4));
     const uint64_t time_ms = range.Time(t.Choose(6));
     const size_t most = CanTruncate(t) && t.Choose(3) > 0 ? t.Between(1, 4) : 0;
-    PutTo(t, &twin, context, node, time_ms, "z", most);
+    twin.Put(context, node, time_ms, "z", most);
     // The store's guarantees do not apply to truncated clocks.
     if (most > 0)
         ExpectVersions(t, twin.set, twin.model, "the set");
@@ -302,7 +301,7 @@ GRADED_PROPERTY(
 }
 
 GRADED_PROPERTY(
-    SiblingsEncoding, MatchesWireFormat, 50,
+    SiblingsEncoding, MatchesWireFormat, /*cases=*/50,
     "siblings_encode produces the format specified in siblings.h, regardless "
     "of the order in which versions were added, and siblings_decode restores "
     "the same set.")
@@ -318,7 +317,7 @@ GRADED_PROPERTY(
                                 ? ChooseClock(t, /*nodes=*/3, /*most=*/2)
                                 : ChooseWideClock(t);
 
-        AddTo(t, &twin, clock, values[t.Choose(4)]);
+        twin.Add(clock, values[t.Choose(4)]);
     }
     ExpectBytes(t, twin.set.Bytes(), twin.model.Bytes(),
                 "the encoding of the set");
@@ -414,8 +413,8 @@ GRADED_TEST(SiblingsEncoding, ReportsRequiredBufferSize,
         ExpectCapacityChecked(
             t, "siblings_encode", twin.model.Bytes().size(),
             [&](uint64_t capacity) { return twin.set.Encode(capacity); });
-        AddTo(t, &twin, {{static_cast<node_id>(versions + 1), {1, 0}}},
-              std::string(static_cast<size_t>(versions), 'v'));
+        twin.Add({{static_cast<node_id>(versions + 1), {1, 0}}},
+                 std::string(static_cast<size_t>(versions), 'v'));
     }
 }
 
@@ -430,13 +429,11 @@ GRADED_TEST(
     const std::string longest(VALUE_SIZE_MAX, 'v');
 
     SetTwin twin(t);
-    AddTo(t, &twin, {{1, {UINT64_MAX - 1, 0}}}, "a");
-    PutTo(t, &twin, {{2, {UINT64_MAX, 0}}}, /*node=*/1, /*time_ms=*/20, "b",
-          /*most=*/0);
+    twin.Add({{1, {UINT64_MAX - 1, 0}}}, "a");
+    twin.Put({{2, {UINT64_MAX, 0}}}, /*node=*/1, /*time_ms=*/20, "b");
     ExpectSameVersions(t, twin.set, twin.model, "only 'b'");
-    PutTo(t, &twin, {}, /*node=*/1, /*time_ms=*/21, "c", /*most=*/0);
-    PutTo(t, &twin, {{7, {UINT64_MAX, 0}}}, /*node=*/7, /*time_ms=*/22, "d",
-          /*most=*/0);
+    twin.Put({}, /*node=*/1, /*time_ms=*/21, "c");
+    twin.Put({{7, {UINT64_MAX, 0}}}, /*node=*/7, /*time_ms=*/22, "d");
     ExpectSameVersions(t, twin.set, twin.model, "the set is unchanged");
     ExpectSiblingsNullsRefused(t);
     t.ExpectCode(DYN_EINVAL, set.Add(clock, longest + "v"),

@@ -11,7 +11,8 @@ namespace
 
 // Catches hard-coded intervals, a limit on the number of retries, and retries
 // that invalidate the replies to earlier attempts.
-GRADED_WORLD(Store, MeetsLivenessBudgetInAnyCluster, 1, 0,
+GRADED_WORLD(Store, MeetsLivenessBudgetInAnyCluster, /*cases=*/1,
+             /*explored=*/0,
              "Requests meet the liveness budget of coordinator.h for any N and "
              "retry_ms, after long outages, and over slow links.")
 {
@@ -21,7 +22,8 @@ GRADED_WORLD(Store, MeetsLivenessBudgetInAnyCluster, 1, 0,
 // ---- Part E ----
 
 // Catches assumptions that hold only for N = 3 or for the default timers.
-GRADED_WORLD(DottedStore, NoLostWritesInAnyCluster, 6, 20,
+GRADED_WORLD(DottedStore, NoLostWritesInAnyCluster, /*cases=*/6,
+             /*explored=*/20,
              "No put is lost or duplicated, for any cluster size, ring and "
              "timers, and any R + W > N.")
 {

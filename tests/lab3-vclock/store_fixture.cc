@@ -220,17 +220,14 @@ void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
 
 // ---- Checks that public and hidden tests share ----
 
-// Covers the message delays of a few round trips.
-static constexpr uint64_t kRoundTripsMs = 10;
-
 uint64_t RecoveryMs(const Setup &setup, uint64_t outage_ms)
 {
-    return 2 * outage_ms + 4 * setup.retry_ms + kRoundTripsMs;
+    return 2 * outage_ms + 4 * setup.retry_ms + kSlackMs;
 }
 
 uint64_t RepairMs(const Setup &setup)
 {
-    return 2 * setup.retry_ms + kRoundTripsMs;
+    return 2 * setup.retry_ms + kSlackMs;
 }
 
 void DrawTimeout(Trial &t, Setup *setup)
@@ -261,8 +258,7 @@ std::string ManyVersions(const std::string &program, uint32_t count)
 
 static void ExpectFullGetWorks(Trial &t, const std::string &program)
 {
-    const Setup setup =
-        StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1);
+    const Setup setup = StoreOf(program, /*nodes=*/2, kN1R1W1);
     StudentProgram node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
     StudentProgram::Served served;
 
@@ -284,8 +280,7 @@ void ExpectVersionLimit(Trial &t, const std::string &program)
 {
     ExpectFullGetWorks(t, program);
 
-    const Setup setup =
-        StoreOf(program, /*nodes=*/2, /*n=*/1, /*r=*/1, /*w=*/1);
+    const Setup setup = StoreOf(program, /*nodes=*/2, kN1R1W1);
     const Roles roles = RolesOf(setup, "x");
     const node_id from = roles.others[0];
     const std::string full = ManyVersions(program, REPLY_VALUES_MAX);
@@ -316,8 +311,8 @@ void ExpectVersionLimit(Trial &t, const std::string &program)
 
 void ExpectOpenRefuses(Trial &t, const std::string &program)
 {
-    const NodeSetup setup = NodeOf(
-        StoreOf(program, /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2), /*self=*/2);
+    const NodeSetup setup =
+        NodeOf(StoreOf(program, /*nodes=*/4, kN3R2W2), /*self=*/2);
 
     ExpectOpenValidatesConfig(t, setup);
     t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(setup, {{"?", "rubbish"}}),

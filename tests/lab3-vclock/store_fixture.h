@@ -4,8 +4,8 @@
 
 #include "lab3-vclock/versions_model.h"
 #include "simulator/node_numbers.h"
-#include "simulator/sibling_workloads.h"
 #include "simulator/single_node.h"
+#include "simulator/test_clients.h"
 
 extern "C" {
 #include "dynamo/coordinator.h"
@@ -24,6 +24,17 @@ namespace judge
 // Timeouts for a get and a put that need no retry, and a longer timeout for
 // either.
 constexpr uint64_t kGetMs = 20, kPutMs = 40, kRelaxedMs = 60;
+
+// The most common combinations of N, R and W.
+constexpr struct Replication {
+    uint32_t n, r, w;
+} kN3R2W2{3, 2, 2}, kN1R1W1{1, 1, 1};
+
+inline Setup StoreOf(const std::string &program, uint32_t nodes,
+                     Replication sizes)
+{
+    return StoreOf(program, nodes, sizes.n, sizes.r, sizes.w);
+}
 
 // Encodes the context for a key and clock, as specified in coordinator.h.
 std::string ContextBytes(const std::string &key, const Clock &clock);

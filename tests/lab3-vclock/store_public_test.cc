@@ -10,39 +10,41 @@ namespace
 
 // ---- Part C ----
 
-GRADED_WORLD(Store, GetReturnsLatestPut, 2, 0,
+GRADED_WORLD(Store, GetReturnsLatestPut, /*cases=*/2, /*explored=*/0,
              "A get through any node returns the value of the last put. Keys "
              "are 1 to 256 arbitrary bytes. An empty value counts as a "
              "value, and a key that was never written has no values.")
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("vclock", /*nodes=*/4, kN3R2W2);
     World world(t, setup);
     const std::string rule = "if operations do not overlap and there are no "
                              "faults, a get returns the value of the last put";
+    StoreClient client{t, &world, rule, kPutMs, kGetMs};
     const std::string long_value(100000, 'v');
-    int get = GetLatestValues(t, &world, Node(1), "x", {}, kGetMs, rule);
+    int get = client.ExpectLatest(Node(1), "x", {});
 
     for (const std::string &value : {std::string("a"), std::string(),
                                      std::string("\0\xff", 2), long_value}) {
-        PutValue(&world, DrawNode(t, setup), "x", value, get, kPutMs, rule);
+        client.Put(DrawNode(t, setup), "x", value, get);
         for (const uint32_t node : AllNodes(setup))
-            get = GetLatestValues(t, &world, node, "x", {value}, kGetMs, rule);
+            get = client.ExpectLatest(node, "x", {value});
     }
-    GetLatestValues(t, &world, Node(1), "y", {}, kGetMs, rule);
+    client.ExpectLatest(Node(1), "y", {});
     world.Close();
     // Write each unusual key through every node, including the node that is not
     // a replica.
     const std::string zero("\0", 1), longest(KEY_SIZE_MAX, 'k');
     World second_world(t, setup);
+    StoreClient second_client{t, &second_world, rule, kPutMs, kGetMs};
     for (const std::string &key :
          {zero, "x" + zero, longest, longest.substr(1) + "l"}) {
         get = kWithoutContext;
         for (const uint32_t node : AllNodes(setup)) {
             const std::string value = ValueName(node);
 
-            PutValue(&second_world, node, key, value, get, kPutMs, rule);
-            get = GetLatestValues(t, &second_world, NodeAfter(setup, node), key,
-                                  {value}, kGetMs, rule);
+            second_client.Put(node, key, value, get);
+            get = second_client.ExpectLatest(NodeAfter(setup, node), key,
+                                             {value});
         }
     }
     second_world.Close();
@@ -50,37 +52,35 @@ GRADED_WORLD(Store, GetReturnsLatestPut, 2, 0,
 
 // This is the paper's example from section 4.4, in which two clients update the
 // same version through different nodes.
-GRADED_WORLD(Store, KeepsConcurrentVersionsUntilReconciled, 1, 0,
+GRADED_WORLD(Store, KeepsConcurrentVersionsUntilReconciled, /*cases=*/1,
+             /*explored=*/0,
              "A get returns all concurrent versions with a single context, "
              "and a put with that context supersedes them.")
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("vclock", /*nodes=*/3, kN3R2W2);
     World world(t, setup);
     const std::string rule =
         "concurrent versions are kept as siblings until a put that has read "
         "them supersedes them";
+    StoreClient client{t, &world, rule, kPutMs, kGetMs};
 
-    PutValue(&world, Node(1), "x", "old",
-             GetLatestValues(t, &world, Node(1), "x", {}, kGetMs, rule), kPutMs,
-             rule);
-    const int first = GetLatestValues(t, &world, Node(2), "x", {"old"}, kGetMs,
-                                      rule),
-              second = GetLatestValues(t, &world, Node(3), "x", {"old"}, kGetMs,
-                                       rule);
-    PutValue(&world, Node(2), "x", "b", first, kPutMs, rule);
-    PutValue(&world, Node(3), "x", "c", second, kPutMs, rule);
+    const int empty = client.ExpectLatest(Node(1), "x", {});
+    client.Put(Node(1), "x", "old", empty);
+    const int first = client.ExpectLatest(Node(2), "x", {"old"});
+    const int second = client.ExpectLatest(Node(3), "x", {"old"});
+    client.Put(Node(2), "x", "b", first);
+    client.Put(Node(3), "x", "c", second);
     int both = kWithoutContext;
     for (const uint32_t node : AllNodes(setup))
-        both = GetLatestValues(t, &world, node, "x", {"b", "c"}, kGetMs, rule);
-    PutValue(&world, Node(1), "x", "all", both, kPutMs, rule);
+        both = client.ExpectLatest(node, "x", {"b", "c"});
+    client.Put(Node(1), "x", "all", both);
     for (const uint32_t node : AllNodes(setup))
-        GetLatestValues(t, &world, node, "x", {"all"}, kGetMs, rule);
+        client.ExpectLatest(node, "x", {"all"});
     // Writing the same value again still creates a new version.
-    const int last =
-        GetLatestValues(t, &world, Node(3), "x", {"all"}, kGetMs, rule);
-    PutValue(&world, Node(1), "x", "all", last, kPutMs, rule);
-    PutValue(&world, Node(2), "x", "d", last, kPutMs, rule);
-    GetLatestValues(t, &world, Node(3), "x", {"all", "d"}, kGetMs, rule);
+    const int last = client.ExpectLatest(Node(3), "x", {"all"});
+    client.Put(Node(1), "x", "all", last);
+    client.Put(Node(2), "x", "d", last);
+    client.ExpectLatest(Node(3), "x", {"all", "d"});
     world.Close();
 }
 
@@ -88,38 +88,38 @@ GRADED_WORLD(Store, KeepsConcurrentVersionsUntilReconciled, 1, 0,
 // of two puts. Losing the earlier put is allowed, because the paper's clocks
 // use a single entry for both puts. Part E fixes that flaw, and an
 // implementation that already keeps both puts also passes this test.
-GRADED_WORLD(Store, KeepsLaterPutWhenContextIsReused, 1, 0,
+GRADED_WORLD(Store, KeepsLaterPutWhenContextIsReused, /*cases=*/1,
+             /*explored=*/0,
              "After two puts with the same context through the same "
              "coordinator, a get returns the value of the later put. It does "
              "not return any value that either put superseded.")
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("vclock", /*nodes=*/3, kN3R2W2);
     World world(t, setup);
     const std::string rule = "a new version's clock is the put's context, "
                              "updated with the coordinator's next counter";
+    StoreClient client{t, &world, rule, kPutMs, kGetMs};
 
-    PutValue(&world, Node(1), "x", "old", kWithoutContext, kPutMs, rule);
-    const int get =
-        GetLatestValues(t, &world, Node(2), "x", {"old"}, kGetMs, rule);
-    PutValue(&world, Node(1), "x", "earlier", get, kPutMs, rule);
-    PutValue(&world, Node(1), "x", "later", get, kPutMs, rule);
+    client.Put(Node(1), "x", "old");
+    const int get = client.ExpectLatest(Node(2), "x", {"old"});
+    client.Put(Node(1), "x", "earlier", get);
+    client.Put(Node(1), "x", "later", get);
     const int found = world.BeginGet(Node(3), "x");
     Await(&world, found, kGetMs);
     const std::vector<std::string> values = OperationOf(world, found).values;
     const bool both = std::count(values.begin(), values.end(), "earlier") > 0;
-    GetLatestValues(t, &world, Node(3), "x",
-                    both ? std::vector<std::string>{"earlier", "later"}
-                         : std::vector<std::string>{"later"},
-                    kGetMs, rule);
+    client.ExpectLatest(Node(3), "x",
+                        both ? std::vector<std::string>{"earlier", "later"}
+                             : std::vector<std::string>{"later"});
     world.Close();
 }
 
 GRADED_WORLD(
-    Store, NoLostWritesWithoutFaults, 6, 50,
+    Store, NoLostWritesWithoutFaults, /*cases=*/6, /*explored=*/50,
     "A get returns the value of every acknowledged put, or a value that "
     "supersedes it.")
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("vclock", /*nodes=*/3, kN3R2W2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
@@ -127,11 +127,11 @@ GRADED_WORLD(
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(Store, NoLostWritesUnderReordering, 16, 120,
+GRADED_WORLD(Store, NoLostWritesUnderReordering, /*cases=*/16, /*explored=*/120,
              "No acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("vclock", /*nodes=*/3, kN3R2W2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
 
     setup.order = Order::Chosen;
@@ -151,13 +151,12 @@ GRADED_WORLD(Store, NoLostWritesUnderReordering, 16, 120,
     world.Close();
 }
 
-GRADED_WORLD(Store, NoLostWritesUnderMessageLoss, 10, 50,
+GRADED_WORLD(Store, NoLostWritesUnderMessageLoss, /*cases=*/10, /*explored=*/50,
              "No put is lost or duplicated when messages are lost, "
              "duplicated, delayed or reordered.")
 {
-    Setup setup =
-        StoreOf("vclock", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)),
-                /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf(
+        "vclock", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)), kN3R2W2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
@@ -166,13 +165,12 @@ GRADED_WORLD(Store, NoLostWritesUnderMessageLoss, 10, 50,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_WORLD(Store, NoLostWritesUnderCrashes, 12, 70,
+GRADED_WORLD(Store, NoLostWritesUnderCrashes, /*cases=*/12, /*explored=*/70,
              "No put is lost or duplicated when nodes crash at any point and "
              "restart from their local stores.")
 {
-    Setup setup =
-        StoreOf("vclock", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)),
-                /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf(
+        "vclock", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)), kN3R2W2);
     ReadModifyWriteLoad shoppers;
 
     shoppers.apart = true;
@@ -184,11 +182,11 @@ GRADED_WORLD(Store, NoLostWritesUnderCrashes, 12, 70,
 
 // Catches an implementation that forwards a put to a second replica when the
 // first replica is slow to reply. Both replicas then apply the put.
-GRADED_WORLD(Store, ForwardsEachPutToOneReplica, 12, 50,
+GRADED_WORLD(Store, ForwardsEachPutToOneReplica, /*cases=*/12, /*explored=*/50,
              "A put sent to a node that is not a replica of the key is "
              "applied at most once, no matter which messages are lost.")
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("vclock", /*nodes=*/5, kN3R2W2);
     const std::vector<uint32_t> others =
         OthersThan(setup, ReplicasOf(setup, "x"));
 
@@ -219,8 +217,7 @@ GRADED_WORLD(Store, ForwardsEachPutToOneReplica, 12, 50,
 void ExpectRecovers(Trial &t, bool is_put, bool through_replica,
                     uint64_t after_ms, uint64_t outage_ms)
 {
-    const Setup setup =
-        StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    const Setup setup = StoreOf("vclock", /*nodes=*/4, kN3R2W2);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t entry =
         through_replica ? replicas[0] : OthersThan(setup, replicas)[0];
@@ -251,7 +248,7 @@ void ExpectRecovers(Trial &t, bool is_put, bool through_replica,
     world.Close();
 }
 
-GRADED_WORLD(Store, RetransmitsLostMessages, 2, 0,
+GRADED_WORLD(Store, RetransmitsLostMessages, /*cases=*/2, /*explored=*/0,
              "If messages are lost for T ms, a request still succeeds within 3 "
              "* T + 4 * retry_ms.")
 {
@@ -279,14 +276,14 @@ void ExpectScheduleKept(Trial &t, bool is_put, bool through_replica)
 
     setup.retry_ms = 40;
     setup.give_up_ms = 300;
-    setup.faults.copy = 1000;
+    setup.faults.copy = 1000; // duplicate every message
     setup.faults.late_ms = 250;
     World world(t, setup);
     CutFromAll(&world, replicas[3]);
     world.Slow(replicas[1], /*factor=*/15);
     world.Slow(replicas[2], /*factor=*/70);
     const int op = world.Invoke(entry, is_put, "x", "a");
-    world.Quiet(setup.give_up_ms - 10);
+    world.Quiet(setup.give_up_ms - kSlackMs);
     ExpectWaiting(t, &world, op, "a request waits for its whole quorum");
     world.Quiet(4 * setup.retry_ms);
     ExpectReplyCode(&world, op, DYN_EUNAVAILABLE,
@@ -295,12 +292,12 @@ void ExpectScheduleKept(Trial &t, bool is_put, bool through_replica)
 }
 
 GRADED_WORLD(
-    Store, TimesOutWithoutAQuorum, 1, 0,
+    Store, TimesOutWithoutAQuorum, /*cases=*/1, /*explored=*/0,
     "A request fails with DYN_EUNAVAILABLE if too few replicas have replied "
     "after give_up_ms. Until then, a reply still counts, and the timers of "
     "one request never affect another.")
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("vclock", /*nodes=*/4, kN3R2W2);
     World world(t, setup);
     const std::string rule = "a request that cannot reach a quorum fails with "
                              "DYN_EUNAVAILABLE after give_up_ms, and no sooner";
@@ -311,9 +308,9 @@ GRADED_WORLD(
         for (const uint32_t node : AllNodes(setup)) {
             const int op = world.Invoke(node, is_put, "x", "a");
 
-            world.Quiet(setup.give_up_ms - 10);
+            world.Quiet(setup.give_up_ms - kSlackMs);
             ExpectPending(&world, op, rule);
-            world.Quiet(2 * setup.retry_ms + 20);
+            world.Quiet(2 * setup.retry_ms + 2 * kSlackMs);
             ExpectReplyCode(&world, op, DYN_EUNAVAILABLE, rule);
         }
     world.Close();
@@ -323,7 +320,8 @@ GRADED_WORLD(
     ExpectDeadlinesKept(t);
 }
 
-GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, 1, 0,
+GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, /*cases=*/1,
+             /*explored=*/0,
              "For any R and W, a get completes once R replicas have replied, "
              "and a put once W replicas have stored it, even if every "
              "message is duplicated.")
@@ -338,7 +336,7 @@ GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, 1, 0,
             Setup setup =
                 StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/is_put ? 1 : size,
                         /*w=*/is_put ? size : 1);
-            setup.faults.copy = 1000;
+            setup.faults.copy = 1000; // duplicate every message
             setup.faults.late_ms = 1;
             World world(t, setup);
             const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
@@ -352,13 +350,13 @@ GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, 1, 0,
                     CutFromAll(&world, replicas[i]);
                 const int op =
                     world.Invoke(replicas[0], is_put, "x", std::to_string(up));
-                world.Quiet(40);
+                world.Quiet(kPutMs);
                 if (up < size)
                     ExpectWaiting(t, &world, op, rule);
                 else
                     ExpectReplyCode(&world, op, DYN_OK, rule);
                 JoinAll(&world);
-                world.Quiet(setup.give_up_ms + 10);
+                world.Quiet(setup.give_up_ms + kSlackMs);
             }
             world.Close();
         }
@@ -369,12 +367,13 @@ GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, 1, 0,
             "a put is sent to all N replicas, regardless of W";
         const Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/3, /*r=*/1, w);
         World world(t, setup);
+        StoreClient client{t, &world, all, kPutMs, kGetMs};
 
-        PutValue(&world, Node(1), "x", "a", kWithoutContext, kPutMs, all);
+        client.Put(Node(1), "x", "a");
         for (const uint32_t node : AllNodes(setup))
             CutFromAll(&world, node);
         for (const uint32_t node : AllNodes(setup))
-            GetValues(&world, node, "x", {"a"}, kGetMs, all);
+            client.ExpectGet(node, "x", {"a"});
         world.Close();
     }
 }
@@ -383,8 +382,7 @@ GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, 1, 0,
 // Otherwise, its memory would grow for as long as a replica is down.
 void ExpectGetStateFreed(Trial &t)
 {
-    const Setup setup =
-        StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    const Setup setup = StoreOf("vclock", /*nodes=*/4, kN3R2W2);
     const Roles roles = RolesOf(setup, "x");
     const node_id late = roles.replicas[2];
     const std::string set =
@@ -408,7 +406,7 @@ void ExpectGetStateFreed(Trial &t)
 }
 
 // Read repair delivers the puts that a replica missed while it was unreachable.
-GRADED_WORLD(ReadRepair, UpdatesStaleReplicas, 2, 0,
+GRADED_WORLD(ReadRepair, UpdatesStaleReplicas, /*cases=*/2, /*explored=*/0,
              "After a get, missing versions are sent to every stale replica, "
              "including the coordinator and replicas that reply late. The "
              "coordinator eventually frees the get's state.")
@@ -423,10 +421,10 @@ GRADED_WORLD(ReadRepair, UpdatesStaleReplicas, 2, 0,
 
     for (const uint32_t reader : AllNodes(setup)) {
         World world(t, setup);
+        StoreClient client{t, &world, rule, kPutMs, kGetMs};
 
         CutFromAll(&world, away);
-        const int put =
-            PutValue(&world, writer, "x", "a", kWithoutContext, kPutMs, rule);
+        const int put = client.Put(writer, "x", "a");
         // Restart the writer so that it stops retrying the put. Only read
         // repair can then update the stale replica.
         world.Crash(writer);
@@ -440,28 +438,29 @@ GRADED_WORLD(ReadRepair, UpdatesStaleReplicas, 2, 0,
         for (const uint32_t node : replicas)
             CutFromAll(&world, node);
         for (const uint32_t node : replicas)
-            GetValues(&world, node, "x", {"a"}, kGetMs, rule, {put, get});
+            client.ExpectGet(node, "x", {"a"}, {put, get});
         world.Close();
     }
 }
 
-GRADED_WORLD(Context, RejectsCorruptContext, 1, 0,
+GRADED_WORLD(Context, RejectsCorruptContext, /*cases=*/1, /*explored=*/0,
              "Every node rejects a put with DYN_ECORRUPT, and stores "
              "nothing, if the context has been modified or truncated or "
              "belongs to another key.")
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("vclock", /*nodes=*/4, kN3R2W2);
     World world(t, setup);
     const std::string rule = "a put with a corrupt context is rejected";
+    StoreClient client{t, &world, rule, kRelaxedMs, kGetMs};
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[0];
 
-    PutValue(&world, Node(1), "x", "a", kWithoutContext, kRelaxedMs, rule);
-    PutValue(&world, Node(1), "y", "b", kWithoutContext, kRelaxedMs, rule);
+    client.Put(Node(1), "x", "a");
+    client.Put(Node(1), "y", "b");
     const std::string good =
-        world.ContextOf(GetValues(&world, Node(1), "x", {"a"}, kGetMs, rule));
+        world.ContextOf(client.ExpectGet(Node(1), "x", {"a"}));
     const std::string of_y =
-        world.ContextOf(GetValues(&world, Node(1), "y", {"b"}, kGetMs, rule));
+        world.ContextOf(client.ExpectGet(Node(1), "y", {"b"}));
     std::vector<std::pair<std::string, std::string>> bad = {
         {of_y, "belongs to key \"y\""},
         {good + "x", "has a trailing byte"},
@@ -487,19 +486,19 @@ GRADED_WORLD(Context, RejectsCorruptContext, 1, 0,
         for (const auto &[context, damage] : bad) {
             const int op = world.PutWith(node, "x", "c", context);
 
-            world.Quiet(20);
+            world.Quiet(2 * kSlackMs);
             ExpectReplyCode(&world, op, DYN_ECORRUPT, rule,
                             "The put's context " + damage +
                                 ". The valid context is " +
                                 ShowContext("x", good));
         }
-    GetValues(&world, Node(2), "x", {"a"}, kGetMs, rule);
+    client.ExpectGet(Node(2), "x", {"a"});
     world.Close();
 }
 
 // Different implementations must interoperate in one cluster, so they must
 // agree on the context format.
-GRADED_WORLD(Context, MatchesWireFormat, 3, 0,
+GRADED_WORLD(Context, MatchesWireFormat, /*cases=*/3, /*explored=*/0,
              "A context consists of the merged clock, as encoded by "
              "vclock_encode, followed by an MD5 checksum of the key and the "
              "clock.")
@@ -509,19 +508,19 @@ GRADED_WORLD(Context, MatchesWireFormat, 3, 0,
     const std::string rule =
         "contexts have the format specified in coordinator.h";
     Clock clock;
+    StoreClient client{t, &world, rule, kGetMs};
 
     for (uint32_t i = 0; i < 3; i++) {
         const uint32_t node = DrawNode(t, setup);
         const std::string context = ContextBytes("x", clock);
         const int op = world.PutWith(node, "x", ValueName(i), context);
 
-        world.Quiet(40);
+        world.Quiet(kPutMs);
         ExpectReplyCode(&world, op, DYN_OK, rule,
                         "The put used this context, built by the test: " +
                             ShowContext("x", context));
         clock[IdOf(node)].counter++;
-        const int get =
-            GetValues(&world, Node(1), "x", {ValueName(i)}, kGetMs, rule);
+        const int get = client.ExpectGet(Node(1), "x", {ValueName(i)});
         const std::string seen = world.ContextOf(get);
         // The coordinator chooses the timestamps, so copy them from the
         // returned context.
@@ -542,24 +541,24 @@ GRADED_WORLD(Context, MatchesWireFormat, 3, 0,
     world.Close();
 }
 
-GRADED_WORLD(Forward, RoutesPutsToALiveReplica, 4, 0,
+GRADED_WORLD(Forward, RoutesPutsToALiveReplica, /*cases=*/4, /*explored=*/0,
              "A node that is not a replica of the key forwards a put to any "
              "live replica, which then coordinates the put.")
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("vclock", /*nodes=*/5, kN3R2W2);
     World world(t, setup);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     const uint32_t other = OthersThan(setup, replicas)[t.Choose(2)],
                    down = replicas[t.Choose(3)];
     const std::string rule = "requests through any node succeed as long as "
                              "max(R, W) replicas are reachable";
+    StoreClient client{t, &world, rule, kRelaxedMs};
 
-    PutValue(&world, other, "x", "a", kWithoutContext, kRelaxedMs, rule);
+    client.Put(other, "x", "a");
     world.Crash(down);
-    PutValue(&world, other, "x", "b",
-             GetLatestValues(t, &world, other, "x", {"a"}, kRelaxedMs, rule),
-             2 * setup.retry_ms + 20, rule);
-    GetLatestValues(t, &world, other, "x", {"b"}, kRelaxedMs, rule);
+    const int get = client.ExpectLatest(other, "x", {"a"});
+    client.Within(2 * setup.retry_ms + 2 * kSlackMs).Put(other, "x", "b", get);
+    client.ExpectLatest(other, "x", {"b"});
     world.Restart(down);
     world.Close();
 }

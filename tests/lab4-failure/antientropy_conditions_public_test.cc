@@ -139,7 +139,7 @@ void ExpectChainsConverge(Trial &t)
 
 // Catches fixed partners and leaders, fixed-size tables, and timeouts that are
 // measured in milliseconds instead of rounds.
-GRADED_WORLD(AntiEntropy, ConvergesInAnyCluster, 1, 0,
+GRADED_WORLD(AntiEntropy, ConvergesInAnyCluster, /*cases=*/1, /*explored=*/0,
              "Any two owners converge without help from other nodes, for any "
              "N, cluster size and sync_ms, and over slow links.")
 {
@@ -340,7 +340,7 @@ class QuietPair
 // Catches weak hashes, unbounded backoff, and a node that remembers a peer as
 // being up to date.
 GRADED_WORLD(
-    AntiEntropy, ConvergesAfterAnyHistory, 1, 0,
+    AntiEntropy, ConvergesAfterAnyHistory, /*cases=*/1, /*explored=*/0,
     "Replicas find any difference and repair it without further writes, even "
     "after a lost message, a restart, a lost disk or a long silence.")
 {
@@ -428,8 +428,8 @@ void ExpectRefillAfterInterruptedRepair(Trial &t)
                 cluster.Post(packet);
         };
         for (uint32_t ms = 0; ms < 4 * setup.sync_ms && sent <= last; ms++)
-            cluster.Run(1);
-        cluster.Run(2); // delivers the messages in flight
+            cluster.Run(/*ms=*/1);
+        cluster.Run(/*ms=*/2); // delivers the messages in flight
         cluster.unreachable = {dying};
         cluster.Wipe(wiped);
         cluster.ExpectConvergence("after node " + std::to_string(dying) +
@@ -471,7 +471,7 @@ void ExpectUnusualKeysRefilled(Trial &t)
 
 // Catches a limit on the duration of a comparison, slowly growing backoff, a
 // request that is retried forever, and a buffer that fits only short keys.
-GRADED_WORLD(AntiEntropy, RefillsAnEmptyDisk, 1, 0,
+GRADED_WORLD(AntiEntropy, RefillsAnEmptyDisk, /*cases=*/1, /*explored=*/0,
              "An owner with an empty disk regains every key, even if it shares "
              "many ranges, the keys are long, the cluster has been idle, or "
              "another owner has died during a repair.")
@@ -505,7 +505,8 @@ void ExpectFormerOwnersIgnored(Trial &t)
 
 // Catches a protocol that assumes that a node owns all of its keys, or that all
 // nodes have the same ring, or that consumes the replies to hints.
-GRADED_WORLD(AntiEntropy, FollowsChangesOfOwnership, 1, 0,
+GRADED_WORLD(AntiEntropy, FollowsChangesOfOwnership, /*cases=*/1,
+             /*explored=*/0,
              "When nodes join and leave, each key ends up on its new owners "
              "and on no other node. This test also uses handoff.c and "
              "gossip.c, if they are implemented.")
@@ -518,13 +519,13 @@ GRADED_WORLD(AntiEntropy, FollowsChangesOfOwnership, 1, 0,
     if (!CanOpen(setup))
         return;
     World world(t, setup);
-    const uint32_t leaver = DrawNode(t, 2, 4);
+    StoreClient client{t, &world, "a put succeeds if W owners are reachable",
+                       setup.give_up_ms};
+    const uint32_t leaver = DrawNode(t, /*first=*/2, /*last=*/4);
     const auto write = [&] {
         for (int i = 0; i < 5; i++) {
             keys.push_back(KeyNumber(keys.size()));
-            PutValue(&world, Node(1), keys.back(), ValueName(keys.size()),
-                     kWithoutContext, setup.give_up_ms,
-                     "a put succeeds if W owners are reachable");
+            client.Put(Node(1), keys.back(), ValueName(keys.size()));
         }
     };
 

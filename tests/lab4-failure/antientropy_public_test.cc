@@ -11,7 +11,7 @@ namespace
 
 // ---- Part E ----
 
-GRADED_WORLD(AntiEntropy, RepairsInBothDirections, 1, 0,
+GRADED_WORLD(AntiEntropy, RepairsInBothDirections, /*cases=*/1, /*explored=*/0,
              "Two replicas converge, whichever of them lacks a key or a "
              "version.")
 {
@@ -48,35 +48,35 @@ GRADED_WORLD(AntiEntropy, RepairsInBothDirections, 1, 0,
 }
 
 // A tree that misses an update looks equal to the tree of a stale replica.
-GRADED_WORLD(AntiEntropy, CoversAllWritePaths, 1, 0,
+GRADED_WORLD(AntiEntropy, CoversAllWritePaths, /*cases=*/1, /*explored=*/0,
              "Anti-entropy covers every set that a node holds, however the set "
              "was stored, and even after a crash.")
 {
     SyncCluster cluster(t,
                         SyncedStoreOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/1));
 
-    cluster.Write(1, {{"merged", SetNumber(1)}});
+    cluster.Write(/*node=*/1, {{"merged", SetNumber(1)}});
     for (const node_id node : {1, 2, 3})
         cluster.Write(node, {{"merged", SetNumber(2)}});
     cluster.ExpectConvergence("after node 1 has merged two sets, and the other "
                               "nodes have received only the second");
     (void)cluster.Node(1).Put("put", "a");
-    cluster.Track(1, "put");
+    cluster.Track(/*node=*/1, "put");
     cluster.ExpectConvergence("after a put that reached only its coordinator");
     for (const auto &[to, ask] : cluster.Node(1).Get("read"))
         if (to != 1)
             (void)cluster.Node(1).Tell(to, MessageOf(MESSAGE_VERSIONS,
                                                      ask.operation, ask.key,
                                                      SetNumber(5)));
-    cluster.Track(1, "read");
+    cluster.Track(/*node=*/1, "read");
     cluster.ExpectConvergence("after a read repair of node 1");
-    cluster.Diverge(20);
+    cluster.Diverge(/*count=*/20);
     cluster.RestartAll();
     cluster.ExpectConvergence("after all nodes have restarted");
     cluster.Close();
 }
 
-GRADED_WORLD(AntiEntropy, CoversAllRangesAndPeers, 1, 0,
+GRADED_WORLD(AntiEntropy, CoversAllRangesAndPeers, /*cases=*/1, /*explored=*/0,
              "Anti-entropy repairs every range on all of its owners, and "
              "copies no key to any other node.")
 {
@@ -97,49 +97,50 @@ GRADED_WORLD(AntiEntropy, CoversAllRangesAndPeers, 1, 0,
         for (const node_id node : members)
             for (const char *key : {"a", "b", "c", "d", "e", "f", "g", "h"})
                 cluster.WriteUnchecked(node, {{key, SetNumber(1)}});
-        cluster.Diverge(40);
+        cluster.Diverge(/*count=*/40);
         cluster.ExpectConvergence("if nodes also hold keys that they do not "
                                   "own");
         cluster.Close();
     }
 }
 
-GRADED_WORLD(AntiEntropy, MeetsByteBudgetWhenIdle, 1, 0,
+GRADED_WORLD(AntiEntropy, MeetsByteBudgetWhenIdle, /*cases=*/1, /*explored=*/0,
              "Replicas that have converged stay within the byte budget per "
              "round.")
 {
     SyncCluster cluster(t,
                         SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1));
 
-    cluster.Load(1000);
-    cluster.Diverge(100);
+    cluster.Load(/*count=*/1000);
+    cluster.Diverge(/*count=*/100);
     cluster.RestartAll();
     cluster.ExpectConvergence("if they differ in 100 keys");
-    cluster.Run(3000); // let the comparisons finish
-    cluster.ExpectCheapConvergence(50);
+    cluster.Run(/*ms=*/3000); // let the comparisons finish
+    cluster.ExpectCheapConvergence(/*min_rounds=*/50);
     cluster.Close();
 }
 
 // Catches a protocol that sends all keys, or a hash of each key, as soon as
 // anything differs.
-GRADED_WORLD(AntiEntropy, MeetsByteBudgetDuringRepair, 1, 0,
+GRADED_WORLD(AntiEntropy, MeetsByteBudgetDuringRepair, /*cases=*/1,
+             /*explored=*/0,
              "Repairing a few keys in a large store stays within the byte "
              "budget.")
 {
     SyncCluster cluster(t,
                         SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1));
 
-    cluster.Load(10000);
-    cluster.Diverge(1);
+    cluster.Load(/*count=*/10000);
+    cluster.Diverge(/*count=*/1);
     // After a restart, no node remembers which key was written last.
     cluster.RestartAll();
     cluster.ExpectCheapConvergence();
-    cluster.Diverge(10);
+    cluster.Diverge(/*count=*/10);
     cluster.ExpectCheapConvergence();
     cluster.Close();
 }
 
-GRADED_WORLD(AntiEntropy, RecoversFromMessageLoss, 1, 0,
+GRADED_WORLD(AntiEntropy, RecoversFromMessageLoss, /*cases=*/1, /*explored=*/0,
              "Replicas converge after messages are lost at any step of a "
              "comparison.")
 {
@@ -149,13 +150,13 @@ GRADED_WORLD(AntiEntropy, RecoversFromMessageLoss, 1, 0,
     setup.retry_ms = 2 * setup.sync_ms;
     SyncCluster cluster(t, setup);
 
-    cluster.Load(40);
+    cluster.Load(/*count=*/40);
     for (const uint64_t rounds : {1, 8})
         for (uint64_t delivered = 0; delivered < 16; delivered++) {
             uint64_t sent = 0;
 
             cluster.Run(setup.sync_ms / 2); // start between two rounds
-            cluster.Diverge(2);
+            cluster.Diverge(/*count=*/2);
             cluster.faulty_network = [&](const SyncCluster::Packet &packet) {
                 if (sent++ < delivered)
                     cluster.Post(packet);
@@ -171,7 +172,7 @@ GRADED_WORLD(AntiEntropy, RecoversFromMessageLoss, 1, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(AntiEntropy, ToleratesADeadPeer, 1, 0,
+GRADED_WORLD(AntiEntropy, ToleratesADeadPeer, /*cases=*/1, /*explored=*/0,
              "An owner that stays down does not keep the other owners from "
              "converging.")
 {
@@ -180,12 +181,12 @@ GRADED_WORLD(AntiEntropy, ToleratesADeadPeer, 1, 0,
     for (const node_id down : {1, 2, 3}) {
         SyncCluster cluster(t, setup);
 
-        cluster.Load(40);
+        cluster.Load(/*count=*/40);
         cluster.Write(down % 3 + 1, {{"a", SetNumber(1)}});
         cluster.Run(setup.sync_ms + t.Choose(8));
         cluster.Stop(down);
         cluster.Run(10 * setup.sync_ms);
-        cluster.Diverge(12);
+        cluster.Diverge(/*count=*/12);
         cluster.ExpectConvergence("while node " + std::to_string(down) +
                                   " is down");
         cluster.Close();
@@ -230,7 +231,7 @@ void ExpectNoStarvation(Trial &t, Sets hot, const Sets &cold, uint32_t round_ms,
     setup.sync_ms = round_ms;
     SyncCluster cluster(t, setup);
 
-    cluster.Write(1, cold);
+    cluster.Write(/*node=*/1, cold);
     cluster.ExpectConvergence("while other keys change in every round. " +
                                   shape +
                                   " Does your stack or queue drop any of them?",
@@ -238,14 +239,14 @@ void ExpectNoStarvation(Trial &t, Sets hot, const Sets &cold, uint32_t round_ms,
                                   counter++;
                                   for (auto &[key, set] : hot)
                                       set = SetOf({{7, counter, "a"}});
-                                  cluster.WriteUnchecked(1, hot);
+                                  cluster.WriteUnchecked(/*node=*/1, hot);
                               });
     cluster.Close();
 }
 
 // In a quiet store, the next comparison finds the keys that one comparison has
 // skipped. In a busy store, every comparison may skip the same keys.
-GRADED_WORLD(AntiEntropy, DoesNotStarveKeys, 1, 0,
+GRADED_WORLD(AntiEntropy, DoesNotStarveKeys, /*cases=*/1, /*explored=*/0,
              "A key is repaired even while other keys keep changing, so "
              "comparisons must not always skip the same differences.")
 {
@@ -283,7 +284,8 @@ GRADED_WORLD(AntiEntropy, DoesNotStarveKeys, 1, 0,
                        "640 subtrees differ on one level of the tree.");
 }
 
-GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, 4, 0,
+GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, /*cases=*/4,
+             /*explored=*/0,
              "Replicas converge after writes, restarts, and lost, late or "
              "duplicated messages in the middle of their comparisons.")
 {
@@ -298,7 +300,7 @@ GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, 4, 0,
         const uint64_t fate = t.Choose(Fates);
 
         if (fate != Lost && fate != Late)
-            cluster.Post(packet, 5);
+            cluster.Post(packet, /*latency_ms=*/5);
         if (fate > Lost)
             cluster.Post(packet, fate == Copy ? 5 : t.Between(6, 400));
     };
@@ -313,13 +315,15 @@ GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, 4, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, 1, 0,
+GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, /*cases=*/1, /*explored=*/0,
              "A replica that was down or partitioned during some puts "
              "receives all of them soon after it recovers, without hints and "
              "without any get.")
 {
     Setup setup = SyncedStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
     World world(t, setup);
+    StoreClient client{t, &world, "a put succeeds if W owners are reachable",
+                       setup.give_up_ms + kSlackMs};
     const uint32_t absent = DrawNode(t, setup);
     const bool dies = t.Choose(2) == 0;
     std::vector<std::string> keys;
@@ -331,9 +335,7 @@ GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, 1, 0,
             world.Crash(absent);
         else if (i == 5)
             CutFromAll(&world, absent);
-        PutValue(&world, NodeAfter(setup, absent), keys[i], ValueName(i),
-                 kWithoutContext, setup.give_up_ms + 10,
-                 "a put succeeds if W owners are reachable");
+        client.Put(NodeAfter(setup, absent), keys[i], ValueName(i));
     }
     JoinAll(&world);
     if (dies)
@@ -344,7 +346,7 @@ GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, 1, 0,
 
 // Without anti-entropy, a replica can stay stale forever.
 GRADED_WORLD(
-    Replicas, ConvergeAfterRandomFaults, 4, 10,
+    Replicas, ConvergeAfterRandomFaults, /*cases=*/4, /*explored=*/10,
     "Soon after all faults have ended, all replicas of every key hold the "
     "same versions (eventual consistency), and no acknowledged put is lost.")
 {

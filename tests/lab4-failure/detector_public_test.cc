@@ -135,7 +135,7 @@ GRADED_TEST(DetectorProbes, NextDeadlineCoversAllNodes,
     detector.Check({}, now);
 }
 
-GRADED_PROPERTY(Detector, HandlesRandomCallSequences, 40,
+GRADED_PROPERTY(Detector, HandlesRandomCallSequences, /*cases=*/40,
                 "After any sequence of requests, replies and probes, the "
                 "detector stays within the limits of detector.h.")
 {
@@ -187,9 +187,10 @@ GRADED_TEST(BadInput, DetectorRejectsInvalidArguments,
         t, {/*patience_ms=*/1, /*probe_ms=*/1, /*probe_most_ms=*/1}),
         wide(t, {max_ms, max_ms, max_ms});
     detector.Asked(/*node=*/1, /*now_ms=*/0);
-    t.ExpectCode(DYN_EINVAL, detector.student.Due(10, 0, &nodes),
+    t.ExpectCode(DYN_EINVAL,
+                 detector.student.Due(/*now_ms=*/10, /*capacity=*/0, &nodes),
                  "detector_due with a capacity of 0");
-    detector.Due(10);
+    detector.Due(/*now_ms=*/10);
     ExpectDetectorNullsRefused(t);
 }
 

@@ -14,23 +14,27 @@ namespace judge
 namespace
 {
 
+constexpr char kHealthyPutRule[] = "a put succeeds in a healthy cluster";
+constexpr char kAllValuesRule[] =
+    "a get returns every value that was put, because none was overwritten";
+
 // ---- Part G ----
 
 GRADED_WORLD(
-    NewDisk, RecoversKeysFromPeers, 2, 0,
+    NewDisk, RecoversKeysFromPeers, /*cases=*/2, /*explored=*/0,
     "A node that restarts with an empty disk soon recovers all keys that it "
     "owns.")
 {
     Setup setup = RepairedStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
+    StoreClient client{t, &world, kHealthyPutRule, setup.give_up_ms};
     const uint32_t wiped = DrawNode(t, setup);
     std::vector<std::string> keys;
 
     for (int i = 0; i < 20; i++) {
         keys.push_back("key" + std::to_string(i));
-        PutValue(&world, DrawNode(t, setup), keys.back(),
-                 ValueName(static_cast<uint64_t>(i)), kWithoutContext,
-                 setup.give_up_ms, "a put succeeds in a healthy cluster");
+        client.Put(DrawNode(t, setup), keys.back(),
+                   ValueName(static_cast<uint64_t>(i)));
     }
     ExpectReplicasAgree(&world, setup, keys);
     world.RestartEmpty(wiped);
@@ -38,7 +42,7 @@ GRADED_WORLD(
     world.Close();
 }
 
-GRADED_WORLD(NewDisk, UsesANewActorId, 2, 0,
+GRADED_WORLD(NewDisk, UsesANewActorId, /*cases=*/2, /*explored=*/0,
              "After a node loses its disk, its new versions never reuse the "
              "dots of its earlier versions, so no put is lost.")
 {
@@ -47,13 +51,12 @@ GRADED_WORLD(NewDisk, UsesANewActorId, 2, 0,
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
     const uint32_t wiped = owners[t.Choose(3)];
     const uint64_t puts = t.Between(1, 3);
-    const std::string rule = "a put succeeds in a healthy cluster";
+    StoreClient client{t, &world, kHealthyPutRule, setup.give_up_ms};
     std::vector<std::string> values;
 
     for (uint64_t i = 0; i < puts; i++) {
         values.push_back(ValueName(i));
-        PutValue(&world, wiped, "x", values.back(), kWithoutContext,
-                 setup.give_up_ms, rule);
+        client.Put(wiped, "x", values.back());
     }
     ExpectReplicasAgree(&world, setup, {"x"});
     world.RestartEmpty(wiped);
@@ -61,8 +64,7 @@ GRADED_WORLD(NewDisk, UsesANewActorId, 2, 0,
     CutFromAll(&world, wiped);
     for (uint64_t i = 0; i < puts; i++) {
         values.push_back(ValueName(puts + i));
-        PutValue(&world, wiped, "x", values.back(), kWithoutContext,
-                 setup.give_up_ms, rule);
+        client.Put(wiped, "x", values.back());
     }
     JoinAll(&world);
     // Replicas never converge if they have different values for the same dot.
@@ -74,11 +76,9 @@ GRADED_WORLD(NewDisk, UsesANewActorId, 2, 0,
             Finding::Verdict::Holds)
             break;
     }
+    client.rule = kAllValuesRule;
     for (const uint32_t node : AllNodes(setup))
-        GetLatestValues(
-            t, &world, node, "x", values, setup.give_up_ms,
-            "a get returns every value that was put, because none was "
-            "overwritten");
+        client.ExpectLatest(node, "x", values);
     ExpectReplicasAgree(&world, setup, {"x"});
     world.Close();
 }
@@ -141,7 +141,7 @@ void ExpectDisksHaveSeparateNumbers(Trial &t, const Setup &setup, node_id self)
 
 // A coordinator deduplicates forwarded puts by their sender and operation
 // number.
-GRADED_WORLD(NewDisk, DoesNotReuseOperationNumbers, 1, 0,
+GRADED_WORLD(NewDisk, DoesNotReuseOperationNumbers, /*cases=*/1, /*explored=*/0,
              "After a node loses its disk, the puts that it forwards are not "
              "mistaken for duplicates of earlier puts.")
 {
@@ -150,19 +150,16 @@ GRADED_WORLD(NewDisk, DoesNotReuseOperationNumbers, 1, 0,
         OthersThan(setup, ReplicasOf(setup, "x"))[t.Choose(2)];
     ExpectDisksHaveSeparateNumbers(t, setup, IdOf(wiped));
     World world(t, setup);
-    const std::string rule = "a put succeeds in a healthy cluster";
     std::vector<std::string> values;
+    StoreClient writer{t, &world, kHealthyPutRule, setup.give_up_ms};
+    StoreClient reader{t, &world, kAllValuesRule, setup.give_up_ms};
 
     for (uint64_t disk = 0; disk < 3; disk++) {
         for (uint64_t i = 0; i < 1 + t.Choose(3); i++) {
             values.push_back(ValueName(values.size()));
-            PutValue(&world, wiped, "x", values.back(), kWithoutContext,
-                     setup.give_up_ms, rule);
+            writer.Put(wiped, "x", values.back());
         }
-        GetLatestValues(
-            t, &world, wiped, "x", values, setup.give_up_ms,
-            "a get returns every value that was put, because none was "
-            "overwritten");
+        reader.ExpectLatest(wiped, "x", values);
         world.RestartEmpty(wiped);
     }
     world.Close();
@@ -170,7 +167,7 @@ GRADED_WORLD(NewDisk, DoesNotReuseOperationNumbers, 1, 0,
 
 // A coordinator that has lost its disk has no record of the puts that it has
 // applied.
-GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, 3, 0,
+GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, /*cases=*/3, /*explored=*/0,
              "If a node loses its disk after applying a forwarded put, it "
              "does not apply a retry of that put.")
 {
@@ -191,7 +188,7 @@ GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, 3, 0,
     // after another owner has stored the put, but before the client gets a
     // reply.
     for (uint64_t ms = 0; ms < setup.retry_ms && holders < 2; ms++) {
-        world.Quiet(1);
+        world.Quiet(/*ms=*/1);
         holders = 0;
         for (size_t i = 0; i < owners.size(); i++)
             if (world.Stored(owners[i]) != before[i]) {
@@ -204,7 +201,7 @@ GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, 3, 0,
              "the other owners, and only then acknowledged",
              std::to_string(holders) + " owners have stored data");
     world.RestartEmpty(*coordinator);
-    world.Quiet(setup.give_up_ms + 10);
+    world.Quiet(setup.give_up_ms + kSlackMs);
     const int get = world.BeginGet(asked, "x");
     Await(&world, get, setup.give_up_ms);
     if (OperationOf(world, get).values.size() > 1)
@@ -221,10 +218,12 @@ GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, 3, 0,
     for (const uint32_t owner : owners)
         if (owner != *coordinator)
             CutFrom(&world, asked, {owner});
-    PutValue(
-        &world, asked, "x", "b", kWithoutContext, setup.give_up_ms,
+    StoreClient client{
+        t, &world,
         "a put succeeds if one owner is reachable and that owner can reach "
-        "the other owners");
+        "the other owners",
+        setup.give_up_ms};
+    client.Put(asked, "x", "b");
     world.Close();
 }
 
@@ -263,7 +262,8 @@ void ExpectDiskIsEchoed(Trial &t, bool to_fallback)
     node.Close();
 }
 
-GRADED_WORLD(NewDisk, ChecksDiskNumberOfForwardedPuts, 1, 0,
+GRADED_WORLD(NewDisk, ChecksDiskNumberOfForwardedPuts, /*cases=*/1,
+             /*explored=*/0,
              "A node's \"versions\" replies carry its disk number. The node "
              "does not apply a forwarded put that carries a different disk "
              "number.")

@@ -18,7 +18,7 @@ namespace
 
 // A node that starts with a different view than the others places keys on the
 // wrong nodes.
-GRADED_WORLD(Gossip, StartsWithTheSeedNodes, 1, 0,
+GRADED_WORLD(Gossip, StartsWithTheSeedNodes, /*cases=*/1, /*explored=*/0,
              "Every new node, whether or not it is a seed, starts with a "
              "view in which all seeds have joined.")
 {
@@ -32,22 +32,22 @@ GRADED_WORLD(Gossip, StartsWithTheSeedNodes, 1, 0,
 
 // A change that was acknowledged to the administrator must not be lost in a
 // crash.
-GRADED_WORLD(Gossip, PersistsJoinsAndLeaves, 1, 0,
+GRADED_WORLD(Gossip, PersistsJoinsAndLeaves, /*cases=*/1, /*explored=*/0,
              "An accepted join or leave is added to the node's view, is "
              "stored, and survives a crash. A rejected command changes "
              "nothing.")
 {
     GossipNode subject(t, GossipStoreOf(/*nodes=*/6, /*first=*/4), /*self=*/2);
 
-    subject.Joins(5);
+    subject.Joins(/*who=*/5);
     subject.ExpectStored("after a join");
     subject.ExpectReportsView("after a join");
-    subject.Leaves(3);
+    subject.Leaves(/*who=*/3);
     subject.ExpectStored("after a leave");
     subject.node.CrashAndRestart();
     subject.ExpectReportsView("after a crash");
-    subject.Joins(5);
-    subject.Leaves(3);
+    subject.Joins(/*who=*/5);
+    subject.Leaves(/*who=*/3);
     subject.ExpectStored("after two rejected commands");
     subject.ExpectReportsView("after two rejected commands");
     subject.Joins(/*who=*/3, /*weight=*/2);
@@ -56,7 +56,7 @@ GRADED_WORLD(Gossip, PersistsJoinsAndLeaves, 1, 0,
     subject.node.Close();
 }
 
-GRADED_WORLD(Gossip, RejectsACorruptStoredView, 1, 0,
+GRADED_WORLD(Gossip, RejectsACorruptStoredView, /*cases=*/1, /*explored=*/0,
              "gossip_open fails if the stored bytes are not a "
              "valid view.")
 {
@@ -97,7 +97,7 @@ void ExpectPeersAreChosen(Trial &t, GossipNode *subject)
     waiting.erase(subject->self);
     for (int rounds = 0; rounds == 0 || (rounds < 2000 && !waiting.empty());
          rounds += 5)
-        for (const auto &[to, message] : subject->RunRound(5)) {
+        for (const auto &[to, message] : subject->RunRound(/*times=*/5)) {
             t.Expect(to >= 1 && to <= subject->setup.nodes,
                      "the node gossips only with nodes that exist",
                      GossipNode::ShowSent({{to, message}}));
@@ -116,7 +116,7 @@ void ExpectPeersAreChosen(Trial &t, GossipNode *subject)
 
 // If two nodes never gossip with each other, the failure of other nodes can
 // keep a change from spreading.
-GRADED_WORLD(Gossip, ContactsAllMembersAndSeeds, 1, 0,
+GRADED_WORLD(Gossip, ContactsAllMembersAndSeeds, /*cases=*/1, /*explored=*/0,
              "A node keeps sending the hash of its view to the other members "
              "and seeds, with at most three messages per round on average.")
 {
@@ -128,10 +128,10 @@ GRADED_WORLD(Gossip, ContactsAllMembersAndSeeds, 1, 0,
     only.node.Close();
 
     GossipNode subject(t, GossipStoreOf(/*nodes=*/7, /*first=*/4), /*self=*/2);
-    subject.Joins(6);
-    subject.Leaves(3);
-    (void)subject.RunRound(100);
-    const SentMessages sent = subject.RunRound(100);
+    subject.Joins(/*who=*/6);
+    subject.Leaves(/*who=*/3);
+    (void)subject.RunRound(/*times=*/100);
+    const SentMessages sent = subject.RunRound(/*times=*/100);
     subject.ExpectNoView(sent, "unasked, 100 rounds after the last change");
     t.Expect(sent.size() <= 300, "at most 300 messages in 100 rounds",
              std::to_string(sent.size()));
@@ -139,7 +139,7 @@ GRADED_WORLD(Gossip, ContactsAllMembersAndSeeds, 1, 0,
     subject.node.Close();
 }
 
-GRADED_WORLD(Gossip, RepliesOnHashMismatch, 1, 0,
+GRADED_WORLD(Gossip, RepliesOnHashMismatch, /*cases=*/1, /*explored=*/0,
              "A node replies to \"view?\" with its whole view, unless the "
              "two hashes match.")
 {
@@ -149,16 +149,17 @@ GRADED_WORLD(Gossip, RepliesOnHashMismatch, 1, 0,
         const std::string hash = HashOf(subject.view);
         std::string other = hash;
 
-        subject.ExpectNoView(subject.Ask(4, hash), "when the hashes match");
+        subject.ExpectNoView(subject.Ask(/*from=*/4, hash),
+                             "when the hashes match");
         other[15] = static_cast<char>(other[15] ^ 1);
-        subject.ExpectView(subject.Ask(4, other), /*to=*/4,
+        subject.ExpectView(subject.Ask(/*from=*/4, other), /*to=*/4,
                            "when the hashes differ");
-        subject.Joins(4);
+        subject.Joins(/*who=*/4);
     }
     subject.node.Close();
 }
 
-GRADED_WORLD(Gossip, MergesReceivedViews, 1, 0,
+GRADED_WORLD(Gossip, MergesReceivedViews, /*cases=*/1, /*explored=*/0,
              "A node merges each \"view\" that it receives into its own view "
              "and stores the result. It replies if the result contains "
              "changes that the message lacked.")
@@ -174,7 +175,7 @@ GRADED_WORLD(Gossip, MergesReceivedViews, 1, 0,
     subject.ExpectStored("after receiving a view with new changes");
     subject.ExpectReportsView("after receiving a view with new changes");
 
-    subject.Leaves(4);
+    subject.Leaves(/*who=*/4);
     (void)theirs.Join(/*by=*/1, /*node=*/6, /*weight=*/2);
     subject.view.Merge(theirs);
     subject.ExpectView(subject.SendView(/*from=*/1, theirs.Bytes()), /*to=*/1,
@@ -196,7 +197,7 @@ void ExpectComparisonCompletes(Trial &t)
 {
     SyncCluster cluster(t, GossipStoreOf(/*nodes=*/3, /*first=*/3));
 
-    cluster.Write(2, {{"a", SetNumber(1)}});
+    cluster.Write(/*node=*/2, {{"a", SetNumber(1)}});
     cluster.ExpectConvergence("while the view does not change (does "
                               "gossip_take set *changed to false in that "
                               "case?)");
@@ -212,7 +213,7 @@ size_t CountHandoffs(GossipNode *subject, const std::set<std::string> &keys,
     size_t handoffs = 0;
 
     for (uint64_t ms = 0; ms < 10 * subject->setup.handoff_ms; ms += 10) {
-        SentMessages sent = subject->node.Wait(10);
+        SentMessages sent = subject->node.Wait(/*ms=*/10);
 
         for (size_t i = 0; i < sent.size(); i++) {
             OwnedMessage answer = sent[i].second;
@@ -230,7 +231,7 @@ size_t CountHandoffs(GossipNode *subject, const std::set<std::string> &keys,
 }
 
 GRADED_WORLD(
-    Gossip, ReportsViewChanges, 1, 0,
+    Gossip, ReportsViewChanges, /*cases=*/1, /*explored=*/0,
     "gossip_take sets *changed to true if and only if the view gained "
     "changes. The node relies on this to hand off the keys that it no longer "
     "owns.")
@@ -248,7 +249,7 @@ GRADED_WORLD(
         merges[i].versions = SetNumber(i);
         keys.insert(merges[i].key);
     }
-    (void)subject.node.DeliverMany(1, merges,
+    (void)subject.node.DeliverMany(/*from=*/1, merges,
                                    "the test sends the node a \"merge\" for "
                                    "each of 20 keys, which all three members "
                                    "own");
@@ -265,15 +266,15 @@ GRADED_WORLD(
     subject.node.Close();
 }
 
-GRADED_WORLD(Gossip, IgnoresMalformedMessages, 1, 0,
+GRADED_WORLD(Gossip, IgnoresMalformedMessages, /*cases=*/1, /*explored=*/0,
              "A \"view\" that cannot be decoded, or a hash of the wrong "
              "length, changes nothing.")
 {
     GossipNode subject(t, GossipStoreOf(/*nodes=*/5, /*first=*/4), /*self=*/2);
     ViewModel theirs = subject.view;
 
-    subject.Leaves(1);
-    subject.Joins(1);
+    subject.Leaves(/*who=*/1);
+    subject.Joins(/*who=*/1);
     (void)theirs.Join(/*by=*/3, /*node=*/5, /*weight=*/1);
     const std::string valid = theirs.Bytes();
     for (const std::string &bytes :
@@ -281,7 +282,8 @@ GRADED_WORLD(Gossip, IgnoresMalformedMessages, 1, 0,
           BigEndian(6, 4) + valid.substr(4), valid.substr(0, 4)})
         (void)subject.SendView(/*from=*/3, bytes);
     for (const size_t size : {0, 15, 17})
-        (void)subject.Ask(3, (HashOf(subject.view) + '\0').substr(0, size));
+        (void)subject.Ask(/*from=*/3,
+                          (HashOf(subject.view) + '\0').substr(0, size));
     subject.ExpectStored("after receiving invalid views");
     subject.ExpectReportsView("after receiving invalid views");
     subject.node.Close();
@@ -289,7 +291,7 @@ GRADED_WORLD(Gossip, IgnoresMalformedMessages, 1, 0,
 
 // If a node sends a change before storing it and then crashes, its peers have a
 // change that the node no longer knows about.
-GRADED_WORLD(Gossip, PersistsBeforeSending, 1, 0,
+GRADED_WORLD(Gossip, PersistsBeforeSending, /*cases=*/1, /*explored=*/0,
              "A node stores its view before sending it, so a power failure "
              "at any point cannot lose a change that the node has sent.")
 {
@@ -300,7 +302,7 @@ GRADED_WORLD(Gossip, PersistsBeforeSending, 1, 0,
                            /*self=*/2);
         ViewModel theirs = subject.view;
 
-        subject.Joins(4);
+        subject.Joins(/*who=*/4);
         (void)theirs.Join(/*by=*/1, /*node=*/5, /*weight=*/1);
         subject.node.FailAfter(effects);
         const SentMessages sent = subject.SendView(/*from=*/1, theirs.Bytes());
@@ -362,7 +364,7 @@ void ExpectViewIsMerged(Trial &t, GossipNode *subject, const ViewModel &theirs)
 
 // A change must be stored even if the members stay the same. It may determine a
 // weight, the order of the changes, or the stamp of the next change.
-GRADED_WORLD(Gossip, StoresEveryChange, 12, 0,
+GRADED_WORLD(Gossip, StoresEveryChange, /*cases=*/12, /*explored=*/0,
              "After any sequence of commands and exchanges, a node has stored "
              "every change in its view, even a change that leaves the members "
              "as they were, and has replied as gossip.h specifies.")
@@ -412,7 +414,7 @@ GRADED_WORLD(Gossip, StoresEveryChange, 12, 0,
 
 // ---- Whole clusters ----
 
-GRADED_WORLD(Views, ConvergeInLogarithmicTime, 2, 0,
+GRADED_WORLD(Views, ConvergeInLogarithmicTime, /*cases=*/2, /*explored=*/0,
              "A change submitted to one node reaches all n nodes within "
              "O(log n) gossip rounds.")
 {
@@ -423,40 +425,39 @@ GRADED_WORLD(Views, ConvergeInLogarithmicTime, 2, 0,
     setup.sync_ms = 0;
     setup.handoff_ms = 1000;
     World world(t, setup);
-    world.Quiet(10);
+    world.Quiet(kSlackMs);
     AdminJoin(&world, DrawNode(t, setup), first + 1);
     AdminJoin(&world, DrawNode(t, setup), first + 2);
     (void)ExpectViewsAgree(&world, setup);
     world.Close();
 }
 
-GRADED_WORLD(Membership, MovesKeysToNewOwners, 2, 0,
+GRADED_WORLD(Membership, MovesKeysToNewOwners, /*cases=*/2, /*explored=*/0,
              "After nodes have joined and left, every key is stored on its "
              "new owners and on no other node.")
 {
     const Setup setup = GossipStoreOf(/*nodes=*/6, /*first=*/4);
     World world(t, setup);
+    StoreClient client{t, &world, "a put succeeds in a healthy cluster",
+                       setup.give_up_ms};
     std::vector<std::string> keys;
 
     for (uint64_t i = 0; i < 20; i++) {
         keys.push_back(KeyNumber(i));
-        PutValue(&world, DrawNode(t, setup), keys.back(), ValueName(i),
-                 kWithoutContext, setup.give_up_ms,
-                 "a put succeeds in a healthy cluster");
+        client.Put(DrawNode(t, setup), keys.back(), ValueName(i));
     }
     AdminJoin(&world, DrawNode(t, setup), /*who=*/5);
     ExpectSettled(&world, setup, keys);
     AdminLeave(&world, DrawNode(t, setup), /*who=*/2);
     AdminJoin(&world, DrawNode(t, setup), /*who=*/6);
     ExpectSettled(&world, setup, keys);
+    client.rule = "a get returns the value from the key's new owners";
     for (uint64_t i = 0; i < keys.size(); i++)
-        GetLatestValues(t, &world, DrawNode(t, setup), keys[i], {ValueName(i)},
-                        setup.give_up_ms,
-                        "a get returns the value from the key's new owners");
+        client.ExpectLatest(DrawNode(t, setup), keys[i], {ValueName(i)});
     world.Close();
 }
 
-GRADED_WORLD(Membership, AcceptsPutsDuringChanges, 2, 0,
+GRADED_WORLD(Membership, AcceptsPutsDuringChanges, /*cases=*/2, /*explored=*/0,
              "Puts succeed while a membership change is still spreading. A "
              "get through any node returns the value, both immediately and "
              "later.")
@@ -467,7 +468,13 @@ GRADED_WORLD(Membership, AcceptsPutsDuringChanges, 2, 0,
     setup.r = 1;
     setup.gossip_ms = 400; // slow down the spread of changes
     World world(t, setup);
+    StoreClient writer{t, &world, "a put succeeds while the membership changes",
+                       setup.give_up_ms / 2};
     std::vector<std::string> keys;
+    StoreClient reader{t, &world,
+                       "a get returns the value immediately, even though some "
+                       "nodes have not learned of a membership change yet",
+                       setup.give_up_ms};
 
     // Make two changes at once, so that some keys get a majority of new owners.
     for (const std::pair<node_id, node_id> &pair :
@@ -482,30 +489,24 @@ GRADED_WORLD(Membership, AcceptsPutsDuringChanges, 2, 0,
         }
         for (int i = 0; i < 10; i++) {
             keys.push_back("key" + std::to_string(keys.size()));
-            PutValue(&world, DrawNode(t, setup), keys.back(),
-                     ValueName(keys.size()), kWithoutContext,
-                     setup.give_up_ms / 2,
-                     "a put succeeds while the membership changes");
-            GetLatestValues(
-                t, &world, DrawNode(t, setup), keys.back(),
-                {ValueName(keys.size())}, setup.give_up_ms,
-                "a get returns the value immediately, even though some "
-                "nodes have not learned of a membership change yet");
+            writer.Put(DrawNode(t, setup), keys.back(), ValueName(keys.size()));
+            reader.ExpectLatest(DrawNode(t, setup), keys.back(),
+                                {ValueName(keys.size())});
             world.Quiet(t.Choose(100));
         }
         (void)ExpectViewsAgree(&world, setup);
     }
     ExpectSettled(&world, setup, keys);
+    reader.rule = "a get returns the value from the key's new owners";
     for (size_t i = 0; i < keys.size(); i++)
-        GetLatestValues(t, &world, DrawNode(t, setup), keys[i],
-                        {ValueName(i + 1)}, setup.give_up_ms,
-                        "a get returns the value from the key's new owners");
+        reader.ExpectLatest(DrawNode(t, setup), keys[i], {ValueName(i + 1)});
     world.Close();
 }
 
 // The node's counter for the key is in a hint, not in the set that it now holds
 // as an owner.
-GRADED_WORLD(Membership, TurnsAFallbackNodeIntoAnOwner, 1, 0,
+GRADED_WORLD(Membership, TurnsAFallbackNodeIntoAnOwner, /*cases=*/1,
+             /*explored=*/0,
              "No put is lost if a node coordinates one put as a fallback node, "
              "becomes an owner, and coordinates another put.")
 {
@@ -517,29 +518,28 @@ GRADED_WORLD(Membership, TurnsAFallbackNodeIntoAnOwner, 1, 0,
     const uint32_t node = OthersThan(setup, owners)[0];
     const uint64_t ms = FailoverMs(setup, /*down=*/3);
     const std::string rule = "the store stays writable in a partition";
+    StoreClient client{t, &world, rule, ms};
 
     CutFromAll(&world, node);
-    const int first =
-        PutValue(&world, node, "x", "a", kWithoutContext, ms, rule);
+    const int first = client.Put(node, "x", "a");
     // Crash before the node has stored hints for the other owners, which would
     // be moved to its own set when one of them leaves.
     world.Crash(node);
     world.Restart(node);
     AdminLeave(&world, node, IdOf(owners[2]));
     world.Quiet(ms);
-    const int second =
-        PutValue(&world, node, "x", "b", kWithoutContext, ms, rule);
+    const int second = client.Put(node, "x", "b");
     JoinAll(&world);
     world.Quiet(ConvergenceMs(setup));
-    GetLatestValues(t, &world, owners[0], "x", {"a", "b"}, ms,
-                    "a get returns every value that was put, because none was "
-                    "overwritten",
-                    {first, second});
+    client.rule =
+        "a get returns every value that was put, because none was overwritten";
+    client.ExpectLatest(owners[0], "x", {"a", "b"}, {first, second});
     ExpectSettled(&world, setup, {"x"});
     world.Close();
 }
 
-GRADED_WORLD(Membership, NoLostWritesUnderRandomFaults, 6, 15,
+GRADED_WORLD(Membership, NoLostWritesUnderRandomFaults, /*cases=*/6,
+             /*explored=*/15,
              "Nodes join and leave while faults occur. Once the cluster has "
              "healed, all nodes have the same view, every key is on its "
              "owners, and no acknowledged put is lost.")

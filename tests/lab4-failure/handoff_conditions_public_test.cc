@@ -242,7 +242,7 @@ void WithMuchData(Trial &t, HintHolder *holder)
 // Catches fixed-size tables, expiry, unbounded backoff, weak hashes,
 // starvation, and operation numbers that are valid for only one round.
 GRADED_WORLD(
-    Handoff, DeliversUnderAnyConditions, 1, 0,
+    Handoff, DeliversUnderAnyConditions, /*cases=*/1, /*explored=*/0,
     "Hints are delivered and deleted, however many owners and hints there are, "
     "however slow an owner is, and however long it was down.")
 {
@@ -295,7 +295,7 @@ void ExpectRetriedDuringStream(Trial &t, HintHolder *holder,
                  std::to_string(busy),
              NodeName(holder->setup.self) + " still holds a hint with " +
                  KeyText(hint.second) + " for " + NodeName(hint.first) + ". " +
-                 DescribeAttempts(holder->history, 0, hint));
+                 DescribeAttempts(holder->history, /*first=*/0, hint));
 }
 
 // The owner `busy` can send but not receive, so it is never suspected. Its
@@ -322,7 +322,7 @@ void ExpectDeliveredDuringFlood(Trial &t, HintHolder *holder,
 
 // Catches a scan that restarts or moves on to the next owner only when it finds
 // no new hints.
-GRADED_WORLD(Handoff, DoesNotStarveHints, 0, 0,
+GRADED_WORLD(Handoff, DoesNotStarveHints, /*cases=*/0, /*explored=*/0,
              "A steady stream of new hints, for the same owner or another one, "
              "does not keep an older hint from being delivered.")
 {

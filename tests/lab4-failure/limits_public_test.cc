@@ -65,7 +65,7 @@ void ExpectRejected(Trial &t, SingleNode *node, const OwnedMessage &message,
 
 // ---- Part C ----
 
-GRADED_WORLD(Hint, IsAcknowledgedOnlyIfStored, 0, 0,
+GRADED_WORLD(Hint, IsAcknowledgedOnlyIfStored, /*cases=*/0, /*explored=*/0,
              "A hint may grow to exactly STORE_VALUE_MAX bytes. A node does "
              "not acknowledge a hint or a put that it cannot store.")
 {
@@ -117,7 +117,8 @@ GRADED_WORLD(Hint, IsAcknowledgedOnlyIfStored, 0, 0,
 
 // If a tree records a set that the node does not hold, comparisons overlook
 // versions that the node is missing.
-GRADED_WORLD(AntiEntropy, ConvergesAfterRejectedWrites, 0, 0,
+GRADED_WORLD(AntiEntropy, ConvergesAfterRejectedWrites, /*cases=*/0,
+             /*explored=*/0,
              "A set that is too large or cannot be decoded does not keep the "
              "replicas from converging. A set of exactly STORE_VALUE_MAX "
              "bytes is stored.")
@@ -130,8 +131,8 @@ GRADED_WORLD(AntiEntropy, ConvergesAfterRejectedWrites, 0, 0,
 
     // Merging `excess` would give both replicas the same set.
     excess.insert(excess.begin(), missed);
-    cluster.Write(1, {{"x", SetOf({kSmallVersion, missed})}});
-    cluster.Write(2, {{"x", SetOf({kSmallVersion})}});
+    cluster.Write(/*node=*/1, {{"x", SetOf({kSmallVersion, missed})}});
+    cluster.Write(/*node=*/2, {{"x", SetOf({kSmallVersion})}});
     for (const node_id id : {1, 2}) {
         ExpectRejected(
             t, &cluster.Node(id),
@@ -145,7 +146,8 @@ GRADED_WORLD(AntiEntropy, ConvergesAfterRejectedWrites, 0, 0,
     cluster.ExpectConvergence("after both have rejected the same sets");
     excess.back().value.pop_back();
     (void)cluster.Node(1).Ask(
-        2, MessageOf(MESSAGE_MERGE, /*operation=*/1, "x", SetOf(excess)),
+        /*from=*/2,
+        MessageOf(MESSAGE_MERGE, /*operation=*/1, "x", SetOf(excess)),
         "the node replies to a \"merge\" whose result has exactly "
         "STORE_VALUE_MAX bytes");
     cluster.Close();

@@ -60,7 +60,7 @@ class BusyCluster
         has_restarted_ = true;
         for (uint64_t ms = 1; !missing_.empty(); ms++) {
             StepClients(ms);
-            world_.Quiet(1);
+            world_.Quiet(/*ms=*/1);
             if (ms < std::min(check_ms, budget_ms))
                 continue;
             check_ms += check_ms / 3; // reading a replica is slow
@@ -306,7 +306,8 @@ std::vector<BusyConditions> DrawBusyConditions(Trial &t, uint32_t spares)
 
 // Catches a hint scan that keeps restarting because of new writes or dead
 // owners.
-GRADED_WORLD(Handoff, MakesProgressInABusyDamagedCluster, 1, 0,
+GRADED_WORLD(Handoff, MakesProgressInABusyDamagedCluster, /*cases=*/1,
+             /*explored=*/0,
              "Healthy nodes deliver their hints to each other while clients "
              "keep writing and other nodes stay faulty.")
 {
@@ -329,7 +330,8 @@ bool CanKeepHints(Trial &t)
 
 // Catches a comparison that restarts after a write or at the end of a round, or
 // that waits for hinted handoff.
-GRADED_WORLD(AntiEntropy, MakesProgressInABusyDamagedCluster, 1, 0,
+GRADED_WORLD(AntiEntropy, MakesProgressInABusyDamagedCluster, /*cases=*/1,
+             /*explored=*/0,
              "Healthy owners repair every older key while clients keep writing "
              "and other nodes stay faulty. This test also uses sloppy.c and "
              "handoff.c, if they are implemented.")

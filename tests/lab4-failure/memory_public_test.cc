@@ -71,7 +71,7 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
     const node_id self = IdOf(OthersThan(setup, owners)[0]),
                   owner = IdOf(owners[0]), other = IdOf(owners[1]);
-    const SetModel own = SetModel::Of(self), more = SetModel::Of(71);
+    const SetModel own = SetModel::Of(self), more = SetModel::Of(/*actor=*/71);
     SetModel all = own;
     StudentProgram node(t, NodeOf(setup, self));
     SentMessages sent;
@@ -149,7 +149,7 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
     FailEachAllocation(
         t, [&] { (void)node.AwaitReply(); },
         [&] {
-            expect_no_reuse(0);
+            expect_no_reuse(/*before=*/0);
             node.Reopen(original);
         });
     const node_id last = HANDOFF_NAMES - 1;
@@ -283,7 +283,7 @@ void ExpectConvergesWithPeer(Trial &t, const Setup &setup, StudentProgram *node,
 
         for (int trip = 0; trip < kMaxRoundTrips; trip++) {
             for (const auto &[to, message] : std::exchange(to_peer, {}))
-                for (const auto &reply : peer.Tell(2, message))
+                for (const auto &reply : peer.Tell(/*from=*/2, message))
                     to_node.push_back(reply);
             for (const auto &[to, message] : std::exchange(to_node, {}))
                 for (const auto &reply :
@@ -417,8 +417,10 @@ GRADED_TEST(
         unchanged();
         ExpectQueryHandlesAllocationFailures(
             t, "view_encode",
-            [&] { return (encoded = view.view.Encode(4096)).code; }, unchanged,
-            [&] { return ShowExactly(encoded.bytes); });
+            [&] {
+                return (encoded = view.view.Encode(/*capacity=*/4096)).code;
+            },
+            unchanged, [&] { return ShowExactly(encoded.bytes); });
         ExpectQueryHandlesAllocationFailures(
             t, "view_hash", [&] { return view.view.Hash(&hash); }, unchanged,
             [&] { return ShowExactly(hash); });
@@ -511,7 +513,7 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
                          "the node sends only a view that it has stored",
                          "the stored view is " + ShowView(stored) +
                              ", and the reply has " + ShowView(reply.view));
-            t.Expect(GossipNode::ViewSentTo(2, sent) == stored,
+            t.Expect(GossipNode::ViewSentTo(/*to=*/2, sent) == stored,
                      "the node replies to \"view?\" with its stored view, " +
                          ShowView(stored),
                      GossipNode::ShowSent(sent));

@@ -44,7 +44,7 @@ GRADED_TEST(Merkle, PutsOverwritesAndRemovesKeys,
 // Two replicas rarely receive the same writes in the same order, because
 // messages are lost and later repaired. The hash must depend only on the
 // current contents.
-GRADED_PROPERTY(MerkleHash, DependsOnlyOnContents, 60,
+GRADED_PROPERTY(MerkleHash, DependsOnlyOnContents, /*cases=*/60,
                 "The hash of a tree depends only on its current keys and "
                 "values, not on the order of earlier puts and removes.")
 {
@@ -124,7 +124,7 @@ MerkleNode ChooseNode(Trial &t, uint64_t keys)
     return NodeOfKey(ManyKey(t.Choose(keys + 3)), depths[t.Choose(8)]);
 }
 
-GRADED_PROPERTY(MerkleHash, HashesArbitrarySubtrees, 60,
+GRADED_PROPERTY(MerkleHash, HashesArbitrarySubtrees, /*cases=*/60,
                 "The hash of a subtree covers exactly the keys whose "
                 "positions start with the subtree's hex digits.")
 {
@@ -145,7 +145,7 @@ GRADED_PROPERTY(MerkleHash, HashesArbitrarySubtrees, 60,
 
 // ---- Part D: comparing ----
 
-GRADED_PROPERTY(MerkleDescribe, ListsKeysOrChildHashes, 50,
+GRADED_PROPERTY(MerkleDescribe, ListsKeysOrChildHashes, /*cases=*/50,
                 "The description of a subtree lists its keys if there are at "
                 "most 16. Otherwise it lists the hashes of the 16 children.")
 {
@@ -190,7 +190,7 @@ GRADED_TEST(MerkleDescribe, ReportsRequiredBufferSize,
 }
 
 GRADED_PROPERTY(
-    MerkleCompare, ReportsDifferences, 80,
+    MerkleCompare, ReportsDifferences, /*cases=*/80,
     "If neither subtree has more than 16 keys, merkle_compare reports the "
     "keys that differ. Otherwise it reports the children whose hashes differ.")
 {
@@ -317,7 +317,7 @@ GRADED_TEST(MerkleCompare, RejectsCorruptInput,
 
 // Combines describing and comparing in the same way as anti-entropy does.
 GRADED_PROPERTY(
-    MerkleExchange, FindsEveryKeyThatDiffers, 25,
+    MerkleExchange, FindsEveryKeyThatDiffers, /*cases=*/25,
     "An exchange finds each differing key exactly once, and reports no other "
     "keys.")
 {
@@ -434,7 +434,7 @@ GRADED_TEST(BadInput, MerkleRejectsInvalidArguments,
     for (const MerkleNode &node : {deep, low, last, root}) {
         ExpectMerkleError(t, twin.tree.Hash(node, &hash),
                           "merkle_hash with " + Show(node));
-        ExpectMerkleError(t, twin.tree.Describe(node, 1000).code,
+        ExpectMerkleError(t, twin.tree.Describe(node, /*capacity=*/1000).code,
                           "merkle_describe with " + Show(node));
         ExpectMerkleError(t, twin.tree.Compare(node, {"L\0\0", 3}, &none),
                           "merkle_compare with " + Show(node));

@@ -71,7 +71,7 @@ void ReportLosses(Trial &t, const OutageScore &score)
 
 // Catches invalid output, leaks, and policies that cannot reach a quorum even
 // without failures.
-GRADED_PROPERTY(Outage, ReachesQuorumInHealthyCluster, 4,
+GRADED_PROPERTY(Outage, ReachesQuorumInHealthyCluster, /*cases=*/4,
                 "The policy chooses only nodes that exist. While all nodes are "
                 "healthy, every request reaches a quorum before its deadline.")
 {

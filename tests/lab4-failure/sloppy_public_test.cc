@@ -52,7 +52,7 @@ GRADED_TEST(SloppyTargets, SkipsSuspectedNodes,
     ExpectTargetsAvoiding(t, {3, 1}, /*suspected=*/{3, 1}, /*n=*/1);
 }
 
-GRADED_PROPERTY(SloppyTargets, HandlesRandomFailures, 60,
+GRADED_PROPERTY(SloppyTargets, HandlesRandomFailures, /*cases=*/60,
                 "For any set of suspected nodes, sloppy_targets chooses the "
                 "targets that sloppy.h specifies.")
 {
@@ -89,7 +89,8 @@ GRADED_TEST(BadInput, SloppyTargetsRejectsInvalidArguments,
 
 // This is Dynamo's main goal: a customer can add an item to a cart even while
 // nodes are failing.
-GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 4, 8,
+GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, /*cases=*/4,
+             /*explored=*/8,
              "A put succeeds as long as any W healthy nodes are reachable, "
              "and a get returns the value as long as any R healthy nodes are "
              "reachable.")
@@ -103,22 +104,21 @@ GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, 4, 8,
     const std::string rule = "the store stays writable while " +
                              std::to_string(down) +
                              " of the 3 owners of a key are down";
+    StoreClient client{t, &world, rule, ms};
 
     for (uint32_t i = 0; i < down; i++)
         world.Crash(owners[2 - i]);
-    const int put = PutValue(&world, others[t.Choose(4)], "x", "a",
-                             kWithoutContext, ms, rule);
-    const int get =
-        GetValues(&world, others[t.Choose(4)], "x", {"a"}, ms, rule, {put});
-    PutValue(&world, others[t.Choose(4)], "x", "b", get, ms, rule);
-    GetValues(&world, others[t.Choose(4)], "x", {"b"}, ms, rule);
+    const int put = client.Put(others[t.Choose(4)], "x", "a");
+    const int get = client.ExpectGet(others[t.Choose(4)], "x", {"a"}, {put});
+    client.Put(others[t.Choose(4)], "x", "b", get);
+    client.ExpectGet(others[t.Choose(4)], "x", {"b"});
     world.Close();
 }
 
 // If a fallback node does not suspect the owner that it replaces, the fallback
 // node is missing from its own list of targets. Catches an implementation that
 // fails the put in that case, even though W nodes have stored the value.
-GRADED_WORLD(FallbackNode, CountsItsOwnWrite, 1, 0,
+GRADED_WORLD(FallbackNode, CountsItsOwnWrite, /*cases=*/1, /*explored=*/0,
              "A fallback node that coordinates a put replies once W nodes "
              "have stored the put, counting its own copy.")
 {
@@ -147,7 +147,7 @@ GRADED_WORLD(FallbackNode, CountsItsOwnWrite, 1, 0,
 // If a fallback node stored repaired versions as its own data, it would never
 // hand them off to the owner.
 GRADED_WORLD(
-    FallbackNode, ReceivesReadRepairAsAHint, 1, 0,
+    FallbackNode, ReceivesReadRepairAsAHint, /*cases=*/1, /*explored=*/0,
     "If a fallback node lacks versions that other nodes have, read repair "
     "sends it those versions as a hint for the owner.")
 {
@@ -206,7 +206,8 @@ GRADED_WORLD(
     lone.Close();
 }
 
-GRADED_WORLD(StrictStore, FailsWithoutAQuorumOfOwners, 3, 0,
+GRADED_WORLD(StrictStore, FailsWithoutAQuorumOfOwners, /*cases=*/3,
+             /*explored=*/0,
              "Without sloppy quorums, only a key's owners store the key, so "
              "a put fails if fewer than W owners are reachable.")
 {
@@ -219,16 +220,16 @@ GRADED_WORLD(StrictStore, FailsWithoutAQuorumOfOwners, 3, 0,
     const std::string rule =
         "with strict quorums, an operation succeeds only if enough owners are "
         "reachable, and no fallback nodes are used";
+    StoreClient client{t, &world, rule, kHealthyMs};
 
-    PutValue(&world, others[0], "x", "a", kWithoutContext, kHealthyMs, rule);
+    client.Put(others[0], "x", "a");
     world.Crash(owners[1]);
-    PutValue(&world, others[0], "x", "b",
-             GetValues(&world, others[0], "x", {"a"}, kHealthyMs, rule),
-             FailoverMs(setup, /*down=*/1), rule);
+    const int read = client.ExpectGet(others[0], "x", {"a"});
+    client.Within(FailoverMs(setup, /*down=*/1)).Put(others[0], "x", "b", read);
     world.Crash(owners[2]);
     const int put = world.BeginPut(others[t.Choose(3)], "x", "c");
     const int get = world.BeginGet(others[t.Choose(3)], "x");
-    world.Quiet(setup.give_up_ms + 20);
+    world.Quiet(setup.give_up_ms + 2 * kSlackMs);
     if (OperationOf(world, put).returned != kNever &&
         OperationOf(world, put).code == DYN_OK)
         t.Guards(Harm::Unsafe);
@@ -240,7 +241,7 @@ GRADED_WORLD(StrictStore, FailsWithoutAQuorumOfOwners, 3, 0,
 // The trade-off of sloppy quorums: both sides stay available, but they are not
 // consistent with each other.
 GRADED_WORLD(
-    SloppyStore, StaysAvailableDuringAPartition, 4, 0,
+    SloppyStore, StaysAvailableDuringAPartition, /*cases=*/4, /*explored=*/0,
     "Puts and gets succeed on both sides of a partition. Neither side sees "
     "the other's puts until the partition heals, after which gets return the "
     "puts of both sides.")
@@ -256,33 +257,34 @@ GRADED_WORLD(
     const uint64_t ms = FailoverMs(setup, /*down=*/3);
     const std::string rule =
         "puts and gets succeed on both sides of a partition";
+    StoreClient client{t, &world, rule, ms};
 
-    const int old = PutValue(&world, owners[0], "x", "old", kWithoutContext,
-                             kHealthyMs, rule);
+    const int old = client.Within(kHealthyMs).Put(owners[0], "x", "old");
     const int read =
-        GetValues(&world, owners[0], "x", {"old"}, kHealthyMs, rule, {old});
+        client.Within(kHealthyMs).ExpectGet(owners[0], "x", {"old"}, {old});
     for (const uint32_t one : here)
         CutFrom(&world, one, there);
-    PutValue(&world, here[t.Choose(3)], "x", "here", read, ms, rule);
-    PutValue(&world, there[t.Choose(3)], "x", "there", read, ms, rule);
+    client.Put(here[t.Choose(3)], "x", "here", read);
+    client.Put(there[t.Choose(3)], "x", "there", read);
     for (const uint32_t node : here)
-        GetValues(&world, node, "x", {"here"}, ms, rule);
+        client.ExpectGet(node, "x", {"here"});
     for (const uint32_t node : there)
-        GetValues(&world, node, "x", {"there"}, ms, rule);
+        client.ExpectGet(node, "x", {"there"});
     JoinAll(&world);
     world.Quiet(RecoveryDetectionMs(setup));
-    const std::string both =
-        "after the partition heals, a get returns the puts of both sides";
     // The first round of gets triggers read repair.
     for (const uint32_t node : AllNodes(setup))
         (void)world.BeginGet(node, "x");
     world.Quiet(ms);
+    client.rule =
+        "after the partition heals, a get returns the puts of both sides";
     for (const uint32_t node : AllNodes(setup))
-        GetValues(&world, node, "x", {"here", "there"}, ms, both);
+        client.ExpectGet(node, "x", {"here", "there"});
     world.Close();
 }
 
-GRADED_WORLD(StrictStore, NoLostWritesUnderRandomFaults, 6, 15,
+GRADED_WORLD(StrictStore, NoLostWritesUnderRandomFaults, /*cases=*/6,
+             /*explored=*/15,
              "Without sloppy quorums, a get reflects every put that was "
              "acknowledged before the get began, as in lab 3.")
 {

@@ -7,7 +7,7 @@
 #include "simulator/key_text.h"
 #include "simulator/node_numbers.h"
 #include "simulator/owned_message.h"
-#include "simulator/sibling_workloads.h"
+#include "simulator/test_clients.h"
 
 extern "C" {
 #include "dynamo/handoff.h"

@@ -111,7 +111,7 @@ GRADED_TEST(ViewMembers, RespectsOutputCapacity,
     Changes changes;
     std::vector<node_id> nodes;
 
-    const uint64_t none = view.view.ListMembers(3, &nodes);
+    const uint64_t none = view.view.ListMembers(/*capacity=*/3, &nodes);
     t.Expect(none == 0, "view_members returns 0 for an empty view",
              std::to_string(none));
     for (const node_id node : {70000u, 2u, 300u, 1u})
@@ -161,7 +161,7 @@ void IssueRandomChange(Trial &t, ViewTwin *view, node_id by)
 
 // A merge must not drop any change, or the nodes would never converge on the
 // same view.
-GRADED_PROPERTY(ViewMerge, ComputesTheUnion, 60,
+GRADED_PROPERTY(ViewMerge, ComputesTheUnion, /*cases=*/60,
                 "After view_merge, the target contains each change from both "
                 "views exactly once, in order. The source view is unchanged.")
 {
@@ -188,7 +188,7 @@ GRADED_PROPERTY(ViewMerge, ComputesTheUnion, 60,
 
 // Gossip delivers changes in any order, along any path, and more than once.
 GRADED_PROPERTY(
-    ViewMerge, IsOrderIndependent, 40,
+    ViewMerge, IsOrderIndependent, /*cases=*/40,
     "Views with the same changes have the same members, encoding and hash, "
     "no matter in which order or how many times the changes arrived.")
 {
@@ -233,7 +233,7 @@ Changes DrawTiedChanges(Trial &t)
     return {changes.begin(), changes.end()};
 }
 
-GRADED_PROPERTY(ViewMerge, HandlesRandomCallSequences, 60,
+GRADED_PROPERTY(ViewMerge, HandlesRandomCallSequences, /*cases=*/60,
                 "After any sequence of joins, leaves and merges, a view "
                 "behaves as view.h specifies.")
 {
@@ -280,7 +280,7 @@ ring_config ChooseRing(Trial &t)
 
 // With strategy 3, the assignment of partitions depends on the order of joins
 // and leaves.
-GRADED_PROPERTY(ViewRing, ReplaysChangesInOrder, 40,
+GRADED_PROPERTY(ViewRing, ReplaysChangesInOrder, /*cases=*/40,
                 "view_ring builds the ring by calling ring_join or "
                 "ring_leave for each change, in order.")
 {
@@ -359,11 +359,11 @@ GRADED_TEST(
     ViewTwin view(t), empty(t);
 
     empty.ExpectMatchesModel("after view_open");
-    view.Join(/*by=*/7, 0x010203, /*weight=*/1024);
-    view.Leave(/*by=*/7, 0x010203);
+    view.Join(/*by=*/7, /*node=*/0x010203, /*weight=*/1024);
+    view.Leave(/*by=*/7, /*node=*/0x010203);
     ExpectBytes(t, view.view.Bytes(), right,
                 "the encoding of a join and a leave");
-    view.Join(0x01020304, /*node=*/9, /*weight=*/3);
+    view.Join(/*by=*/0x01020304, /*node=*/9, /*weight=*/3);
     view.ExpectMatchesModel("after one more join");
     for (const Changes &changes :
          {Changes{}, Changes{{1, 7, 0x010203, VIEW_JOIN, 1024}},
@@ -417,8 +417,10 @@ GRADED_TEST(ViewEncoding, RejectsCorruptInput,
          {"with a count of 2^31 + 2 but 2 changes", counting(0x80000002)},
          {"with a count of 2^32 - 1 but no changes", BigEndian(UINT32_MAX, 4)},
          {"with a stamp of 0", with(/*stamp=*/0, VIEW_JOIN, /*weight=*/3)},
-         {"with a change of kind 0", with(/*stamp=*/5, 0, /*weight=*/0)},
-         {"with a change of kind 3", with(/*stamp=*/5, 3, /*weight=*/1)},
+         {"with a change of kind 0",
+          with(/*stamp=*/5, /*kind=*/0, /*weight=*/0)},
+         {"with a change of kind 3",
+          with(/*stamp=*/5, /*kind=*/3, /*weight=*/1)},
          {"with a join of weight 0",
           with(/*stamp=*/5, VIEW_JOIN, /*weight=*/0)},
          {"with a join of weight 1025",

@@ -15,7 +15,7 @@ const ByzantineMode kLies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
 // Catches an implementation that returns no value or a wrong value when a
 // replica is Byzantine.
 GRADED_WORLD(
-    Masking, GetReturnsLatestPut, 1, 0,
+    Masking, GetReturnsLatestPut, /*cases=*/1, /*explored=*/0,
     "If operations do not overlap, a get promptly returns the value of the "
     "last put, even if that value is empty. It returns no value if the key "
     "was never written.")
@@ -35,17 +35,16 @@ GRADED_WORLD(
             if (two)
                 setup.liars[replicas[1]] = lie;
             World world(t, setup);
-            GetNow(&world, replicas[2], "x", std::nullopt, BudgetMs(setup),
-                   rule);
+            RegisterClient client{&world, rule, BudgetMs(setup)};
+            client.ExpectGet(replicas[2], "x", std::nullopt);
             for (uint32_t i = 0; i < 6; i++) {
                 const std::string value = i == 3 ? "" : ValueName(i);
                 const uint32_t writer = replicas[2 + i % 3],
                                reader = replicas[2 + (i + 1) % 3];
 
-                PutNow(&world, writer, "x", value, BudgetMs(setup), rule);
-                GetNow(&world, reader, "x", value, BudgetMs(setup), rule);
-                GetNow(&world, writer, "y", std::nullopt, BudgetMs(setup),
-                       rule);
+                client.Put(writer, "x", value);
+                client.ExpectGet(reader, "x", value);
+                client.ExpectGet(writer, "y", std::nullopt);
             }
             world.Close();
         }
@@ -54,7 +53,7 @@ GRADED_WORLD(
 // Catches an implementation that waits for f + 1 replicas to report the same
 // counter. After several interrupted puts, all counters differ, so no later put
 // would ever complete.
-GRADED_WORLD(Masking, RecoversFromInterruptedPuts, 4, 0,
+GRADED_WORLD(Masking, RecoversFromInterruptedPuts, /*cases=*/4, /*explored=*/0,
              "Interrupted puts leave the replicas with different versions. "
              "The next put must still succeed, and later gets must return "
              "its value.")
@@ -65,14 +64,15 @@ GRADED_WORLD(Masking, RecoversFromInterruptedPuts, 4, 0,
 
     setup.liars = {{Node(5), kLies[t.Choose(4)]}};
     World world(t, setup);
-    PutNow(&world, Node(1), "x", "a", BudgetMs(setup), rule);
+    RegisterClient client{&world, rule, BudgetMs(setup)};
+    client.Put(Node(1), "x", "a");
     // Use interrupted puts to leave three replicas with three different values
     // and counters.
     for (const uint32_t node : NodeRange(1, 3)) {
         for (uint32_t times = 0; times < IdOf(node); times++) {
             StartStalledPut(&world, setup, node, "x",
                             "broken off " + std::to_string(10 * node + times),
-                            {});
+                            /*reached=*/{});
             world.Crash(node);
             world.Restart(node);
             for (const uint32_t to : OthersThan(setup, {node}))
@@ -80,13 +80,13 @@ GRADED_WORLD(Masking, RecoversFromInterruptedPuts, 4, 0,
         }
     }
     for (const uint32_t node : NodeRange(1, 4))
-        PutNow(&world, node, "x", ValueName(IdOf(node)), BudgetMs(setup), rule);
+        client.Put(node, "x", ValueName(IdOf(node)));
     world.Quiet(setup.retry_ms);
     world.Expect(Safe(world.Operations()));
+    client.rule =
+        "once all replicas hold the last put, every get returns its value";
     for (const uint32_t node : NodeRange(1, 4))
-        GetNow(&world, node, "x", "e", BudgetMs(setup),
-               "once all replicas hold the last put, every get returns its "
-               "value");
+        client.ExpectGet(node, "x", "e");
     world.Close();
 }
 

@@ -15,7 +15,8 @@ namespace
 
 // Catches an implementation that stores a key on the wrong nodes, or that
 // counts a non-replica coordinator towards a quorum.
-GRADED_WORLD(RegisterPlacement, FollowsThePreferenceList, 4, 0,
+GRADED_WORLD(RegisterPlacement, FollowsThePreferenceList, /*cases=*/4,
+             /*explored=*/0,
              "A key is stored on the first N nodes of its preference list. "
              "No other node is needed, no matter which node coordinates the "
              "request.")
@@ -25,6 +26,7 @@ GRADED_WORLD(RegisterPlacement, FollowsThePreferenceList, 4, 0,
         "replicas";
     const Setup setup = RegisterOf(/*nodes=*/6, /*n=*/3, /*r=*/2, /*w=*/2);
     World world(t, setup);
+    RegisterClient client{&world, rule, BudgetMs(setup)};
 
     for (int i = 0; i < 4; i++) {
         const std::string key = "key" + std::to_string(t.Choose(1000));
@@ -37,30 +39,29 @@ GRADED_WORLD(RegisterPlacement, FollowsThePreferenceList, 4, 0,
         // Operations must succeed while all non-replicas are unreachable.
         for (const uint32_t node : others)
             CutFromAll(&world, node);
-        PutNow(&world, replicas[t.Choose(3)], key, first, BudgetMs(setup),
-               rule);
-        GetNow(&world, replicas[t.Choose(3)], key, first, BudgetMs(setup),
-               rule);
+        client.Put(replicas[t.Choose(3)], key, first);
+        client.ExpectGet(replicas[t.Choose(3)], key, first);
         // Now coordinate through a node that is not a replica.
         JoinTo(&world, other, replicas);
-        GetNow(&world, other, key, first, BudgetMs(setup), rule);
-        PutNow(&world, other, key, second, BudgetMs(setup), rule);
+        client.ExpectGet(other, key, first);
+        client.Put(other, key, second);
         // The coordinator is not a replica, so it must not count towards the
         // quorum of two. A single replica is not enough.
-        const int put = StartStalledPut(&world, setup, other, key,
-                                        "broken off " + first, {replicas[2]});
-        world.Quiet(300);
+        const int put =
+            StartStalledPut(&world, setup, other, key, "broken off " + first,
+                            /*reached=*/{replicas[2]});
+        world.Quiet(6 * setup.retry_ms);
         ExpectPending(&world, put, "a put waits for W replicas");
         CutFrom(&world, other, {replicas[0], replicas[1]});
         const int get = world.BeginGet(other, key);
-        world.Quiet(300);
+        world.Quiet(6 * setup.retry_ms);
         ExpectPending(&world, get, "a get waits for R replicas");
         world.Quiet(setup.give_up_ms);
         JoinAll(&world);
         // Do not check the value that the get returns. The interrupted put may
         // have a higher version than this put, in which case its value may
         // reappear.
-        PutNow(&world, other, key, second, BudgetMs(setup), rule);
+        client.Put(other, key, second);
         const int last = world.BeginGet(others[0], key);
         world.Quiet(BudgetMs(setup));
         ExpectReplyCode(&world, last, DYN_OK, rule);
@@ -92,7 +93,8 @@ void ReadInPairs(World *world, const Setup &setup,
 
 // Catches an implementation that assigns the same version to two concurrent
 // puts. The replicas then hold different values with no way to order them.
-GRADED_WORLD(Register, ConcurrentPutsGetUniqueVersions, 16, 0,
+GRADED_WORLD(Register, ConcurrentPutsGetUniqueVersions, /*cases=*/16,
+             /*explored=*/0,
              "Concurrent puts of the same key through the same node get "
              "different versions, so that all replicas order them the same "
              "way.")
@@ -105,7 +107,7 @@ GRADED_WORLD(Register, ConcurrentPutsGetUniqueVersions, 16, 0,
     World world(t, setup);
     for (uint64_t i = 0; i < 3; i++)
         world.BeginPut(coordinator, "x", ValueName(i));
-    world.Quiet(400);
+    world.Quiet(/*ms=*/400);
     for (int op = 0; op < 3; op++)
         ExpectReplyCode(&world, op, DYN_OK, "concurrent puts all succeed");
     ReadInPairs(&world, setup, replicas);
@@ -116,7 +118,8 @@ GRADED_WORLD(Register, ConcurrentPutsGetUniqueVersions, 16, 0,
 // Catches an implementation that derives its counter only from R replies. After
 // a crash, it can reuse the version of an interrupted put that reached a
 // different replica.
-GRADED_WORLD(Register, NeverReusesVersionsAfterARestart, 2, 0,
+GRADED_WORLD(Register, NeverReusesVersionsAfterARestart, /*cases=*/2,
+             /*explored=*/0,
              "A node that crashes during a put never reuses that put's "
              "version for another put.")
 {
@@ -125,22 +128,23 @@ GRADED_WORLD(Register, NeverReusesVersionsAfterARestart, 2, 0,
     const uint32_t other = OthersThan(setup, replicas)[0];
     uint64_t number = 0;
     World world(t, setup);
+    RegisterClient healthy{&world, kHealthyPutRule, kHealthyMs};
 
     if (t.Choose(2) == 0)
-        PutNow(&world, other, "x", ValueName(number++), kHealthyMs,
-               "a put succeeds when there are no faults");
+        healthy.Put(other, "x", ValueName(number++));
+    RegisterClient client{&world, "a put that reaches W replicas succeeds",
+                          BudgetMs(setup)};
     for (int life = 0; life < 3; life++) {
         // The put reaches a single replica, and then its coordinator crashes.
         const uint32_t reached = replicas[t.Choose(3)];
 
         StartStalledPut(&world, setup, other, "x", ValueName(number++),
-                        {reached});
+                        /*reached=*/{reached});
         world.Crash(other);
         JoinAll(&world);
         world.Restart(other);
         CutFromAll(&world, reached);
-        PutNow(&world, other, "x", ValueName(number++), BudgetMs(setup),
-               "a put that reaches W replicas succeeds");
+        client.Put(other, "x", ValueName(number++));
         JoinAll(&world);
         world.Quiet(BudgetMs(setup));
         ReadInPairs(&world, setup, replicas);
@@ -151,7 +155,8 @@ GRADED_WORLD(Register, NeverReusesVersionsAfterARestart, 2, 0,
 
 // Catches an implementation that waits for more replies than configured, or
 // that returns a value that was never written.
-GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, 12, 0,
+GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, /*cases=*/12,
+             /*explored=*/0,
              "If R + W <= N, a get may miss puts. Operations still complete "
              "after R or W replies, and a get returns only values that were "
              "written.")
@@ -167,10 +172,11 @@ GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, 12, 0,
     if (TheLab().edition >= 6) {
         const char *const rule = "a get returns a put that all replicas have";
         World healthy(t, setup);
+        RegisterClient client{&healthy, rule, BudgetMs(setup)};
 
-        PutNow(&healthy, Node(1), "x", "a", BudgetMs(setup), rule);
+        client.Put(Node(1), "x", "a");
         healthy.Quiet(setup.give_up_ms);
-        GetNow(&healthy, Node(1), "x", "a", BudgetMs(setup), rule);
+        client.ExpectGet(Node(1), "x", "a");
         healthy.Close();
     }
     setup.faults = DrawFaults(t, Everything());
@@ -183,7 +189,8 @@ GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, 12, 0,
 
 // Catches an implementation that waits for more than R replicas. With R = W =
 // 1, the register is supposed to trade consistency for availability.
-GRADED_WORLD(RegisterSizes, WeakQuorumsStayAvailableDuringAPartition, 1, 0,
+GRADED_WORLD(RegisterSizes, WeakQuorumsStayAvailableDuringAPartition,
+             /*cases=*/1, /*explored=*/0,
              "With R = W = 1, an isolated replica serves puts and gets by "
              "itself, and does not see puts made through other nodes.")
 {
@@ -192,27 +199,30 @@ GRADED_WORLD(RegisterSizes, WeakQuorumsStayAvailableDuringAPartition, 1, 0,
 
     {
         World world(t, setup);
+        RegisterClient client{&world, rule, BudgetMs(setup)};
 
         CutFromAll(&world, Node(3));
-        PutNow(&world, Node(3), "y", "c", BudgetMs(setup), rule);
-        GetNow(&world, Node(3), "y", "c", BudgetMs(setup), rule);
+        client.Put(Node(3), "y", "c");
+        client.ExpectGet(Node(3), "y", "c");
         world.Close();
     }
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     World world(t, setup);
-    PutNow(&world, replicas[0], "x", "a", BudgetMs(setup), rule);
+    RegisterClient client{&world, rule, BudgetMs(setup)};
+    client.Put(replicas[0], "x", "a");
     world.Quiet(setup.give_up_ms); // wait for the put to reach all replicas
     CutFromAll(&world, replicas[2]);
-    PutNow(&world, replicas[0], "x", "b", BudgetMs(setup), rule);
-    GetNow(&world, replicas[2], "x", "a", BudgetMs(setup),
-           "a put reaches all N replicas even if W = 1, and a get needs "
-           "only one reply if R = 1");
+    client.Put(replicas[0], "x", "b");
+    client.rule = "a put reaches all N replicas even if W = 1, and a get needs "
+                  "only one reply if R = 1";
+    client.ExpectGet(replicas[2], "x", "a");
     world.Close();
 }
 
 // Catches an implementation that reuses operation numbers after a restart, and
 // so matches an old reply to a new request.
-GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, 1, 0,
+GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, /*cases=*/1,
+             /*explored=*/0,
              "After a restart, a node ignores replies to requests that it "
              "sent before the crash.")
 {
@@ -231,7 +241,7 @@ GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, 1, 0,
         World world(t, setup);
 
         const int before = world.BeginGet(other, "x");
-        world.Quiet(10);
+        world.Quiet(kSlackMs);
         world.Crash(other);
         const int put = world.BeginPut(replicas[0], "x", "a");
         Await(&world, put, setup.give_up_ms);
@@ -239,7 +249,7 @@ GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, 1, 0,
                         "a put that reaches all replicas succeeds");
         world.Restart(other);
         const int get = world.BeginGet(other, "x");
-        world.Quiet(500);
+        world.Quiet(/*ms=*/500);
         Finding finding = QuorumSizes(ReadTrace(world.Trace().Text()));
         finding.rule = rule;
         finding.operations.push_back(before);
@@ -250,18 +260,19 @@ GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, 1, 0,
     setup.latencies_us = {{MESSAGE_STORED, {300 * 1000}}};
     World world(t, setup);
     world.BeginPut(other, "x", "a");
-    world.Quiet(10);
+    world.Quiet(kSlackMs);
     world.Crash(other);
     world.Restart(other);
-    const int put = StartStalledPut(&world, setup, other, "x", "b", {});
-    world.Quiet(400);
+    const int put =
+        StartStalledPut(&world, setup, other, "x", "b", /*reached=*/{});
+    world.Quiet(/*ms=*/400);
     ExpectPending(&world, put, rule);
     world.Close();
 }
 
 // Catches an implementation that counts a reply twice, or counts a reply to an
 // earlier request.
-GRADED_WORLD(RegisterSizes, CountsEachReplicaOnce, 24, 0,
+GRADED_WORLD(RegisterSizes, CountsEachReplicaOnce, /*cases=*/24, /*explored=*/0,
              "A put completes only after W replicas have stored it, and a "
              "get only after R replicas have replied, regardless of message "
              "faults and crashes.")
@@ -284,7 +295,8 @@ GRADED_WORLD(RegisterSizes, CountsEachReplicaOnce, 24, 0,
 
 // Catches an implementation that cannot recover from a crash or a lost message
 // at one specific point.
-GRADED_SCHEDULES(Register, IsLinearizableUnderAnySingleFault, 1, 1500, 0, 0,
+GRADED_SCHEDULES(Register, IsLinearizableUnderAnySingleFault, /*turns=*/1,
+                 /*cases=*/1500, /*turns_explored=*/0, /*explored=*/0,
                  "The register stays linearizable no matter when a node "
                  "crashes or which message is lost.")
 {
@@ -298,7 +310,7 @@ GRADED_SCHEDULES(Register, IsLinearizableUnderAnySingleFault, 1, 1500, 0, 0,
 }
 
 // Catches an implementation that works only if every node is a replica.
-GRADED_WORLD(Register, IsLinearizableOnManyNodes, 16, 0,
+GRADED_WORLD(Register, IsLinearizableOnManyNodes, /*cases=*/16, /*explored=*/0,
              "The register stays linearizable with more nodes than replicas, "
              "several keys and every kind of fault.")
 {
@@ -315,7 +327,8 @@ GRADED_WORLD(Register, IsLinearizableOnManyNodes, 16, 0,
 
 // Catches an implementation that replies "stored" before it stores the value. A
 // crash between the two steps loses an acknowledged put.
-GRADED_WORLD(Register, AcknowledgedWritesAreDurable, 8, 0,
+GRADED_WORLD(Register, AcknowledgedWritesAreDurable, /*cases=*/8,
+             /*explored=*/0,
              "No acknowledged put is lost, even if nodes crash repeatedly.")
 {
     const Setup simple = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
@@ -328,17 +341,18 @@ GRADED_WORLD(Register, AcknowledgedWritesAreDurable, 8, 0,
     // that is not durable yet.
     {
         World world(t, simple);
+        RegisterClient client{&world, "a put that reaches W replicas succeeds",
+                              BudgetMs(setup)};
 
         CutFromAll(&world, replicas[0]);
-        PutNow(&world, other, "x", "a", BudgetMs(setup),
-               "a put that reaches W replicas succeeds");
+        client.Put(other, "x", "a");
         world.Crash(replicas[1]);
         world.Restart(replicas[1]);
         JoinAll(&world);
         CutFromAll(&world, replicas[2]);
-        GetNow(&world, other, "x", "a", BudgetMs(setup),
-               "a replica that has replied \"stored\" still holds the value "
-               "after a crash");
+        client.rule = "a replica that has replied \"stored\" still holds the "
+                      "value after a crash";
+        client.ExpectGet(other, "x", "a");
         world.Close();
     }
     load.readers = 0;
@@ -382,7 +396,7 @@ GRADED_TEST(RegisterOpen, RejectsInvalidConfigOrStore,
 
 // Catches backoff that carries over from one request to the next, and a
 // replica that is written off for good.
-GRADED_WORLD(Register, MeetsLivenessBudgetAtAnyAge, 0, 0,
+GRADED_WORLD(Register, MeetsLivenessBudgetAtAnyAge, /*cases=*/0, /*explored=*/0,
              "Requests meet the liveness budget of register.h, however long "
              "the node has been idle, busy or cut off.")
 {

@@ -43,7 +43,7 @@ GRADED_TEST(StalenessSingleTrial, AvoidsOverflow,
 
 // Reusing a random draw across replicas or trials correlates the delays and
 // biases the prediction.
-GRADED_PROPERTY(StalenessMonteCarlo, SamplesDelaysIndependently, 12,
+GRADED_PROPERTY(StalenessMonteCarlo, SamplesDelaysIndependently, /*cases=*/12,
                 "Every delay is drawn independently, and a second call "
                 "continues from the generator's current state.")
 {

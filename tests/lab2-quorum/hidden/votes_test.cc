@@ -12,7 +12,7 @@ namespace
 // ---- Part A ----
 
 GRADED_PROPERTY(
-    Quorum, HandlesRandomVoteSequences, 60,
+    Quorum, HandlesRandomVoteSequences, /*cases=*/60,
     "The decision, the vote counts and the list of silent voters are correct "
     "after any sequence of votes, including late votes, duplicate votes and "
     "votes from non-voters.")
@@ -57,7 +57,8 @@ GRADED_TEST(Quorum, SupportsManyVoters,
     twin.CompareDecision();
     twin.CompareCounts();
     voters[999] = voters[0];
-    t.ExpectCode(DYN_EINVAL, StudentOpenQuorum(t, voters, 1000, 5),
+    t.ExpectCode(DYN_EINVAL,
+                 StudentOpenQuorum(t, voters, /*count=*/1000, /*needed=*/5),
                  "quorum_open with the last voter equal to the first");
 }
 
@@ -127,7 +128,7 @@ GRADED_TEST(QuorumProperties, AvoidsOverflow,
 // Simulates the correctness argument for masking quorums. W replicas hold the
 // latest value, the rest hold older values, and up to f replicas are Byzantine.
 GRADED_PROPERTY(
-    MaskingChoose, FindsLatestValueDespiteForgedReplies, 80,
+    MaskingChoose, FindsLatestValueDespiteForgedReplies, /*cases=*/80,
     "If R + W - N >= 2f + 1, any R replies are enough to find the latest "
     "value stored on W replicas, even if f of the replies are forged. "
     "masking_counter returns that value's counter.")
@@ -195,7 +196,7 @@ GRADED_TEST(MaskingChoose, CountsEachNodeOnce,
     CompareCounter(t, {another, good, lie}, /*f=*/1);
 }
 
-GRADED_PROPERTY(MaskingCounter, HandlesRandomReplies, 40,
+GRADED_PROPERTY(MaskingCounter, HandlesRandomReplies, /*cases=*/40,
                 "For any set of replies, masking_counter returns the highest "
                 "counter that f + 1 distinct nodes have reached or exceeded.")
 {

@@ -9,7 +9,7 @@ namespace
 
 // ---- Part F ----
 
-GRADED_PROPERTY(CartEncoding, RejectsOrRoundTripsFuzzedInput, 200,
+GRADED_PROPERTY(CartEncoding, RejectsOrRoundTripsFuzzedInput, /*cases=*/200,
                 "cart_decode accepts every valid encoding, and rejects any "
                 "input that cart_encode could not have produced.")
 {
@@ -42,14 +42,13 @@ GRADED_PROPERTY(CartEncoding, RejectsOrRoundTripsFuzzedInput, 200,
 }
 
 GRADED_WORLD(
-    CartStore, NoLostItemsUnderCrashes, 10, 0,
+    CartStore, NoLostItemsUnderCrashes, /*cases=*/10, /*explored=*/0,
     "Five clients update one cart while nodes crash, the network is "
     "partitioned and messages are lost. Every added item stays in the cart "
     "until a client removes it.")
 {
-    Setup setup =
-        StoreOf("dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 6)),
-                /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf(
+        "dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 6)), kN3R2W2);
     CartClients clients;
 
     clients.clients = 5;

@@ -46,7 +46,7 @@ GRADED_TEST(ClockOrder, ComparesAllSmallClocks,
 
 // Catches an implementation that compares counters by subtracting them or
 // truncates them to 32 bits. Both work only for small counters.
-GRADED_PROPERTY(ClockOrder, HandlesLargeCounters, 150,
+GRADED_PROPERTY(ClockOrder, HandlesLargeCounters, /*cases=*/150,
                 "Counters use all 64 bits and node IDs use all 32 bits. No "
                 "value is reserved.")
 {
@@ -64,7 +64,7 @@ GRADED_PROPERTY(ClockOrder, HandlesLargeCounters, 150,
                 "the merge of " + Show(a) + " and " + Show(b));
 }
 
-GRADED_PROPERTY(Clock, MatchesModelOnRandomOperations, 50,
+GRADED_PROPERTY(Clock, MatchesModelOnRandomOperations, /*cases=*/50,
                 "After any sequence of calls on several clocks, each clock "
                 "has exactly the entries that vclock.h specifies.")
 {
@@ -100,7 +100,7 @@ GRADED_PROPERTY(Clock, MatchesModelOnRandomOperations, 50,
 }
 
 GRADED_PROPERTY(
-    ClockEncoding, RejectsOrRoundTripsFuzzedInput, 80,
+    ClockEncoding, RejectsOrRoundTripsFuzzedInput, /*cases=*/80,
     "vclock_decode accepts only input that vclock_encode could have produced.")
 {
     const std::string valid = BytesOf(ChooseClock(t, /*nodes=*/4, /*most=*/2));
@@ -119,7 +119,7 @@ GRADED_PROPERTY(
 
 // ---- Part D ----
 
-GRADED_PROPERTY(Truncation, HandlesLargeTimestamps, 60,
+GRADED_PROPERTY(Truncation, HandlesLargeTimestamps, /*cases=*/60,
                 "Timestamps use all 64 bits.")
 {
     const Clock clock = ChooseWideClock(t, /*extreme=*/true);

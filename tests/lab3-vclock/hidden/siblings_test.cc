@@ -9,7 +9,7 @@ namespace
 
 // ---- Part B ----
 
-GRADED_PROPERTY(Siblings, MatchesModelOnRandomOperations, 40,
+GRADED_PROPERTY(Siblings, MatchesModelOnRandomOperations, /*cases=*/40,
                 "After any sequence of puts, gets and merges on several "
                 "replicas, each replica holds exactly the versions that "
                 "siblings.h specifies.")
@@ -52,7 +52,7 @@ GRADED_PROPERTY(Siblings, MatchesModelOnRandomOperations, 40,
                     "the encoding of the set");
 }
 
-GRADED_PROPERTY(SiblingsEncoding, RejectsOrRoundTripsFuzzedInput, 60,
+GRADED_PROPERTY(SiblingsEncoding, RejectsOrRoundTripsFuzzedInput, /*cases=*/60,
                 "siblings_decode accepts only input that siblings_encode "
                 "could have produced.")
 {
@@ -73,7 +73,7 @@ GRADED_PROPERTY(SiblingsEncoding, RejectsOrRoundTripsFuzzedInput, 60,
 // ---- Part E: dotted version vectors ----
 
 GRADED_PROPERTY(
-    DottedEncoding, RejectsOrRoundTripsFuzzedInput, 60,
+    DottedEncoding, RejectsOrRoundTripsFuzzedInput, /*cases=*/60,
     "dvv_decode accepts only input that dvv_encode could have produced.")
 {
     DvvModel model;

@@ -15,13 +15,10 @@ namespace
 // Generates a setup with random quorum sizes that satisfy R + W > N.
 Setup DrawOverlapping(Trial &t, const std::string &program, uint32_t nodes)
 {
-    struct {
-        uint32_t n, r, w;
-    } const sizes[] = {{3, 2, 2}, {3, 1, 3}, {3, 3, 1},
-                       {5, 2, 4}, {5, 3, 3}, {4, 3, 2}};
-    const auto &size = sizes[t.Choose(6)];
+    const Replication sizes[] = {{3, 2, 2}, {3, 1, 3}, {3, 3, 1},
+                                 {5, 2, 4}, {5, 3, 3}, {4, 3, 2}};
 
-    return StoreOf(program, nodes, size.n, size.r, size.w);
+    return StoreOf(program, nodes, sizes[t.Choose(6)]);
 }
 
 // ---- Part C ----
@@ -33,7 +30,8 @@ GRADED_TEST(StoreOpen, RejectsInvalidConfigOrStore,
     ExpectOpenRefuses(t, "vclock");
 }
 
-GRADED_WORLD(StoreQuorums, SupportsArbitraryQuorumSizes, 10, 0,
+GRADED_WORLD(StoreQuorums, SupportsArbitraryQuorumSizes, /*cases=*/10,
+             /*explored=*/0,
              "If R + W > N, no acknowledged put is lost. Otherwise, a get "
              "may miss a put, but it still returns only values that were "
              "written, and none of them is duplicated or superseded by "
@@ -52,7 +50,7 @@ GRADED_WORLD(StoreQuorums, SupportsArbitraryQuorumSizes, 10, 0,
                                overlap ? CausalRules{} : CausalRules{kNever});
 }
 
-GRADED_WORLD(ReadRepair, ReplicasConverge, 10, 0,
+GRADED_WORLD(ReadRepair, ReplicasConverge, /*cases=*/10, /*explored=*/0,
              "Once all nodes are up and a key has been read, all its replicas "
              "hold the same versions.")
 {
@@ -72,7 +70,7 @@ GRADED_WORLD(ReadRepair, ReplicasConverge, 10, 0,
     for (size_t i = 0; i < replicas.size(); i++) {
         const int get = world.BeginGet(replicas[i], "x");
 
-        world.Quiet(20);
+        world.Quiet(kGetMs);
         ExpectReplyCode(&world, get, DYN_OK,
                         "with R = 1, an isolated replica can serve a get by "
                         "itself");
@@ -92,7 +90,7 @@ GRADED_WORLD(ReadRepair, ReplicasConverge, 10, 0,
 }
 
 // If a key had more versions than fit in a reply, it could never be read again.
-GRADED_WORLD(StoreLimits, EnforcesVersionLimit, 1, 0,
+GRADED_WORLD(StoreLimits, EnforcesVersionLimit, /*cases=*/1, /*explored=*/0,
              "A put is rejected only if it would result in more than "
              "REPLY_VALUES_MAX versions. A get can return that many values, "
              "and a \"merge\" may exceed the limit.")
@@ -102,7 +100,7 @@ GRADED_WORLD(StoreLimits, EnforcesVersionLimit, 1, 0,
 
 // Catches backoff that carries over from one request to the next, and a
 // replica that is written off for good.
-GRADED_WORLD(Store, MeetsLivenessBudgetAtAnyAge, 0, 0,
+GRADED_WORLD(Store, MeetsLivenessBudgetAtAnyAge, /*cases=*/0, /*explored=*/0,
              "Requests meet the liveness budget of coordinator.h, however long "
              "the node has been idle, busy or cut off.")
 {
@@ -111,7 +109,8 @@ GRADED_WORLD(Store, MeetsLivenessBudgetAtAnyAge, 0, 0,
 
 // ---- Part E ----
 
-GRADED_WORLD(DottedStore, NoLostWritesInLargeCluster, 10, 0,
+GRADED_WORLD(DottedStore, NoLostWritesInLargeCluster, /*cases=*/10,
+             /*explored=*/0,
              "With six nodes, three keys, five clients, any R + W > N and "
              "every kind of fault, no put is lost or duplicated.")
 {
@@ -124,11 +123,12 @@ GRADED_WORLD(DottedStore, NoLostWritesInLargeCluster, 10, 0,
     ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
-GRADED_SCHEDULES(DottedStore, NoLostWritesUnderAnySingleFault, 1, 3000, 0, 0,
+GRADED_SCHEDULES(DottedStore, NoLostWritesUnderAnySingleFault, /*turns=*/1,
+                 /*cases=*/3000, /*turns_explored=*/0, /*explored=*/0,
                  "No acknowledged put is lost or duplicated, no matter which "
                  "message is delayed or lost, or when a node crashes.")
 {
-    Setup setup = StoreOf("dvv", /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = StoreOf("dvv", /*nodes=*/3, kN3R2W2);
 
     setup.order = Order::Chosen;
     setup.max_losses = 1;

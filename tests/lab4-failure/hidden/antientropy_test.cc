@@ -10,7 +10,8 @@ namespace
 // ---- Part E ----
 
 // The test does not know the protocol, so it damages the nodes' own messages.
-GRADED_WORLD(AntiEntropy, ToleratesMalformedMessages, 1, 0,
+GRADED_WORLD(AntiEntropy, ToleratesMalformedMessages, /*cases=*/1,
+             /*explored=*/0,
              "Malformed anti-entropy messages neither crash a node nor keep "
              "the replicas from converging.")
 {
@@ -19,7 +20,7 @@ GRADED_WORLD(AntiEntropy, ToleratesMalformedMessages, 1, 0,
     // Replies to damaged messages are damaged in turn, so set a limit.
     int remaining = 0;
 
-    cluster.Load(40);
+    cluster.Load(/*count=*/40);
     cluster.faulty_network = [&](const SyncCluster::Packet &packet) {
         for (const auto field :
              {&OwnedMessage::range, &OwnedMessage::path, &OwnedMessage::hash,
@@ -44,17 +45,18 @@ GRADED_WORLD(AntiEntropy, ToleratesMalformedMessages, 1, 0,
     // In each round, the damage starts one step later.
     for (uint64_t ms = 0; ms < 10; ms++) {
         remaining = 0;
-        cluster.Diverge(2);
+        cluster.Diverge(/*count=*/2);
         cluster.Run(setup.sync_ms / 2 - 1 + ms);
         remaining = 10;
         cluster.Run(setup.sync_ms / 2 + 1 - ms);
     }
-    cluster.Diverge(2);
+    cluster.Diverge(/*count=*/2);
     cluster.ExpectConvergence("after malformed messages");
     cluster.Close();
 }
 
-GRADED_WORLD(AntiEntropy, ConvergesFromRandomStates, 4, 0,
+GRADED_WORLD(AntiEntropy, ConvergesFromRandomStates, /*cases=*/4,
+             /*explored=*/0,
              "Replicas converge for any N, whatever each of them holds.")
 {
     const auto nodes = static_cast<uint32_t>(t.Between(2, 5));
@@ -75,27 +77,28 @@ GRADED_WORLD(AntiEntropy, ConvergesFromRandomStates, 4, 0,
     cluster.Close();
 }
 
-GRADED_WORLD(AntiEntropy, MeetsByteBudgetWithMultipleRanges, 1, 0,
+GRADED_WORLD(AntiEntropy, MeetsByteBudgetWithMultipleRanges, /*cases=*/1,
+             /*explored=*/0,
              "A cluster with several ranges stays within the byte budget.")
 {
     SyncCluster cluster(t,
                         SyncedStoreOf(/*nodes=*/3, /*n=*/2, /*r=*/1, /*w=*/1));
 
-    cluster.Load(6000);
-    cluster.Diverge(4);
+    cluster.Load(/*count=*/6000);
+    cluster.Diverge(/*count=*/4);
     cluster.RestartAll();
     cluster.ExpectCheapConvergence();
     cluster.Close();
 }
 
-GRADED_WORLD(AntiEntropy, ScalesToLargeStores, 1, 0,
+GRADED_WORLD(AntiEntropy, ScalesToLargeStores, /*cases=*/1, /*explored=*/0,
              "Two large replicas stay within the budgets of time and bytes, "
              "whether few or many keys differ.")
 {
     SyncCluster cluster(t,
                         SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1));
 
-    cluster.Load(20000);
+    cluster.Load(/*count=*/20000);
     cluster.RestartAll();
     for (const uint64_t differing : {1, 30, 1000, 1}) {
         cluster.Diverge(differing);
@@ -106,7 +109,8 @@ GRADED_WORLD(AntiEntropy, ScalesToLargeStores, 1, 0,
 
 // Catches a comparison that stops at a key whose sets cannot be merged, and so
 // never reaches the keys after it.
-GRADED_WORLD(AntiEntropy, SkipsAKeyThatCannotBeMerged, 0, 0,
+GRADED_WORLD(AntiEntropy, SkipsAKeyThatCannotBeMerged, /*cases=*/0,
+             /*explored=*/0,
              "If the merge of two replicas of a key is too large to store, all "
              "other keys still converge.")
 {
@@ -119,7 +123,7 @@ GRADED_WORLD(AntiEntropy, SkipsAKeyThatCannotBeMerged, 0, 0,
         for (const node_id id : {1, 2})
             cluster.WriteUnchecked(
                 id, {{"x", SetOf({{70 + id, 1, value}, {80 + id, 1, value}})}});
-        cluster.Diverge(40);
+        cluster.Diverge(/*count=*/40);
         cluster.ExpectConvergence("if 40 keys differ");
         cluster.Close();
     });
@@ -127,7 +131,7 @@ GRADED_WORLD(AntiEntropy, SkipsAKeyThatCannotBeMerged, 0, 0,
 
 // Catches backoff that grows slowly without a limit, and a peer that is written
 // off for good.
-GRADED_WORLD(AntiEntropy, RepairsAtAnyAge, 0, 0,
+GRADED_WORLD(AntiEntropy, RepairsAtAnyAge, /*cases=*/0, /*explored=*/0,
              "An owner regains its keys within the time budget, even if it was "
              "idle or down for thousands of rounds.")
 {

@@ -13,15 +13,15 @@ namespace
 
 // ---- Part F ----
 
-GRADED_WORLD(Gossip, HandlesFuzzedViews, 20, 0,
+GRADED_WORLD(Gossip, HandlesFuzzedViews, /*cases=*/20, /*explored=*/0,
              "No matter what bytes a \"view\" message contains, the node's "
              "own view stays valid and loses no changes.")
 {
     GossipNode subject(t, GossipStoreOf(/*nodes=*/6, /*first=*/4), /*self=*/3);
     ViewModel theirs = subject.view;
 
-    subject.Joins(5);
-    subject.Leaves(1);
+    subject.Joins(/*who=*/5);
+    subject.Leaves(/*who=*/1);
     (void)theirs.Join(/*by=*/2, /*node=*/6, /*weight=*/3);
     (void)theirs.Leave(/*by=*/2, /*node=*/4);
     for (int i = 0; i < 20; i++) {
@@ -46,7 +46,7 @@ GRADED_WORLD(Gossip, HandlesFuzzedViews, 20, 0,
     subject.node.Close();
 }
 
-GRADED_WORLD(Gossip, ExchangesLargeViews, 1, 0,
+GRADED_WORLD(Gossip, ExchangesLargeViews, /*cases=*/1, /*explored=*/0,
              "A view may contain thousands of changes, and is still sent in "
              "a single message.")
 {
@@ -58,7 +58,7 @@ GRADED_WORLD(Gossip, ExchangesLargeViews, 1, 0,
         changes.push_back({changes.size() + 1, 1, 5, VIEW_LEAVE, 0});
     }
     const ViewModel theirs = ViewModel::Read(ViewBytesOf(changes)).value();
-    subject.Joins(6);
+    subject.Joins(/*who=*/6);
     subject.view.Merge(theirs);
     subject.ExpectView(subject.SendView(/*from=*/1, theirs.Bytes()), /*to=*/1,
                        "in reply to a view that has 3,004 changes but lacks "
@@ -71,7 +71,7 @@ GRADED_WORLD(Gossip, ExchangesLargeViews, 1, 0,
 
 // ---- Whole clusters ----
 
-GRADED_WORLD(Views, ConvergeInLargeClusters, 1, 0,
+GRADED_WORLD(Views, ConvergeInLargeClusters, /*cases=*/1, /*explored=*/0,
              "A change submitted to one of 40 nodes reaches all of them "
              "within 34 gossip rounds.")
 {
@@ -86,19 +86,21 @@ GRADED_WORLD(Views, ConvergeInLargeClusters, 1, 0,
     world.Close();
 }
 
-GRADED_WORLD(Membership, SurvivesReplacingEveryNode, 2, 0,
+GRADED_WORLD(Membership, SurvivesReplacingEveryNode, /*cases=*/2,
+             /*explored=*/0,
              "No data is lost when the original nodes are replaced one by "
              "one until none of them remains.")
 {
     const Setup setup = GossipStoreOf(/*nodes=*/8, /*first=*/4);
     World world(t, setup);
+    StoreClient client{t, &world, "a put succeeds in a healthy cluster",
+                       setup.give_up_ms};
     std::vector<std::string> keys;
 
     for (uint64_t i = 0; i < 10; i++) {
         keys.push_back("key" + std::to_string(i));
-        PutValue(&world, DrawNode(t, 1, 4), keys.back(), ValueName(i),
-                 kWithoutContext, setup.give_up_ms,
-                 "a put succeeds in a healthy cluster");
+        client.Put(DrawNode(t, /*first=*/1, /*last=*/4), keys.back(),
+                   ValueName(i));
     }
     for (node_id old = 1; old <= 4; old++) {
         const uint32_t receiver = DrawNode(t, setup);
@@ -113,16 +115,16 @@ GRADED_WORLD(Membership, SurvivesReplacingEveryNode, 2, 0,
     }
     for (const uint32_t gone : NodeRange(1, 4))
         world.Crash(gone);
+    client.rule =
+        "a get returns the value after all of the original nodes are gone";
     for (uint64_t i = 0; i < keys.size(); i++)
-        GetValues(&world, DrawNode(t, 5, 8), keys[i], {ValueName(i)},
-                  setup.give_up_ms,
-                  "a get returns the value after all of the original nodes "
-                  "are gone");
+        client.ExpectGet(DrawNode(t, /*first=*/5, /*last=*/8), keys[i],
+                         {ValueName(i)});
     world.Close();
 }
 
 GRADED_WORLD(
-    Membership, NoLostWritesInLargeClusters, 3, 0,
+    Membership, NoLostWritesInLargeClusters, /*cases=*/3, /*explored=*/0,
     "No acknowledged put is lost in a nine-node cluster in which three nodes "
     "join and two leave while every kind of fault occurs.")
 {
@@ -139,7 +141,7 @@ GRADED_WORLD(
 }
 
 // Catches backoff that grows slowly without a limit.
-GRADED_WORLD(Gossip, SpreadsChangesAtAnyAge, 0, 0,
+GRADED_WORLD(Gossip, SpreadsChangesAtAnyAge, /*cases=*/0, /*explored=*/0,
              "Gossip does not slow down, however long the view has been stable "
              "or a peer has been down.")
 {
@@ -162,7 +164,7 @@ GRADED_WORLD(Gossip, SpreadsChangesAtAnyAge, 0, 0,
         };
 
         for (int i = 0; i < 50; i++) {
-            const SentMessages sent = subject.RunRound(100);
+            const SentMessages sent = subject.RunRound(/*times=*/100);
 
             t.Expect(std::any_of(sent.begin(), sent.end(), is_request),
                      "in a cluster of two, a node sends \"view?\" to its peer "

@@ -15,7 +15,8 @@ namespace
 
 // ---- Part C ----
 
-GRADED_WORLD(HandoffOpen, RejectsInvalidActorIdFields, 1, 0,
+GRADED_WORLD(HandoffOpen, RejectsInvalidActorIdFields, /*cases=*/1,
+             /*explored=*/0,
              "handoff_open rejects a node ID or disk number that is out of "
              "range, because the node's actor IDs would collide with those "
              "of another node.")
@@ -67,7 +68,8 @@ void ExpectHintDeliveredAfterRestart(Trial &t)
 }
 
 // A node must also hand off its hints after it recovers from a crash.
-GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, 4, 100,
+GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, /*cases=*/4,
+             /*explored=*/100,
              "Every hint eventually reaches its owner, no matter how often "
              "the owner and the node that holds the hint crash.")
 {
@@ -83,7 +85,8 @@ GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, 4, 100,
         Shoppers(/*clients=*/3, /*rounds=*/10, /*keys=*/12, /*pause_ms=*/30));
 }
 
-GRADED_WORLD(SloppyStore, NoLostWritesInLargeClusters, 6, 200,
+GRADED_WORLD(SloppyStore, NoLostWritesInLargeClusters, /*cases=*/6,
+             /*explored=*/200,
              "No acknowledged put is lost, even with more nodes, more "
              "clients and more faults.")
 {
@@ -126,7 +129,8 @@ void ExpectNoHintAfterAllAcks(Trial &t)
 // The same node can be the target first for one owner and then for another. It
 // can then appear that every target has replied, although no node holds the put
 // for the second owner.
-GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, 2, 0,
+GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, /*cases=*/2,
+             /*explored=*/0,
              "When a put finishes, each owner of the key has either "
              "acknowledged the put or has a hint waiting on some node.")
 {
@@ -170,7 +174,7 @@ GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, 2, 0,
         const Entries before = lone.Stored();
         deliver(lone.Tell(list[4], message));
         for (uint64_t ms = 0; ms < setup.give_up_ms + 1000; ms += 10)
-            deliver(lone.Wait(10));
+            deliver(lone.Wait(/*ms=*/10));
         for (size_t i = 0; i < setup.n; i++)
             t.Expect(
                 acknowledged.count(list[i]) > 0 ||
@@ -188,7 +192,8 @@ GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, 2, 0,
 }
 
 // Exercises replicas and fallback nodes with a range of quorum sizes.
-GRADED_WORLD(SloppyStore, SupportsArbitraryQuorumSizes, 9, 200,
+GRADED_WORLD(SloppyStore, SupportsArbitraryQuorumSizes, /*cases=*/9,
+             /*explored=*/200,
              "No acknowledged put is lost, for any values of N, R and W.")
 {
     const uint32_t n = static_cast<uint32_t>(t.Between(1, 5));
@@ -203,7 +208,7 @@ GRADED_WORLD(SloppyStore, SupportsArbitraryQuorumSizes, 9, 200,
 }
 
 // Catches backoff that grows slowly without a limit, and hints that expire.
-GRADED_WORLD(Handoff, DeliversAtAnyAge, 0, 0,
+GRADED_WORLD(Handoff, DeliversAtAnyAge, /*cases=*/0, /*explored=*/0,
              "An owner gets its hints within 10 rounds of its recovery, even "
              "after thousands of rounds without a reply.")
 {

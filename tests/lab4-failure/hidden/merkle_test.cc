@@ -44,7 +44,7 @@ GRADED_TEST(MerkleKeys, SupportsBinaryData,
     other.ExpectDifference({}, full.model.Describe({}));
 }
 
-GRADED_PROPERTY(MerkleCompare, HandlesFuzzedInput, 150,
+GRADED_PROPERTY(MerkleCompare, HandlesFuzzedInput, /*cases=*/150,
                 "merkle_compare rejects an invalid description, "
                 "and compares any valid description as "
                 "merkle.h specifies.")
@@ -150,7 +150,7 @@ void ExpectDeepHistory(Trial &t)
     }
 }
 
-GRADED_PROPERTY(Merkle, MatchesModelOnRandomOperations, 12,
+GRADED_PROPERTY(Merkle, MatchesModelOnRandomOperations, /*cases=*/12,
                 "A tree stays correct throughout a long sequence of "
                 "insertions and removals.")
 {

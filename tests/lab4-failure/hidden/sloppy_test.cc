@@ -8,7 +8,7 @@ namespace
 
 // ---- Part B ----
 
-GRADED_PROPERTY(SloppyTargets, HandlesLongPreferenceLists, 3,
+GRADED_PROPERTY(SloppyTargets, HandlesLongPreferenceLists, /*cases=*/3,
                 "The targets are the first healthy nodes of the preference "
                 "list, however long the list is.")
 {

@@ -40,7 +40,7 @@ GRADED_TEST(View, HoldsThousandsOfChanges,
 }
 
 GRADED_PROPERTY(
-    ViewEncoding, HandlesFuzzedInput, 200,
+    ViewEncoding, HandlesFuzzedInput, /*cases=*/200,
     "view_decode accepts exactly the encodings that view_encode can produce.")
 {
     ViewModel model;
@@ -52,7 +52,8 @@ GRADED_PROPERTY(
         if (node % 2 == 1)
             (void)model.Leave(/*by=*/2, node);
     }
-    const std::string bytes = MutateEncoding(t, model.Bytes(), 4, 21);
+    const std::string bytes =
+        MutateEncoding(t, model.Bytes(), /*head=*/4, /*each=*/21);
     const std::optional<ViewModel> right = ViewModel::Read(bytes);
     t.ExpectCode(right ? DYN_OK : DYN_ECORRUPT,
                  StudentView::Decode(t, bytes, &view), "view_decode");
