@@ -41,6 +41,7 @@ from handouts.tools import (
     policy,
     reference,
     solutions,
+    tour,
     website,
 )
 from handouts.tools.directives import expand, expand_common_guide, expand_guide, text_of
@@ -142,10 +143,19 @@ def self_study_home() -> str:
     return home_page.render(labs, files, None)
 
 
+@cache
+def tour_page() -> str:
+    with tempfile.TemporaryDirectory() as folder:
+        path = Path(folder, tour.PAGE)
+        page = to_html(tour.page_markdown(), path, self_study_labs()[0])
+        return navigation.with_links(page.read_text("utf-8"), home_page.NAME)
+
+
 def self_study_pages(lab: Lab, handout: Path) -> dict[str, str]:
     """Returns a lab's pages for a self-study folder, which always has all labs."""
     next_lab = navigation.lab_after(lab, self_study_labs())
     pages = {home_page.NAME: self_study_home(), GUIDE: common_guide(True)}
+    pages[tour.PAGE] = tour_page()
     pages |= home_page.examples(self_study_home())
     with tempfile.TemporaryDirectory() as folder:
         answers = Path(folder, f"{lab.id}-answers.html")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from pathlib import Path
+from posixpath import normpath
 
 import pytest
 
@@ -11,7 +12,8 @@ from handouts import build
 from handouts.tests.course_packages import shortcuts
 from handouts.tests.documents import from_html, from_markdown
 from handouts.tests.links import dead_links
-from handouts.tools import directives
+from handouts.tools import directives, package, tour
+from handouts.tools.errors import HandoutError
 from labs.course import questions
 
 pytestmark = pytest.mark.xdist_group("self-study-pages")
@@ -68,6 +70,25 @@ def test_the_pages_link_to_each_other(folder: Path) -> None:
             assert f'href="{target}"' in page
         following = [each.id for each in LABS[number + 1 :]]
         assert re.findall(r'href="(\w+).html" rel="next"', page) == following[:1]
+
+
+def test_the_tour_comes_with_the_reference(folder: Path) -> None:
+    sources = package.reference_sources(LABS[0])
+    names = {*sources, *(name for lab in LABS for name in package.selected(lab))}
+    text = sources["labs/solution/README.md"].decode()
+    assert not CLASS_WORDS.search(text)
+    links = [target for _, target in tour.LINK_DEFINITION.findall(text)]
+    assert links and {normpath(f"labs/solution/{each}") for each in links} <= names
+    for lab in LABS:
+        page = (folder / f"handouts/{lab.id}.html").read_text("utf-8")
+        assert f'href="{tour.link(lab.id)}"' in page
+
+
+def test_a_class_package_with_the_tour_is_refused(folder: Path) -> None:
+    page = (folder / "handouts" / tour.PAGE).read_bytes()
+    for content in ({"a.html": page}, {"a.md": tour.readme().encode()}):
+        with pytest.raises(HandoutError, match="the solution's tour"):
+            package.check_nothing_leaks(LABS[0], content)
 
 
 def test_each_question_and_figure_exercise_has_an_answer(folder: Path) -> None:

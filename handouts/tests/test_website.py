@@ -10,10 +10,11 @@ import pytest
 from handouts import build
 from handouts.tests.course_packages import shortcuts
 from handouts.tests.links import dead_links
-from handouts.tools import sample_run
+from handouts.tools import sample_run, tour
+from handouts.tools.package import check_no_solution_line
 from labs.course import frozen
 from labs.course.lab import lab_of
-from labs.course.syllabus import Syllabus
+from labs.course.syllabus import Syllabus, core
 from tests.support import run
 
 COURSE = """\
@@ -70,6 +71,9 @@ def test_the_site_has_only_the_released_labs(site: Path) -> None:
     home = (site / "index.html").read_text("utf-8")
     assert "30 September 2030" in home and "5 November 2030" in home
     assert (site / "reference/dvv.html").exists()
+    pages = {str(path): path.read_bytes() for path in site.rglob("*.html")}
+    check_no_solution_line(core(lab_of("lab3")), pages)
+    assert not [name for name in pages if tour.PAGE.encode() in pages[name]]
     assert dead_links(site) == []
 
     (site / "lab3.html").unlink()

@@ -77,7 +77,7 @@ from functools import cache
 from pathlib import Path
 from string import ascii_uppercase
 
-from handouts.tools import headers, quotes, reading, side_trips, steps
+from handouts.tools import headers, quotes, reading, side_trips, steps, tour
 from handouts.tools.errors import HandoutError
 from labs.course import puzzles, questions, short_path
 from labs.course.lab import Lab, all_labs, load_lab
@@ -237,7 +237,8 @@ def files(lab: Lab, _: str) -> str:
         return (
             "Once your tests pass, [compare your work](guide.html#compare) with the "
             "reference solution in `labs/solution/`, and with the "
-            f"[model answers]({lab.id}-answers.html)."
+            f"[model answers]({lab.id}-answers.html). The "
+            f"[tour of the store]({tour.link(lab.id)}) shows where this lab fits in."
         )
     text = (
         f"Run `make handin LAB={lab.id}`, and submit the archive that it writes. It "

@@ -1,4 +1,22 @@
-/* router.c: see router.h. */
+/* router.c: adds sloppy quorums (section 4.6) to an unmodified coordinator from
+ * lab 3.
+ *
+ * The coordinator assumes N fixed peers, but lab 4's targets change whenever an
+ * owner is suspected. The router hides this by wrapping each of the
+ * coordinator's handlers. It intercepts env_send, so that a "merge" for a
+ * fallback node is sent as a "hint", and it translates incoming messages back.
+ * It also sets store->owner, which tells versions_store whether to write this
+ * node's own set or a hint.
+ *
+ * The state is one in-memory route per operation (route.h), which lists every
+ * node that has been a target. The route of a successful put outlives its
+ * operation by up to retry_ms, to report the owners that missed the put.
+ *
+ * A target that is added later replies under an alias: the ID of a peer that
+ * has not replied. The invariant is that aliases are one-to-one and never
+ * change, so R and W count distinct nodes. Simply crediting each reply to its
+ * owner would count a node twice if it became the fallback for a second owner
+ * during the operation. */
 #include "router.h"
 
 #include "../env/send_filter.h"
@@ -341,6 +359,7 @@ static bool accept_reply(struct router *router, node_id *from,
         return false;
     /* The protocol sees only the peers that its operation began with. */
     assert(route_contact(route, contact->alias) < route->contacts + route->n);
+    /* Decision point: the coordinator counts this reply as the alias's vote. */
     *from = contact->alias;
     return true;
 }
@@ -354,6 +373,7 @@ static void begin_event(struct router *router, struct env *env)
     router->received = 0;
     router->route = NULL;
     router->store->owner = router->config->self;
+    /* Decision point: env_send is intercepted until router_end_event. */
     env_filter_sends(env, router->is_enabled ? translate_send : check_send,
                      router);
 }

@@ -138,6 +138,8 @@ int versions_store(struct version_store *store, struct env *env,
 {
     if (set.size > STORE_VALUE_MAX)
         return DYN_ERANGE;
+    /* Decision point: if the router has made this node a fallback for the
+     * current event, the set is stored as a hint. */
     if (store->owner != store->self && store->around.hold != NULL)
         return store->around.hold(store->around.of, env, store->owner, key,
                                   set);

@@ -1,6 +1,8 @@
 """Checks the size of the starters and the direction of calls between files."""
 
+import re
 import subprocess
+from dataclasses import replace
 from graphlib import TopologicalSorter
 
 import pytest
@@ -37,6 +39,27 @@ def test_an_omitted_part_is_filled_in():
     before, after = starter_of(lab, "vclock.c").split("/* ---- The truncation part")
     assert "DYN_ETODO" not in before and "DYN_ETODO" in after
     assert {name.split("_")[0] for name in provided_files(lab)} == {"vclock"}
+
+
+@each_lab
+@pytest.mark.parametrize("track", ["core", "full"])
+def test_no_design_comment_is_handed_out(lab, track):
+    """The packages' leak check exempts starters and the library, so check them here."""
+    comments = []
+    for path in ROOT.glob("solution/*.c"):
+        text = path.read_text()
+        if "decision point" in text.lower():
+            comments += text.partition("*/")[0].split("\n *\n")[1:]
+            comments += re.findall(r"(?s)Decision point:.*?\*/", text)
+    lines = [line.strip(" */") for line in "\n".join(comments).splitlines()]
+    lines = [line for line in lines if len(line) >= 40]
+    assert len(lines) > 80
+    without_parts = replace(lab, track=track, parts=())  # gets every solution section
+    given = [path.read_text() for path in ROOT.glob("labs/framework/lib/*.[ch]")]
+    for each in (without_parts, chosen(lab, Syllabus(track))):
+        given += [starter_of(each, name) for name in each.files]
+        given += [data.decode() for data in provided_files(each).values()]
+    assert not [line for line in lines if any(line in text for text in given)]
 
 
 def test_a_solution_with_marks_still_yields_a_starter(tmp_path):
