@@ -263,6 +263,8 @@ def for_print(page: Path) -> str:
     """Expands all collapsed text. Also removes the links to other pages, which would
     become absolute paths on this machine."""
     text = page.read_text(encoding="utf-8").replace("<details", "<details open")
+    # A paragraph that ends with a colon stays on the same page as what it introduces.
+    text = re.sub(r"(?s)<p>(?=(?:(?!</p>).)*:</p>)", '<p class="lead-in">', text)
     text = re.sub(  # WeasyPrint ignores the start attribute
         r'<ol start="(\d+)"',
         lambda start: f'<ol style="counter-reset: list-item {int(start[1]) - 1}"',

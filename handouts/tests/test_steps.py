@@ -129,3 +129,8 @@ def test_a_stale_quote_fails_the_build(argument: str) -> None:
 def test_a_step_needs_tests() -> None:
     with pytest.raises(HandoutError, match="#walk needs"):
         steps.find(LABS[0], "# Tokens {#part-a}\n\n## Step: Walk {#walk}\n")
+
+
+def test_a_table_at_the_start_of_a_section_stays_aligned() -> None:
+    text = quotes.quote(lab_of("lab4"), "gossip.h")
+    assert re.search(r"(?m)^\S+view\S+ +Carries the whole", text)

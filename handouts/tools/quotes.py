@@ -79,7 +79,7 @@ def _split(section: str, text: str) -> Iterator[Passage]:
         if code := block[comment.end() if comment else 0 :].strip():
             yield Passage(section, prose, code)
         else:
-            paragraphs = re.sub(r"^---- .*", "", prose).strip().split("\n\n")
+            paragraphs = re.sub(r"^---- .*", "", prose).strip("\n").split("\n\n")
             yield from (Passage(section, each) for each in paragraphs if each)
 
 
