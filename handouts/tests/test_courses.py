@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from grader.legacy import editions
 from handouts import build
 from handouts.tools import directives, package
 from labs.course import frozen, questions
@@ -44,6 +45,14 @@ def test_the_handout_has_the_parts_of_the_course(name: str, tmp_path: Path) -> N
     text = directives.expand(lab)
     assert not re.findall(r"\b[Pp]arts? [A-Z]\b|PART=[A-Z]|\d\.\d+ p(?:oints)?\b", text)
     assert sum(map(int, re.findall(r"(?m)^# .*\((\d+) points?\)", text))) == 100
+
+
+@pytest.mark.parametrize("edition", [1, 2, 3])
+def test_an_edition_without_the_shop_gets_a_handout(edition: int) -> None:
+    kit = lab_of("lab5")
+    lab = frozen.apply(kit, editions.freeze(kit, parse("full", ""), edition))
+    text = directives.expand(lab)
+    assert "{#part-a}" in text and "{#part-i}" not in text
 
 
 def test_a_rebuilt_handout_shows_the_course_and_its_frozen_lab(tmp_path: Path) -> None:
