@@ -115,6 +115,18 @@ def test_a_passing_part_leads_to_the_first_unfinished_one(
     assert folder.after("selection", "lab1") == commands
 
 
+def test_untested_code_is_not_called_unfinished(folder: Folder) -> None:
+    for lab in ("lab1", "lab2"):
+        folder.write(f"starter/{lab}.c", "int work;")
+    folder.after("selection", "lab1")
+    assert folder.output.startswith("Next: test the tokens part, and finish it if")
+    folder.after("test", "lab1")
+    assert folder.after("figures", "lab1") == ["test-lab2"]
+    assert "continue" not in folder.output
+    folder.after("progress", "lab2", 1)
+    assert "continue with lab2" in folder.output
+
+
 def test_a_comment_counts_as_starting_a_lab(folder: Folder) -> None:
     folder.write("labs/starter/lab2", "#include <a.h>\n")
     folder.write("starter/lab2.c", "/* old */\r\n#include <a.h>\r\n")

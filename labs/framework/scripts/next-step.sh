@@ -85,16 +85,21 @@ suggest() {
     done
 }
 
+# The student may have finished the code since its tests last ran. Only `make progress`
+# has just run all of them.
 suggest_tests() {
     part=$([ "$ended" != shop ] || unfinished_part "$1" '^Shop[.]')
     part=${part:-$(unfinished_part "$1")}
     if ! is_started "$1" "$folder"; then
         suggest "read handouts/$1.html, and start the lab" "test-$1"
-    elif [ "$1" != "$current" ] || [ "$ended" = progress ]; then
+    elif [ "$1" != "$current" ]; then
+        suggest "test $1, and finish it if needed" "test-$1"
+    elif [ "$ended" = progress ]; then
         suggest "continue with $1" "test-$1"
     elif [ -n "$part" ]; then
         case $part in [[:upper:]]*) title="part $part" ;; *) title="the $part part" ;; esac
-        suggest "continue with $title in handouts/$1.html$(unfinished_step "$1" "$part")" "test-$1 PART=$part"
+        suggest "test $title, and finish it if needed: handouts/$1.html$(unfinished_step "$1" "$part")" \
+            "test-$1 PART=$part"
     else
         # Some of the recorded results may be older than the last edit.
         suggest "check that all parts still pass together" "test-$1"
