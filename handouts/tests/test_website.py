@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 import tarfile
 from pathlib import Path
 
@@ -10,7 +11,7 @@ import pytest
 from handouts import build
 from handouts.tests.course_packages import shortcuts
 from handouts.tests.links import dead_links
-from handouts.tools import sample_run, tour
+from handouts.tools import sample_run, sample_scorecard, tour
 from handouts.tools.package import check_no_solution_line
 from labs.course import frozen
 from labs.course.lab import lab_of
@@ -108,3 +109,9 @@ def test_the_sample_run_is_up_to_date(tmp_path: Path) -> None:
     (tmp_path / "site.html").write_text(sample_run.render(), "utf-8")
     run("build/judge/trace-tool", "page", tmp_path / "run.jsonl", tmp_path / "run.html")
     run("cmp", tmp_path / "run.html", tmp_path / "site.html")
+
+
+def test_the_sample_scorecard_renders_without_matplotlib(monkeypatch) -> None:
+    monkeypatch.setitem(sys.modules, "matplotlib", None)
+    page = sample_scorecard.render()
+    assert "misses the goal" in page and page.count("<svg") == 2

@@ -10,7 +10,14 @@ from html import escape
 from pathlib import Path
 from string import Template
 
-from handouts.tools import directives, plain_page, reading, reference, sample_run
+from handouts.tools import (
+    directives,
+    plain_page,
+    reading,
+    reference,
+    sample_run,
+    sample_scorecard,
+)
 from handouts.tools.policy import to_html as policy_html
 from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab, Part
@@ -19,7 +26,6 @@ from labs.course.short_path import side_trips
 NAME = "index.html"
 TEMPLATE = Path(__file__).with_name("home.html")
 FIGURES = Path(__file__).resolve().parents[1] / "figures"
-SCORECARD = FIGURES.parent / "examples/sample-scorecard.html"
 CARD = """\
 <article class="lab" id="{id}">
 <div>
@@ -76,11 +82,8 @@ def short_path_hours(labs: Sequence[Lab]) -> str:
 
 def examples(home: str) -> dict[str, str]:
     """Returns the sample pages that a rendered home page links to, by name."""
-    pages = {
-        sample_run.NAME: sample_run.render(),
-        SCORECARD.name: SCORECARD.read_text("utf-8"),
-    }
-    return {name: text for name, text in pages.items() if f'"{name}"' in home}
+    samples = sample_run, sample_scorecard
+    return {each.NAME: each.render() for each in samples if f'"{each.NAME}"' in home}
 
 
 def card(lab: Lab, files: Collection[str], due: datetime | None) -> str:

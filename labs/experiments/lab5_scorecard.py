@@ -21,9 +21,8 @@ from labs.course.file_url import file_url
 from labs.experiments.lab5_blame import blame
 from labs.experiments.lab5_cost import HEADINGS, compare, cost_rows, explanation
 from labs.experiments.lab5_days import Scorecard, shop_program
-from labs.experiments.lab5_scorecard_plots import percentiles_svg, timeline_svg
-from labs.experiments.page import Cell, table, template_of, verdict, write_page
-from labs.experiments.plots import set_up_matplotlib
+from labs.experiments.lab5_scorecard_plots import draw_plots
+from labs.experiments.page import Cell, render_page, table, template_of, verdict
 from labs.experiments.program import FiguresError
 
 FORMAT = 1
@@ -215,14 +214,17 @@ def viewer(trace: str, trace_tool: Path) -> str:
     return f'<iframe title="Trace viewer" data-page="{escape(result.stdout)}"></iframe>'
 
 
-def slow_request(request: dict[str, Any], card: Scorecard, trace_tool: Path) -> str:
+def slow_request(
+    request: dict[str, Any], card: Scorecard, trace_tool: Path | None
+) -> str:
     waited_ms = request["waited_ms"]
     waited = "no reply" if waited_ms is None else milliseconds(waited_ms)
     if waited_ms is not None and not request["ok"]:
         waited += ", failed"
     span_ms = waited_ms or card["deadline_ms"]
     bars = (call_bar(call, request["due_ms"], span_ms) for call in request["calls"])
-    frame = viewer(request["trace"], trace_tool) if "trace" in request else ""
+    trace = request.get("trace")
+    frame = viewer(trace, trace_tool) if trace and trace_tool else ""
     return (
         f"<details><summary><b>{waited}</b> at {seconds(request['due_ms'])}: "
         f"{escape(request['request'])}<span class=note> – it "
@@ -232,9 +234,12 @@ def slow_request(request: dict[str, Any], card: Scorecard, trace_tool: Path) -> 
 
 
 def page_values(
-    card: Scorecard, previous: Scorecard | None, trace_tool: Path, timeline: str
+    card: Scorecard, previous: Scorecard | None, requests: int, trace_tool: Path | None
 ) -> dict[str, str]:
-    requests = len(card["timeline"]["due_ms"])
+    has_traces = any("trace" in request for request in card["slowest"])
+    trace_note = (
+        "The trace shows the store's work on those calls." if has_traces else ""
+    )
     return dict(
         verdict="meets the goal" if card["meets_goal"] else "misses the goal",
         verdict_class="met" if card["meets_goal"] else "unmet",
@@ -243,18 +248,21 @@ def page_values(
         ),
         store=escape(card["store"]),
         tiles=tiles(card),
-        timeline=timeline,
         advice=advice(card),
-        percentiles=percentiles_svg(card, previous),
         comparison=comparison(card, previous),
         previous=f"The previous run was {describe_run(previous)}."
         if previous and describe_run(previous) != describe_run(card)
         else "",
-        slowest_note="Only simulated runs have traces."
-        if card["real"]
-        else "The trace shows the store's work on those calls.",
+        slowest_note="Only simulated runs have traces." if card["real"] else trace_note,
         slowest="\n".join(slow_request(r, card, trace_tool) for r in card["slowest"]),
     )
+
+
+def render(values: dict[str, str], findings: list[str], costs: list[list[str]]) -> str:
+    """Returns the page. `values` has the results of page_values and draw_plots."""
+    notices = "".join(verdict(escape(text), good=False) for text in findings)
+    values = values | {"findings": notices, "cost": cost_html(costs)}
+    return render_page(template_of("lab5-scorecard"), values)
 
 
 def markdown(card: Scorecard) -> str:
@@ -296,16 +304,15 @@ def main() -> int:
             print("\nReplaying the day on the reference store.", flush=True)
         with ThreadPoolExecutor(1) as pool:  # the replays run while we draw
             pending = program and pool.submit(compare, card, program)
-            set_up_matplotlib()
-            timeline = timeline_svg(card)
-            values = page_values(card, previous, options.trace_tool, timeline)
+            requests = len(card["timeline"]["due_ms"])
+            values = draw_plots(card, previous)
+            values |= page_values(card, previous, requests, options.trace_tool)
             costs = pending.result() if pending else None
         found = blame(card, program, options.reference), explanation(card, costs)
         findings = [text for text in found if text]
-        values["findings"] = "".join(verdict(escape(f), good=False) for f in findings)
-        values["cost"] = cost_html(cost_rows(card, costs, previous))
-        write_page(template_of("lab5-scorecard"), page, values)
-        page.with_suffix(".svg").write_text(timeline, "utf-8")
+        rows = cost_rows(card, costs, previous)
+        page.write_text(render(values, findings, rows), "utf-8")
+        page.with_suffix(".svg").write_text(values["timeline"], "utf-8")
         page.with_suffix(".md").write_text(markdown(card), "utf-8")
         print(summary(card, cost_rows(card, costs), findings))
         print(f"\nScorecard: {file_url(page)}", flush=True)

@@ -15,6 +15,7 @@ from labs.experiments.plots import (
     Figure,
     embedded,
     set_up_axis,
+    set_up_matplotlib,
     svg_of,
 )
 
@@ -224,3 +225,12 @@ def percentiles_svg(card: Scorecard, previous: Scorecard | None) -> str:
     set_up_axis(axes, "x", "percentile", (0, 4.05))
     axes.legend(loc="lower right", ncol=3)
     return embedded(svg_of(figure), "percentiles", "Latency by percentile")
+
+
+def draw_plots(card: Scorecard, previous: Scorecard | None) -> dict[str, str]:
+    """Returns the plots, keyed by their placeholders in the page's template."""
+    set_up_matplotlib()
+    return {
+        "timeline": timeline_svg(card),
+        "percentiles": percentiles_svg(card, previous),
+    }

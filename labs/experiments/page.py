@@ -54,11 +54,15 @@ def with_section_skipped(template: str, name: str) -> str:
     return template.replace(section, f"{heading}</h2>\n{notice}\n\n")
 
 
-def write_page(template: str, path: Path, values: Mapping[str, object]) -> Path:
-    """Fills in the template, writes the complete page to `path` and returns `path`."""
+def render_page(template: str, values: Mapping[str, object]) -> str:
+    """Fills in the template, and returns the complete page."""
     head, h1, rest = Template(template).substitute(values).partition("<h1>")
     skeleton = Template((HERE / "page.html").read_text("utf-8"))
-    path.write_text(skeleton.substitute(head=head, main=h1 + rest), "utf-8")
+    return skeleton.substitute(head=head, main=h1 + rest)
+
+
+def write_page(template: str, path: Path, values: Mapping[str, object]) -> Path:
+    path.write_text(render_page(template, values), "utf-8")
     return path
 
 

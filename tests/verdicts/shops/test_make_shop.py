@@ -11,6 +11,7 @@ import time
 
 import pytest
 
+from handouts.tools import sample_scorecard
 from labs.course.lab import ROOT
 from labs.course.merged_source import whole
 from tests import support
@@ -103,6 +104,12 @@ def test_the_page_is_self_contained_and_compares_two_runs(starter, reference, tm
     assert page.count("<iframe") == 10
     text = html.unescape(page)
     assert not re.search(r"<(script|img|link)[^>]* (src|href)=.(?!data:)", text)
+
+
+def test_a_saved_sample_renders_as_the_real_page(starter, tmp_path):
+    run(starter, tmp_path, "--traces=0")
+    sample_scorecard.save(card_in(tmp_path), tmp_path)
+    assert sample_scorecard.render(tmp_path) == draw(tmp_path)
 
 
 def test_a_damaged_previous_run_is_ignored(reference, tmp_path):
