@@ -17,8 +17,10 @@ from labs.course.lab import lab_of
 from labs.course.starter import starter_of
 from labs.course.syllabus import chosen, parse
 from labs.experiments import lab5_measure
+from labs.experiments.lab5_measure_cluster import running
 from labs.experiments.lab5_measure_page import P99, overload_warning
-from tests.support import ROOT, wait_until
+from labs.experiments.program import FiguresError
+from tests.support import ROOT, TIMEOUT_S, wait_until
 
 pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
 LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided
@@ -151,6 +153,40 @@ def test_all_experiments_are_drawn(package):
     results = results_of(package)
     assert results["open"]["latency"]["count"] == results["open"]["requests"]
     assert results["hedging"]["quorum_stale"] == 0
+
+
+@pytest.mark.parametrize("capacity, rates", [(300, [1000, 250]), (0, [1000, 250, 100])])
+def test_an_overloaded_store_is_measured_at_a_lower_rate(monkeypatch, capacity, rates):
+    tried = []
+
+    def measure_at(rate, *_):
+        tried.append(rate)
+        if rate > capacity:
+            raise lab5_measure.Overloaded("The store timed out.")
+        return {"rate": rate}
+
+    monkeypatch.setattr(lab5_measure, "choose_rate", lambda _: 1000)
+    monkeypatch.setattr(lab5_measure, "measure_at", measure_at)
+    if capacity:
+        assert lab5_measure.measure(None, {}) == {"rate": rates[-1]}
+    else:
+        with pytest.raises(FiguresError, match="Close other programs"):
+            lab5_measure.measure(None, {})
+    assert tried == rates
+
+
+def test_a_timeout_in_a_real_cluster_counts_as_overload(package, monkeypatch):
+    program = Path("build/hosts/starter/lab5-measure")
+    assert make(package, program)[0] == 0
+    launcher = [f"{ROOT}/build/judge/dynamo-cluster", "--lab=labs/lab5-tail/lab.toml"]
+    launcher += ["--host=lab4=build/hosts/solution/lab4/host"]
+    monkeypatch.chdir(ROOT)
+    with pytest.raises(lab5_measure.Overloaded, match="UNAVAILABLE"):
+        with running(launcher) as cluster, cluster.paused(1), cluster.paused(2):
+            with lab5_measure.Run(
+                package.home / program, "closed", *cluster.ports
+            ) as run:
+                run.result(TIMEOUT_S)
 
 
 @thorough

@@ -31,7 +31,7 @@ RATE_MIN, RATE_MAX = 100, 1000  # requests per second
 UTILIZATION = 0.3  # target load, as a fraction of one closed-loop client's throughput
 DEFAULT_SECONDS = 50
 OVERTIME_S = 20  # an experiment that overruns this long is considered hung
-STORE_FAILED = 3  # exit status of the program when the store fails; see measure.h
+STORE_FAILED, STORE_OVERLOADED = 3, 4  # exit statuses of the program; see measure.h
 Result = dict[str, Any]
 
 
@@ -66,6 +66,10 @@ EXPERIMENTS = [
 
 class Failed(Exception):
     """An experiment cannot run because of a problem in the lab's code."""
+
+
+class Overloaded(FiguresError):
+    """The store's requests timed out, or too many were in flight."""
 
 
 class Run:
@@ -113,6 +117,8 @@ class Run:
         lines = self.errors.read().decode(errors="replace").splitlines() or [""]
         if status == STORE_FAILED:
             raise FiguresError(lines[-1].rstrip("."))
+        if status == STORE_OVERLOADED:
+            raise Overloaded(lines[-1].rstrip("."))
         if status < 0 or not lines[-1].endswith("."):
             raise Failed(f"The lab's code crashed; {hint}.")
         raise Failed(lines[-1])
@@ -171,25 +177,24 @@ def find_stubs(program: Path) -> dict[str, str]:
     return skipped
 
 
-def choose_rate(options: argparse.Namespace, cluster: Cluster) -> int:
+def choose_rate(options: argparse.Namespace) -> int:
     """Derives the request rate from a calibration run of a few hundred requests."""
-    with Run(options.program, "fill", *cluster.ports) as run:
-        result = run.result(OVERTIME_S)
+    with running(options.launcher) as cluster:
+        with Run(options.program, "fill", *cluster.ports) as run:
+            result = run.result(OVERTIME_S)
     capacity = 1e6 * result["sent"] / result["us"]
     return int(min(max(UTILIZATION * capacity, RATE_MIN), RATE_MAX)) // 10 * 10
 
 
-def measure(options: argparse.Namespace, skipped: dict[str, str]) -> Result:
-    """Runs each experiment on a fresh cluster, and adds any that fail to `skipped`."""
-    results: Result = {"store": options.store, "ramdisk": ramdisk()}
+def measure_at(rate: int, options: argparse.Namespace, stubs: dict[str, str]) -> Result:
+    """Runs each experiment on a fresh cluster, and skips any that fail."""
+    results: Result = {"store": options.store, "ramdisk": ramdisk(), "rate": rate}
+    skipped = dict(stubs)
     for experiment in EXPERIMENTS:
         name, seconds = experiment.name, max(1, experiment.share * options.seconds)
         try:
             if name not in skipped:
                 with running(options.launcher, experiment.lag_ms) as cluster:
-                    if "rate" not in results:  # measured once, without the proxy
-                        results["rate"] = choose_rate(options, cluster)
-                    rate = results["rate"]
                     results[name] = perform(
                         experiment, options.program, cluster, rate, seconds
                     )
@@ -200,6 +205,23 @@ def measure(options: argparse.Namespace, skipped: dict[str, str]) -> Result:
     if len(skipped) == len(EXPERIMENTS):
         raise Failed("all experiments failed")
     return results | {"skipped": skipped}
+
+
+def measure(options: argparse.Namespace, stubs: dict[str, str]) -> Result:
+    """Runs all experiments at the same rate, and lowers it if the store is overloaded.
+    That happens when other programs take CPU time after the calibration."""
+    rate = choose_rate(options)
+    while True:
+        try:
+            return measure_at(rate, options, stubs)
+        except Overloaded as error:
+            if rate == RATE_MIN:
+                raise FiguresError(
+                    f"{error}\nThe load was only {rate} requests per second. Close "
+                    "other programs, and check that the store passes its lab's tests"
+                ) from None
+        rate = max(rate // 4, RATE_MIN)
+        end_progress("overloaded", f"starting over at {rate} requests per second")
 
 
 def parse() -> argparse.Namespace:

@@ -141,4 +141,4 @@ def running(command: list[str], lag_ms: int = 0) -> Iterator[Cluster]:
             yield cluster
         except FiguresError as error:
             time.sleep(0.3)  # the launcher checks its nodes every 100 ms
-            raise FiguresError(f"{error}.\n{cluster.messages()}".rstrip()) from None
+            raise type(error)(f"{error}.\n{cluster.messages()}".rstrip()) from None

@@ -20,7 +20,7 @@
 enum { US_PER_S = 1000000, MEASURE_NODES_MAX = 9 };
 
 /* Exit statuses. */
-enum { EXIT_LAB_CODE = 1, EXIT_USAGE = 2, EXIT_STORE = 3 };
+enum { EXIT_LAB_CODE = 1, EXIT_USAGE = 2, EXIT_STORE = 3, EXIT_OVERLOAD = 4 };
 
 struct measure_options {
     uint16_t ports[MEASURE_NODES_MAX]; /* the nodes' Redis ports on 127.0.0.1 */

@@ -23,6 +23,8 @@ enum {
 static const char marker[] = "sequence=";
 enum { MARKER_SIZE = sizeof marker - 1 };
 
+static const char timeout_reply[] = "-UNAVAILABLE";
+
 struct connection {
     uint64_t ids[PIPELINE_MAX]; /* a ring buffer of the requests in flight */
     size_t first, count;
@@ -115,7 +117,8 @@ void measure_send(struct measure_network *network, size_t target,
                        request.key);
 
     if (to->count == PIPELINE_MAX)
-        store_failed("cannot keep up with the requests");
+        measure_fail(EXIT_OVERLOAD, "The store",
+                     "cannot keep up with the requests");
     if (send(network->sockets[index].fd, line, (size_t)size, MSG_NOSIGNAL) !=
         size)
         store_failed("closed a connection");
@@ -173,8 +176,12 @@ static bool take_reply(struct measure_network *network, size_t index,
     if (size == 0)
         return false;
     if (from->input[0] == '-') {
+        const bool timed_out =
+            strncmp(from->input, timeout_reply, sizeof timeout_reply - 1) == 0;
+
         from->input[strcspn(from->input, "\r\n")] = '\0';
-        measure_fail(EXIT_STORE, "The store replied", from->input + 1);
+        measure_fail(timed_out ? EXIT_OVERLOAD : EXIT_STORE,
+                     "The store replied", from->input + 1);
     }
     network->active_us = measure_now_us();
     *reply = (struct measure_reply){
