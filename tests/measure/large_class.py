@@ -16,7 +16,6 @@ import io
 import json
 import os
 import random
-import subprocess
 import sys
 import tempfile
 import zipfile
@@ -31,10 +30,12 @@ from grader.results.result import Build, Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Verdict
 from grader.results.seeds import Seeds, blank_result, submission_seed
 from grader.results.version import grader_version, lab_version
-from labs.course.lab import Lab, all_labs
+from labs.course import frozen
+from labs.course.lab import Lab, all_labs, lab_of
 from labs.course.merged_source import whole
+from labs.course.syllabus import Syllabus, chosen
 from tests.measure.bench import summarize
-from tests.support import ROOT
+from tests.support import run
 
 RUNS = 3
 SEEDS = Seeds("0x1", "benchmark")
@@ -75,6 +76,7 @@ def result(lab: Lab, student: Student, rng: random.Random) -> Result:
         seed="",
         max=lab.points,
         level="full",
+        edition=lab.edition,
         build=Build(BuildStatus.OK, ms=800),
         spent_ms=rng.randrange(10000, 20000),
     )
@@ -122,13 +124,19 @@ def roster(people: list[Student], labs: list[Lab]) -> str:
     return text.getvalue()
 
 
+def create_results_folder(out: Path, lab: Lab) -> Path:
+    """Without frozen points, the grader would assume a class of the first edition."""
+    (out / "results").mkdir(parents=True)
+    (out / frozen.NAME).write_text(frozen.to_toml(frozen.freeze(lab_of(lab.id), Syllabus())))
+    return out / "results"
+
+
 def write_results(out: Path, number: int, labs: list[Lab]) -> None:
     people, rng = students(number), random.Random(1)
     out.mkdir(parents=True, exist_ok=True)
     (out / "canvas.csv").write_text(roster(people, labs))
     for lab in labs:
-        folder = out / lab.id / "results"
-        folder.mkdir(parents=True)
+        folder = create_results_folder(out / lab.id, lab)
         for student in people:
             data = json.dumps(result(lab, student, rng).json(), indent=1)
             (folder / f"{student.file}.json").write_text(data + "\n")
@@ -138,6 +146,7 @@ def full_score(lab: Lab, student: Student, data: dict[str, bytes]) -> Result:
     """Returns a full-score result for the submitted files in `data`."""
     submission = Submission(data)
     graded = blank_result(lab, student, submission.hash, version_of(lab), SEEDS)
+    graded.edition = lab.edition
     for test in lab.tests:
         fields = (test.name, test.part, test.suite, test.points, test.points)
         graded.tests.append(TestResult(*fields, Verdict.PASSED))
@@ -151,8 +160,7 @@ def export(out: Path, number: int, lab: Lab) -> Path:
     Returns the path of the zip file.
     """
     path = out / "assignment_1_export.zip"
-    folder = out / "results"
-    folder.mkdir(parents=True)
+    folder = create_results_folder(out, lab)
     metadata = []
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as file:
         for i, student in enumerate(students(number)):
@@ -187,8 +195,10 @@ def timed(out: Path, *args: str) -> tuple[float, float]:
     command = [sys.executable, "-m", "grader", *args, "--out", str(out)]
     os.sync()  # otherwise the command would wait for earlier writes to reach the disk
     start = os.times()
-    subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.DEVNULL)
+    output = run(*command)
     end = os.times()
+    if "out of date" in output:  # `grade` would then regrade every submission
+        sys.exit(f"{output}Update the generated results to match the grader's format.")
     cpu_s = end.children_user - start.children_user
     cpu_s += end.children_system - start.children_system
     return end.elapsed - start.elapsed, cpu_s
@@ -204,7 +214,7 @@ def main() -> None:
     parser.add_argument("--students", type=int, default=5000)
     parser.add_argument("--out", type=Path, help="output directory for the results")
     options = parser.parse_args()
-    labs = all_labs()
+    labs = [chosen(lab, Syllabus()) for lab in all_labs()]
     with tempfile.TemporaryDirectory() as temporary:
         out = options.out or Path(temporary)
         if not (out / "canvas.csv").exists():
