@@ -1,4 +1,4 @@
-/* route.c: see route.h. */
+/* route.c: tracks one operation's targets and their aliases. */
 #include "route.h"
 
 #include <assert.h>

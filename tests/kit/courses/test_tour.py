@@ -115,7 +115,7 @@ def check(tour: str, phases: list[list[Call]]) -> None:
             assert any(file in files_in(each) for each in FOLDERS), f"no file {file}"
             used = "no"
             if file in ran:
-                used = "only polled" if all(map(POLL.search, ran[file])) else "yes"
+                used = "called, but idle" if all(map(POLL.search, ran[file])) else "yes"
             assert claim == used, f"{file} should say '{used}': {ran.get(file)}"
             assert used == "no" or file not in files_in("solution"), f"explain {file}"
             named.add(file)
