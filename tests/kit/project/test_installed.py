@@ -53,6 +53,7 @@ def copy_build_outputs(copy: Path) -> None:
     """Copies this checkout's build outputs to a user's cache to avoid a rebuild."""
     build = ROOT / "build"
     judges = [build / "judge/lab1-public", build / "judge/lab1-hidden"]
+    judges += build.glob("judge/units/*.o")  # some are direct prerequisites of grading
     for path in [build / "kit", build / "confine", *judges, *build.glob("deps-*")]:
         target = copy / path.relative_to(ROOT)
         target.parent.mkdir(parents=True, exist_ok=True)
