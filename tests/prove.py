@@ -25,7 +25,7 @@ import xml.etree.ElementTree as ElementTree
 from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 from types import FrameType
 
@@ -37,10 +37,9 @@ THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
 # The graded tests use a fixed seed, so that `make test` is repeatable. To try other
 # seeds, run `make test SEED=0x2` or `make repeat-lab1`.
 SEED = os.environ.get("SEED") or "0x1"
-MORE = (
-    "mutants,mechanical,courses,alternatives,optimised,shops,traces,figures,grader,"
-    "handouts,journeys,step,lint,soak"
-)
+# The steps of `make test-more`, with the longest first.
+MORE = """mutants mechanical grader handouts alternatives journeys shops optimised chaos
+    courses soak lint traces puzzles step figures""".split()
 # Maps former step names, which are still accepted, to the current names.
 FORMER_NAMES = {
     "cluster": "runtime",
@@ -245,17 +244,17 @@ def steps(jobs: int) -> list[Step]:
         pytest("journeys", "tests/kit/journeys", jobs),
         pytest("project", "tests/kit/project", 1),
         # Some attacks hang until they time out, so this step needs a second worker.
-        pytest("grader-system", system, max(2, jobs), cores=0 if THOROUGH else jobs),
+        pytest("grader-system", system, max(2, jobs), cores=jobs),
         pytest("traces", "tests/kit/conformance", jobs),
         pytest("mutants", "tests/verdicts/mutants", jobs),
         Step("lint", ["sh", "tests/kit/project/lint.sh", "check"], by_status),
         pytest("handouts", "handouts/tests", jobs),
+        pytest("shops", "tests/verdicts/shops", jobs),
         pytest("alternatives", "tests/verdicts/alternatives", jobs),
         pytest("courses", "tests/kit/courses", jobs),
         pytest("trace", "tests/kit/trace", jobs),
         pytest("puzzles", "tests/verdicts/puzzles", jobs),
         pytest("step", "tests/kit/step", jobs),
-        pytest("shops", "tests/verdicts/shops", jobs),
         pytest("optimised", "tests/verdicts/optimised", jobs),
         mechanical(jobs),
         *map(figures, filter(lambda lab: lab.has_figures, LABS)),
@@ -359,6 +358,18 @@ def named(all_steps: list[Step], names: str) -> list[Step]:
     return [step for step in all_steps if wanted & aliases[step.name]]
 
 
+def slow_steps(all_steps: list[Step]) -> list[Step]:
+    """Returns the steps of `make test-more`, without the test files that would run
+    exactly as in `make test-all`."""
+    return [
+        replace(step, command=[*step.command, "-p", "tests.thorough_only"])
+        if "pytest" in step.command
+        else step
+        for name in MORE
+        for step in named(all_steps, name)
+    ]
+
+
 def main() -> int:
     """Runs the selected steps. Returns 0 if nothing failed."""
     parser = argparse.ArgumentParser(description="Run the kit's tests and checks.")
@@ -368,18 +379,19 @@ def main() -> int:
     options = parser.parse_args()
     # Each worker sets up its own fixtures, so a full run is faster with two steps at a
     # time, each using half of the cores.
-    all_steps = steps(options.jobs if options.steps else max(1, options.jobs // 2))
+    is_full_run = options.steps in (None, "more")
+    all_steps = steps(max(1, options.jobs // 2) if is_full_run else options.jobs)
     try:
-        if options.steps:
-            chosen = named(
-                all_steps, MORE if options.steps == "more" else options.steps
-            )
+        if options.steps == "more":
+            chosen = slow_steps(all_steps)
+        elif options.steps:
+            chosen = named(all_steps, options.steps)
         else:
             chosen = [step for step in all_steps if not step.on_request]
         skipped = named(all_steps, options.skip) if options.skip else []
     except ValueError as error:
         parser.error(str(error))
-    chosen = [step for step in chosen if step not in skipped]
+    chosen = [step for step in chosen if step.name not in {s.name for s in skipped}]
     LOGS.mkdir(parents=True, exist_ok=True)
     counts = run_all(chosen, max(1, options.jobs))
     passed, failed = (sum(each) for each in zip(*counts))

@@ -11,7 +11,7 @@ from tests.support import ROOT, git, run
 _CACHING_COMPILER = """#!/bin/sh
 for output; do :; done
 case "$*" in
-*' -c - -o build/judge/'*) cat >/dev/null && exec cp {root}/"$output" "$output" ;;
+*'.unit -o build/judge/'*) exec cp {root}/"$output" "$output" ;;
 *' -x c++-header '*) exec touch "$output" ;;
 esac
 exec {compiler} "$@"
@@ -38,8 +38,8 @@ def add_compiled_objects(clone: Path) -> None:
     for pattern in ("judge/**/*.d", "kit/obj/**/*.d", "cross/*/judge/**/*.d"):
         for inputs in (ROOT / "build").glob(pattern):
             if inputs.with_suffix(".o").exists():
-                _copy(inputs, clone)
-                _copy(inputs.with_suffix(".o"), clone)
+                for path in inputs.parent.glob(f"{inputs.stem}.*"):
+                    _copy(path, clone)
     for pattern in ("*/tools", "*/bin/*", "*/root/**/*.[ah]"):
         for path in (ROOT / "build/cross").glob(pattern):
             _copy(path, clone)

@@ -1,4 +1,4 @@
-"""Tests that tests/prove.py reports skipped tests and leaves no processes behind."""
+"""Tests that tests/prove.py selects its steps, reports skips and cleans up."""
 
 from __future__ import annotations
 
@@ -10,9 +10,11 @@ import time
 from pathlib import Path
 
 import pytest
+import yaml
 
+from tests import prove
 from tests.kit.judge.bad_ring import processes_of
-from tests.support import PYTHON, ROOT
+from tests.support import PYTHON, ROOT, run
 
 # Runs a step that waits for its own child process. The child signals through a FIFO
 # that it has started.
@@ -105,3 +107,18 @@ def test_a_skipped_gtest_is_listed_and_does_not_pass(tmp_path: Path) -> None:
         "1 skipped: needs a feature",
         "1 passed, 0 failed",
     ]
+
+
+def test_the_github_jobs_run_every_step_once() -> None:
+    workflow = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())
+    jobs = workflow["jobs"]["test"]["strategy"]["matrix"]["steps"]
+    steps = prove.steps(1)
+    in_jobs = [step.name for names in jobs for step in prove.named(steps, names)]
+    assert sorted(in_jobs) == sorted(step.name for step in steps if not step.on_request)
+
+
+def test_the_slow_checks_omit_files_without_a_thorough_mode(tmp_path: Path) -> None:
+    (tmp_path / "test_same.py").write_text("def test_same(): assert False")
+    (tmp_path / "test_more.py").write_text("def test_more(): 'THOROUGH'")
+    output = run(PYTHON, "-m", "pytest", "-p", "tests.thorough_only", tmp_path)
+    assert "1 passed" in output

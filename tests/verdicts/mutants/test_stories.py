@@ -1,7 +1,7 @@
 """Checks the stories of the harmful mutants against their traces.
 
 The checks read each step's sentences, and look for events that support them. They share
-no code with the judge. `make test-more` checks all harmful mutants.
+no code with the judge. With THOROUGH=1, all harmful mutants are checked.
 """
 
 from __future__ import annotations
