@@ -1,6 +1,6 @@
-// ageing.h: helpers for tests that run a node for thousands of rounds before
-// they require progress. Such tests catch backoff that grows slowly without a
-// limit, and counters that overflow.
+// ageing.h: helpers for tests that run a node for thousands of rounds and then
+// check that it still makes progress. These tests catch counter overflows and
+// slow, unbounded growth of the retry backoff.
 #pragma once
 
 #include "simulator/sibling_workloads.h"
@@ -16,7 +16,7 @@ namespace judge
 inline void RunAged(Trial &t, const std::string &history,
                     const std::function<void()> &body)
 {
-    // Other tests check safety, and monitors are slow.
+    // Disable the monitors for speed. Other tests cover safety.
     t.SetMonitored(false);
     try {
         body();
@@ -30,8 +30,9 @@ inline void RunAged(Trial &t, const std::string &history,
     }
 }
 
-// Drops the first messages of a get and of a put at `node`, and checks the
-// liveness budget that labs 2 and 3 share. `down` stays unreachable.
+// Runs a get and a put on `node`, drops their initial messages, and checks that
+// both finish within the liveness budget for labs 2 and 3. Node `down` is
+// unreachable throughout.
 inline void ExpectRetriedInTime(World *world, const Setup &setup, uint32_t node,
                                 uint32_t down)
 {
@@ -54,8 +55,8 @@ inline void ExpectRetriedInTime(World *world, const Setup &setup, uint32_t node,
     }
 }
 
-// Ages a coordinator of lab 2 or 3 in several ways, and checks the liveness
-// budget after each of them.
+// Checks that a lab 2 or lab 3 coordinator still meets the liveness budget
+// after long periods of idleness, steady load and repeated timeouts.
 inline void ExpectLivenessAtAnyAge(Trial &t, const std::string &program)
 {
     Setup setup = StoreOf(program, /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);

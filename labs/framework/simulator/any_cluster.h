@@ -95,7 +95,8 @@ inline void ExpectLivenessInAnyCluster(Trial &t, const std::string &program)
         ExpectLivenessBudget(t, cluster(n++, retry_ms), 0, 2 * retry_ms);
         ExpectLivenessBudget(t, cluster(n++, retry_ms), 2, 1);
     }
-    // Backoff that is capped only after a shift overflows in this outage.
+    // This outage is long enough to cause an overflow in backoff code that
+    // shifts first and applies the cap afterwards.
     if (TheLab().edition >= 6)
         ExpectLivenessBudget(t, cluster(/*n=*/2, /*retry_ms=*/5), 600 * 5, 1);
 }

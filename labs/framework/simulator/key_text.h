@@ -1,4 +1,4 @@
-// key_text.h: names a client's key in the text of a violation.
+// key_text.h: formats client keys for violation messages.
 #pragma once
 
 #include "simulator/trace_log.h"

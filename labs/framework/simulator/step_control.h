@@ -64,8 +64,8 @@ class StepControl
 
     // Adds a violation to the trace, without ending the run.
     void Mark(const ViolationEvent &violation);
-    // Like World::Expect, for a finding that `node` has not been repaired. Adds
-    // the node's latest wipe or outage to the text.
+    // Like World::Expect, but for checking that `node` has been repaired. The
+    // failure message also mentions the node's most recent wipe or outage.
     void ExpectRepaired(Finding finding, node_id node);
 
   private:

@@ -1,9 +1,9 @@
 // world_crash_demo.cc: ends a failing run with the crash that exposes its bug
 // (see CrashDemo in monitors/monitor.h).
 //
-// No message is forged: a client or the network provides the input, and the
-// student's code runs on every node. Time stands still, and no random choices
-// are made.
+// No messages are forged: all input comes from a client or the network, and
+// every node runs the student's code. The simulated clock does not advance, and
+// no random choices are made.
 #include "simulator/world_state.h"
 #include "trace/event_text.h"
 #include "trace/format.h"
@@ -76,7 +76,7 @@ void World::State::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
     setup.on_finish = nullptr;
     if (recorder)
         recorder->BeginDemo();
-    // This distinguishes a write that comes too late from one that is missing.
+    // Log the pending write, so the student can see it was late, not missing.
     if (current == node && !unapplied_puts.empty())
         Log("note", node)
             .Whole("text",
@@ -97,7 +97,7 @@ void World::State::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
                 Deliver({now, 0, EventKind::Deliver, in_flight.at(number).to,
                          number, 0});
     } catch (const Violation &) {
-        // A second bug must not replace the one that decided the verdict.
+        // Ignore further violations so that the original one is reported.
     }
     demonstrating = false;
     setup = original;
@@ -112,7 +112,8 @@ void World::State::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
     if (demo.input == CrashDemo::Duplicate) {
         const uint64_t number = next_message++;
 
-        // A scenario cannot duplicate a message that has been delivered.
+        // Scenario scripts cannot duplicate an already delivered message, so
+        // record a timer firing on the sender instead.
         RecordNodeStep(StepRecorder::Kind::Handler, "fire", demo.peer - 1);
         Log("copy").Number("m", number).Number("of", demo.original);
         PutInFlight(demo.peer - 1, node, demo.bytes, number, now, 0);

@@ -144,8 +144,8 @@ struct World::State final : MonitoredCluster {
         // The undo log of the unsynced writes, oldest first.
         std::vector<Undo> undo;
         bool unsynced = false;
-        // The event numbers of the node's latest wipe, its latest crash, and
-        // the latest cut of one of its incoming links.
+        // Event numbers of the most recent wipe, crash and inbound link
+        // failure.
         std::optional<uint64_t> wiped_at, crashed_at, cut_at;
         bool paused = false;
         std::vector<Event> parked; // events queued during a pause
@@ -350,8 +350,8 @@ struct World::State final : MonitoredCluster {
     // ---- Crash demonstrations (CrashDemo in monitors/monitor.h) ----
 
     bool demonstrating = false;
-    // The store keys of the current handler's writes that have not been applied
-    // yet, last one first. Maintained only in a traced run.
+    // Keys of the current handler's pending writes, in reverse order.
+    // Maintained only when tracing is enabled.
     std::vector<std::string> unapplied_puts;
     // Updates `broken` with the result. The run cannot continue afterwards.
     void Demonstrate(const CrashDemo &demo, BrokenRule *broken);
@@ -406,7 +406,7 @@ struct World::State final : MonitoredCluster {
     [[noreturn]] void Fail(const std::string &expected, const std::string &seen,
                            const std::vector<int> &ops = {});
 
-    // Implements World::Expect. `node` is the node that the finding is about.
+    // Implements World::Expect. `node` is the affected node, if any.
     void Expect(const Finding &finding, std::optional<uint32_t> node);
 
     void Mark(const std::string &rule, const std::string &text,

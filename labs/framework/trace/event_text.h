@@ -55,7 +55,7 @@ std::string DescribeKey(const std::string &key);
 // a version and a value. Other values are quoted.
 std::string DescribeStoredValue(const TraceRun &run, const std::string &value);
 
-// The meaning of a key in a node's local store.
+// A parsed key from a node's local store.
 struct StoreKey {
     std::string name; // such as "the hint for n5 (key x)"
     enum Kind {
@@ -70,7 +70,8 @@ struct StoreKey {
 };
 
 // `key` is escaped as in the trace. `handled` is the client key that the node
-// was handling, which identifies data that a program stores in its own layout.
+// was processing. To support custom key layouts, an unrecognised store key that
+// ends with `handled` is assumed to hold that key's data.
 StoreKey ParseStoreKey(const std::string &key,
                        const std::optional<std::string> &handled = {});
 std::string DescribeStoreKey(const std::string &key);

@@ -16,8 +16,8 @@ constexpr char kNotSent[] = "not sent: ";
 // The prefix of a note that records an administrator's request.
 constexpr char kAdminCommand[] = "administrator command: ";
 
-// The prefixes of the notes in which a test of one node records a client's
-// request and the node's reply.
+// Prefixes of the notes that record client requests and replies in single-node
+// tests.
 constexpr char kClientRequest[] = "client request: ";
 constexpr char kClientReply[] = "replies with ";
 

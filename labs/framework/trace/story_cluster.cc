@@ -250,7 +250,8 @@ class ClusterNarrator
                reported_.insert("lost " + MessageId(index)).second;
     }
 
-    // Adds a fault or a change to the last group, unless that is full.
+    // Appends a fault or replica change to the last group. Starts a new group
+    // if the last one is full or of a different kind.
     void Append(EventGroup::Kind kind, size_t index)
     {
         constexpr size_t kMaxEvents = 4;

@@ -9,7 +9,7 @@ namespace judge
 namespace
 {
 
-// Describes a node's fault or recovery, starting with a singular verb.
+// Returns a verb phrase for a node fault or recovery, such as "crashes".
 std::string FaultPredicate(const TraceEvent &event)
 {
     if (event.kind == "crash" && *event.lost > 0)
@@ -36,8 +36,8 @@ std::string FaultPredicate(const TraceEvent &event)
     return *event.text;
 }
 
-// Describes cut or join events. Each clause covers the senders that have the
-// same set of receivers.
+// Describes links being cut or restored. Senders with the same set of receivers
+// are grouped into one clause.
 std::string LinksClause(const Trace &trace, const std::vector<size_t> &events)
 {
     std::map<uint64_t, std::set<uint64_t>> receivers;
@@ -62,7 +62,7 @@ std::string LinksClause(const Trace &trace, const std::vector<size_t> &events)
     return ListPhrase(links);
 }
 
-// Returns the nodes that handled or were sent anything relevant to the story.
+// Returns the nodes involved in the story, including message recipients.
 std::set<uint64_t> NodesInvolved(const StoryScope &scope)
 {
     std::set<uint64_t> nodes;

@@ -45,7 +45,7 @@ bool IsSuperseded(const Trace &trace, size_t request, size_t end)
     return false;
 }
 
-// Explains why a node should treat a received message with suspicion.
+// Returns an annotation for an unusual delivery, such as " (a duplicate)".
 std::string DeliveryRemark(const StoryScope &scope, size_t recv)
 {
     const EventLink &link = scope.links.events[recv];
@@ -65,7 +65,7 @@ std::string DeliveryRemark(const StoryScope &scope, size_t recv)
         return " (a reply to an older request)";
     if (link.relation.rfind("duplicate", 0) == 0)
         return " (a duplicate)";
-    // BuildStory replaces the request's event number with its step.
+    // BuildStory later converts the request's event number to a step number.
     if (link.relation.rfind("reply to", 0) == 0)
         return " (the " + link.relation + ")";
     if (link.relation == "retransmission")
@@ -73,7 +73,7 @@ std::string DeliveryRemark(const StoryScope &scope, size_t recv)
     return "";
 }
 
-// Returns a clause about the event that started a handler.
+// Describes the event that triggered a handler.
 std::string TriggerClause(const StoryScope &scope, size_t handler)
 {
     const TraceEvent &event = scope.trace.events[handler];
@@ -105,8 +105,8 @@ bool IsRelevantWrite(const StoryScope &scope, size_t index)
         scope.MessageOf(scope.links.events[index].handler);
     const StoreKey::Kind kind = scope.StoreKeyOf(index).kind;
 
-    // A node does not use its own operation numbers to deduplicate forwarded
-    // puts.
+    // The node's own operation number limit is irrelevant to deduplicating
+    // forwarded puts.
     if (kind == StoreKey::kOperationLimit && scope.is_about_forwarding &&
         message != nullptr && IsForwardLabel(*message->label))
         return false;
@@ -115,7 +115,7 @@ bool IsRelevantWrite(const StoryScope &scope, size_t index)
             kind != StoreKey::kOperationLimit);
 }
 
-// Replaces values that the previous predicate has already spelled out.
+// Abbreviates `values` in `text` if the previous phrase already listed them.
 void AvoidRepeating(const std::string &values, std::string *previous,
                     std::string *text)
 {
@@ -133,8 +133,8 @@ void AvoidRepeating(const std::string &values, std::string *previous,
         *previous = values;
 }
 
-// Returns the predicates for a handler's effects, and adds their events to
-// `step`. Equal messages to several nodes share a predicate.
+// Returns verb phrases describing a handler's effects, and adds the events to
+// `step`. Identical messages to several nodes are merged into one phrase.
 std::vector<std::string> EffectPredicates(const StoryScope &scope,
                                           size_t handler, StoryStep *step)
 {
@@ -217,7 +217,8 @@ bool IsLastFiring(const StoryScope &scope, size_t handler)
          fire.timer_kind != TIMER_HANDOFF && fire.timer_kind != TIMER_SYNC &&
          fire.timer_kind != TIMER_GOSSIP))
         return false;
-    // A monitor stops the run before the handler's remaining effects.
+    // A monitor may have stopped the run before the handler could rearm the
+    // timer.
     if (HandlerOf(scope.trace, scope.links, scope.faulty) == handler)
         return false;
     for (size_t i = handler; i < scope.end; i++)

@@ -16,7 +16,7 @@ namespace judge
 namespace
 {
 
-// Groups nodes by a phrase that applies to them, in order of first occurrence.
+// Nodes grouped by description, in order of first occurrence.
 using NodeGroups = std::vector<std::pair<std::string, std::set<uint64_t>>>;
 
 void AddToGroup(NodeGroups *groups, const std::string &phrase, uint64_t node)
@@ -43,7 +43,7 @@ std::string ResultPhrase(const TraceEvent &result)
                                : ListPhrase(values);
 }
 
-// Describes a lose event from the receiver's point of view.
+// Describes a lost message from the receiver's point of view.
 std::string LossPredicate(const StoryScope &scope, size_t index)
 {
     const TraceEvent &message = *scope.MessageOf(index);
@@ -202,7 +202,8 @@ class OperationWriter
         step_.rank = StoryStep::kState;
     }
 
-    // Many bugs treat the coordinator's own replica specially.
+    // Formats a list of replicas. May add "itself" for the coordinator, because
+    // many bugs involve its local replica.
     std::string Replicas(const std::set<uint64_t> &nodes) const
     {
         return NodesPhrase(nodes) +
@@ -252,8 +253,8 @@ class OperationWriter
         AppendSentence(&step_.text, text + (is_named_ ? Evidence() : ""));
     }
 
-    // Returns whether a register's get had to write its result back, but
-    // neither sent nor stored it.
+    // Returns whether this is a register get that skipped a required
+    // write-back.
     bool SkipsWriteBack() const
     {
         const auto replies =

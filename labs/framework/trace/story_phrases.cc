@@ -69,8 +69,9 @@ std::string RecordPhrase(const StoryScope &scope, const std::string &version,
                 : "");
 }
 
-// A reply only echoes its request's number. If the violation is about forwarded
-// puts, the numbers of other requests are irrelevant too.
+// Returns whether to show a message's operation number. For violations that
+// involve forwarding, only forwarded puts show it. Otherwise it is omitted from
+// the tested node's replies, which just echo the request's number.
 bool ShowsNumberOf(const StoryScope &scope, size_t send)
 {
     const TraceEvent &message = scope.trace.events[send];

@@ -19,8 +19,8 @@ std::string ListPhrase(const std::vector<std::string> &items);
 // Returns "node 1" or "nodes 1, 3 and 4".
 std::string NodesPhrase(const std::set<uint64_t> &nodes);
 
-// Returns a clause with the nodes as its subject. `predicate` starts with a
-// singular verb, such as "stores" or "is", which is made to agree with them.
+// Returns a clause with the nodes as its subject. `predicate` must start with a
+// singular verb, such as "stores" or "is", which is pluralised if necessary.
 std::string NodesClause(const std::set<uint64_t> &nodes, std::string predicate);
 
 // Returns " for key y", or nothing if the event concerns the story's only key.

@@ -117,7 +117,8 @@ void StoryScope::FindHandlers()
     std::vector<size_t> events = {faulty};
     size_t warning = kNoEvent;
 
-    // A multi-line text may be a stack trace, whose frames look like events.
+    // Skip multi-line messages: they may contain stack frame numbers such as
+    // "#1", which would be mistaken for event references.
     if (violation.text->find("\\x0a") == std::string::npos)
         for (const uint64_t number :
              ReferencesIn(*violation.text, kEventPrefix))
@@ -141,9 +142,9 @@ void StoryScope::FindHandlers()
     handlers.erase(handlers.lower_bound(end), handlers.end());
 }
 
-// A monitor may end the run by crashing and restarting the faulty node, without
-// advancing the time. Finds the node's last messages before and after that
-// crash.
+// A monitor may crash and restart the faulty node at the end of the run,
+// without advancing the clock. If so, selects the last handler to send a
+// message before the crash, and the last one after it.
 void StoryScope::FindCrashDemo()
 {
     size_t last_sender = kNoEvent;
@@ -165,8 +166,9 @@ void StoryScope::FindCrashDemo()
         handlers.insert(last_sender);
 }
 
-// Finds the replies to other requests that either completed `op`, or carry an
-// operation number that its coordinator has reused.
+// Finds replies that belong to another request but may have been counted
+// towards `op`, because they triggered its completion or have the same key and
+// operation number.
 void StoryScope::FindStrayReplies(uint64_t op)
 {
     const OperationLink &operation = links.operations.at(op);
@@ -205,7 +207,7 @@ void StoryScope::FindKeys()
     for (const uint64_t op : ops)
         follow(links.operations.at(op).invoke);
     follow(faulty);
-    // A liveness failure names a key that is stuck.
+    // For liveness failures, look for the stuck key in the violation message.
     const std::string text = Abbreviated(*violation.text) + " ";
     std::set<std::string> known;
     std::map<size_t, std::string> mentions; // by position in the text

@@ -1,5 +1,5 @@
-// story_scope.h: determines the keys, operations and events that a story
-// (story.h) is about, and how much detail its violation requires.
+// story_scope.h: selects the keys, operations and events to include in a story
+// (story.h), and the level of detail.
 #pragma once
 
 #include "trace/event_text.h"
@@ -24,7 +24,8 @@ struct StoryScope {
     bool Follows(size_t index) const;
     StoreKey StoreKeyOf(size_t write) const;
     const std::vector<size_t> &EffectsOf(size_t handler) const;
-    // Returns the message of a recv, lose or copy event, and otherwise null.
+    // Returns the message for a "recv", "lose" or "copy" event, or null for
+    // other events.
     const TraceEvent *MessageOf(size_t index) const;
 
     const Trace &trace;
@@ -36,7 +37,7 @@ struct StoryScope {
 
     std::set<uint64_t> ops; // the operations that the violation names
     std::set<std::string> keys;
-    // The handlers that are described in full, whichever key they concern.
+    // Handlers to describe in full, even if they involve other keys.
     std::set<size_t> handlers;
     // Replies that may have been counted towards the wrong operation.
     std::set<size_t> stray_replies;
@@ -60,8 +61,8 @@ inline bool IsForwardLabel(const std::string &label)
     return label == "forward" || label == "stand in";
 }
 
-// Returns whether the event is a note that the kit wrote about a misuse of the
-// library, as opposed to the student's own debug output.
+// Returns whether the event is a warning about library misuse, as opposed to
+// the student's own debug output.
 bool IsLibraryWarning(const TraceEvent &event);
 
 } // namespace judge

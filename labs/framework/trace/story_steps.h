@@ -49,9 +49,9 @@ std::string EffectPredicate(const StoryScope &scope, size_t index);
 // Returns whether a periodic timer fired, and was never set again.
 bool IsLastFiring(const StoryScope &scope, size_t handler);
 
-// Describes an operation's progress. `events` are its invoke, return and
-// abandon events, and the writes and message deliveries or losses to mention.
-// `first_step` is the number of the step that started it, or 0 for this one.
+// Describes an operation's progress. `events` lists the events to include:
+// invoke, return, abandon, writes, deliveries and losses. `first_step` is the
+// number of the operation's first step, or 0 if this is the first.
 StoryStep OperationStep(const StoryScope &scope, uint64_t op,
                         const std::vector<size_t> &events, size_t first_step);
 

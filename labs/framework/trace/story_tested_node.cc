@@ -16,8 +16,8 @@ bool IsProbe(const TraceEvent *message)
            (message->label == "ping" || message->label == "pong");
 }
 
-// Returns whether a tested node's handler adds nothing to the story: a check
-// that the test accepted, a probe, a retransmission or an idle timer.
+// Returns whether a handler call can be omitted from the story: a query that
+// returned the expected result, a probe, a retransmission or an idle timer.
 bool IsRoutine(const StoryScope &scope, size_t handler)
 {
     const TraceEvent &event = scope.trace.events[handler];
@@ -41,8 +41,7 @@ bool IsRoutine(const StoryScope &scope, size_t handler)
     return true;
 }
 
-// Returns whether a handler deals only with keys that the story does not
-// follow.
+// Returns whether a step involves only keys outside the story's scope.
 bool IsAboutOtherKeys(const StoryScope &scope, const StoryStep &step)
 {
     bool has_key = false;
@@ -55,7 +54,7 @@ bool IsAboutOtherKeys(const StoryScope &scope, const StoryStep &step)
     return has_key;
 }
 
-// Collapses several steps into one that gives the number of inputs and crashes.
+// Collapses several steps into one summary step with input and crash counts.
 StoryStep CountingStep(const StoryScope &scope,
                        const std::vector<StoryStep> &steps)
 {
@@ -83,9 +82,9 @@ StoryStep CountingStep(const StoryScope &scope,
     return total;
 }
 
-// Replaces runs of steps about other keys with counts. In a very long story,
-// only the evidence, the last fault, the last write of the key and the last few
-// steps remain.
+// Collapses consecutive steps that involve only unrelated keys. For very long
+// stories, keeps only steps ranked kEvidence or higher, the last fault, the
+// last write to the key and the last few steps.
 std::vector<StoryStep> FoldSteps(const StoryScope &scope,
                                  const std::vector<StoryStep> &steps)
 {

@@ -1,5 +1,5 @@
-// timeline.h: renders a trace as text, either for a failure report, or as the
-// narrative of trace-tool, which has one line for every event.
+// timeline.h: renders a trace as text, for failure reports and for trace-tool's
+// narrative output (one line per event).
 #pragma once
 
 #include "trace/story.h"

@@ -23,16 +23,16 @@ struct TimelineLine {
     bool focus = false;              // shown even if the run is too long
 };
 
-// Returns the mark of a fault, a recovery or a violation, or null for any other
-// event.
+// Returns the timeline marker for a fault, recovery or violation, or null for
+// other events.
 const char *FaultMark(const std::string &kind);
 
 TimelineLine LineOfEvent(const Trace &trace, const TraceLinks &links,
                          size_t index);
 
-// Selects about `max_lines` lines and returns their indexes. The lines in focus
-// are always selected. The remaining space is split 1:2 between the start and
-// the end of the run.
+// Selects about `max_lines` lines and returns their indexes. Lines with `focus`
+// set are always included. The remaining space is split 1:2 between the start
+// and the end of the run.
 std::set<size_t> SelectTimelineLines(const std::vector<TimelineLine> &lines,
                                      size_t max_lines);
 

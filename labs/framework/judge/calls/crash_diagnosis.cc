@@ -152,8 +152,8 @@ std::vector<std::string> RecursiveFrames(const std::vector<std::string> &frames)
     return frames;
 }
 
-// Builds a diagnosis whose first line has the cause and its location. `details`
-// and the stack follow.
+// Builds a diagnosis: the cause and location on the first line, followed by
+// `details` and the stack trace.
 Violation Located(ViolationKind kind, const std::string &cause,
                   const std::string &details,
                   const std::vector<std::string> &frames)

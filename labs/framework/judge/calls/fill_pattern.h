@@ -6,13 +6,13 @@
 namespace judge
 {
 
-// Get and set the byte that fills newly allocated memory in the hosts that run
-// cluster nodes.
+// Getter and setter for the byte that node hosts use to fill new allocations.
 unsigned NodeHostFill();
 void SetNodeHostFill(unsigned fill);
 
-// Returns a line that explains the first number in `text` that matches a fill
-// pattern of new heap blocks or local variables, or "" if no number does.
+// Searches `text` for a number that matches the fill pattern for uninitialised
+// heap or stack memory. Returns a one-line explanation of the first match, or
+// "" if there is none.
 std::string ExplainFillPattern(const std::string &text);
 
 } // namespace judge

@@ -4,9 +4,9 @@
 namespace judge
 {
 
-// A run that hung is repeated to record its trace. While a HangReplay exists, a
-// call that takes much longer than any completed call is taken to be the one
-// that hung. It is stopped early, and reported with the original timeout.
+// A hung run is replayed to record its trace. While a HangReplay exists, a call
+// that takes much longer than any completed call is assumed to be hung. It is
+// aborted early, but the report shows the original timeout.
 struct HangReplay {
     HangReplay()
     {

@@ -1,5 +1,5 @@
-// no_traces.cc: replaces trace/ in a judge whose tests only call functions, and
-// so never record a trace. This shortens a self-learner's first build.
+// no_traces.cc: stubs out trace/ for judges that only run unit tests, which
+// never record a trace. This speeds up the first build of a self-study lab.
 #include "judge/support/violation.h"
 #include "trace/html_page.h"
 #include "trace/reader.h"

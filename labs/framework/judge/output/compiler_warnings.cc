@@ -28,7 +28,7 @@ WarningSummary SummarizeWarnings(const std::string &host)
     }
     if (found.empty())
         return {};
-    // Unused names are normal in unfinished code, so show the others first.
+    // -Wunused warnings are normal in unfinished code, so list them last.
     std::stable_partition(found.begin(), found.end(), [](const auto &line) {
         return line.find("[-Wunused") == std::string::npos;
     });

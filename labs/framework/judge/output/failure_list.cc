@@ -59,8 +59,8 @@ const Verdict *FailureList::Best() const
     const auto key = [this](const Verdict &v) {
         const int rank = FailureRank(v);
 
-        // If a test passes without monitors, it was not written to catch this
-        // bug, so prefer another test.
+        // A test that fails only because of a monitor was not written to catch
+        // this bug, so prefer other tests.
         return std::tuple(rank, rank == 0 ? -CountAlike(v) : 0, v.random_run,
                           v.passes_without_monitors, GradedAs(v.test).place);
     };

@@ -365,7 +365,7 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
     text += Printed(outcome);
     if (!timeline.operations.empty())
         text += "\n" + Shifted(timeline.operations) + "\n";
-    // The events of a run do not explain a leak.
+    // Omit the story for leaks, since it does not help to locate them.
     if (violation.kind != ViolationKind::Leak)
         text += FormatStory(timeline.story);
     if (shrink_steps > 0)
@@ -391,7 +391,8 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
     if (violation.kind == ViolationKind::Expectation) {
         if (timeline.broken_rule)
             summary.seen = timeline.story.sentence;
-        // A monitor can stop any test, whose own rule would then mislead.
+        // Omit the test's rule if a monitor reported the violation, because
+        // that rule may be unrelated to the failure.
         if (violation.rule.empty() &&
             !IsSameRule(info_.rule, violation.expected))
             summary.rule = info_.rule;

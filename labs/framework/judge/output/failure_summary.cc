@@ -68,7 +68,7 @@ std::string FormatSummary(const FailureSummary &summary)
         return text + LastCalls(summary.calls, lines_left()) + summary.commands;
     }
     text += FormatShortStory(summary.story, lines_left());
-    // The story takes priority over the test's rule and the optional command.
+    // Add the test's rule and the optional command only if they still fit.
     const auto if_it_fits = [&](const std::string &lines) {
         return ScreenLines(lines) <= lines_left() ? lines : "";
     };

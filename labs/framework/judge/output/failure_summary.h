@@ -1,4 +1,5 @@
-// failure_summary.h: fits a failure into the last screen of a lab's test run.
+// failure_summary.h: formats the one-screen failure summary that is printed at
+// the end of a test run.
 #pragma once
 
 #include "trace/story.h"
@@ -10,8 +11,8 @@
 namespace judge
 {
 
-// Leaves six of a terminal's 24 lines for the test's name, the counts, the
-// Next: line and make's own message.
+// Reserves six lines of a 24-line terminal for the test name, the totals, the
+// "Next:" line and make's error message.
 constexpr size_t kSummaryLines = 18;
 
 // Empty members are omitted.

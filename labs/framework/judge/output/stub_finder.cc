@@ -176,9 +176,9 @@ Place FirstStubCalledBy(const Place &function)
     return stub != nullptr ? stub->place : function;
 }
 
-// Returns the first unfinished function in the source file for the test's lab
-// part. A self-learner's other files still contain stubs for optional parts, so
-// their first stub is rarely the one that the test reached.
+// Returns the first unfinished function in the source file of the part being
+// tested. Other files are ignored because, in self-study mode, they still
+// contain unrelated stubs for optional parts.
 const Function *UnfinishedInPartOf(const std::string &test)
 {
     for (const Part &part : TheLab().parts) {

@@ -69,8 +69,8 @@ struct Verdict {
     bool search = false; // the test is a search, which is worth no points
     std::string awaited; // see Trial::Await
     std::vector<Metric> measures;
-    // The failed run was very long, or had random faults or real timing, so it
-    // is harder to follow than a directed test.
+    // True if the failing run was very long, injected random faults or ran in
+    // real time. Such runs are harder to debug than directed tests.
     bool random_run = false;
     // The test did not run, because another one hung. Only `test` is valid.
     bool skipped = false;

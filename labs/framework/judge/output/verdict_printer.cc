@@ -133,8 +133,7 @@ void PrintVerdict(const Verdict &v, const std::string &earlier)
         PrintReport(v);
 }
 
-// Returns whether a test gets a line in a brief run, instead of only being
-// counted.
+// Returns whether to print this test's result in brief mode.
 bool IsNoteworthy(const Verdict &v, const std::string &earlier)
 {
     if (!v.Succeeded())
@@ -217,8 +216,8 @@ bool PassesShortPath()
     return ran_short_path && failed + infra_errors == side_trip_todos;
 }
 
-// Ends a brief run. Optional lines are dropped until the failure fits on a
-// screen.
+// Prints the final failure summary in brief mode, dropping optional lines until
+// it fits on one screen.
 void PrintLastScreen(const Verdict &v)
 {
     // The screen has 24 rows. The heading and the counts take two, and two are

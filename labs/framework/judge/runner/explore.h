@@ -27,9 +27,10 @@ struct ExplorerFailure {
 // from `first`. Returns nullopt if no case failed, or if the explorer is
 // missing or could not run.
 //
-// The first time that a case is suspiciously slow, the explorer is paused while
-// `hangs` runs that case in hosts. If it returns true, that case is the result.
-// An infinite loop therefore does not have to time out in both processes.
+// The first time a case is suspiciously slow, the explorer is paused and
+// `hangs` is called to rerun the case on isolated nodes. If it confirms the
+// hang, that case is returned as the failure. This avoids waiting for the same
+// infinite loop to time out twice.
 std::optional<ExplorerFailure>
 RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
             const std::function<bool(uint64_t)> &hangs);

@@ -53,7 +53,7 @@ uint64_t HashName(const std::string &name)
 // See "Which cases run" in tests/README.md.
 constexpr uint64_t kStandardSeed = 1, kFirstBoundaryCase = 10000;
 
-// A directed run with more events is as hard to follow as a random one.
+// Runs with more events than this are as hard to debug as random runs.
 constexpr uint64_t kLongRunEvents = 1000;
 
 int failures_shrunk = 0; // number of failures shrunk so far

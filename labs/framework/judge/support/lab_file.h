@@ -30,7 +30,7 @@ struct GradedTest {
     // test. Sorting by this pair gives the suggested order of work.
     std::pair<size_t, size_t> place;
     bool is_side_trip = false;
-    // The anchor of the test's step in the handout. Only packages have these.
+    // The handout anchor for this test's step. Set only in packaged labs.
     std::string step = {};
 };
 

@@ -39,12 +39,12 @@ struct CrashDemo {
     // Otherwise returns an empty string.
     std::function<std::string(const message &)> explain;
     node_id peer = 0;
-    // Whether to blame the message that `explain` accepts, instead of the event
-    // at BrokenRule::at.
+    // If true, the violation is attributed to the message matched by `explain`
+    // rather than to the event at BrokenRule::at.
     bool blames_restarted_node = false;
     // For Get and Put, optionally selects messages that stay in flight.
     std::function<bool(const message &)> is_delayed = {};
-    // For Duplicate, the message's number in the trace, and its encoding.
+    // Duplicate only: the original message's trace ID and encoded bytes.
     uint64_t original = 0;
     std::string bytes = {};
 };
@@ -77,7 +77,7 @@ class MonitoredCluster
     virtual uint64_t NowUs() const = 0;
     virtual uint64_t LatestEvent() const = 0;  // its number in the trace
     virtual bool AssumesNoCrashes() const = 0; // see Trial::AssumeNoCrashes
-    // Returns the trace's number for the most recently delivered message.
+    // Returns the trace ID of the most recently delivered message.
     virtual uint64_t LatestDelivery() const = 0;
 
     // Records the violation in the trace and fails the test.

@@ -139,7 +139,7 @@ SentMessages ProbeCopy(const NodeSetup &setup, const Entries &store,
         result = probe(copy);
         copy.Close();
     } catch (Violation &violation) {
-        // A leak's location identifies the bug, whichever node it occurred in.
+        // Rethrow leaks unchanged: the allocation site identifies the bug.
         if (violation.kind == ViolationKind::Leak)
             throw;
         violation.seen = "on a copy of node " + std::to_string(setup.self) +

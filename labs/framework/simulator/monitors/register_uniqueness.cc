@@ -107,8 +107,9 @@ class RegisterUniqueness : public Monitor
     bool has_written_ = false; // in the current handler
     bool wiped_ = false;
 
-    // Reports that a restarted node uses the number `used` again. `what` names
-    // the number, and `is_reuse` recognises a message that contains it.
+    // Reports that a node reused the number `used` after a restart. `what`
+    // describes the number for the report, and `is_reuse` returns true for
+    // messages that reuse it.
     void FailReuse(const char *rule, node_id node, uint64_t used,
                    const std::string &what, CrashDemo demo,
                    const std::function<bool(const message &)> &is_reuse)

@@ -207,7 +207,7 @@ class ForwardingRules : public StoreRules
 
     // The puts that one node has received from one origin.
     struct Link {
-        // Maps each operation number to its message's number in the trace.
+        // Maps operation numbers to message IDs in the trace.
         std::map<uint64_t, uint64_t> received;
         uint64_t before_crash = 0;   // the highest number at the latest crash
         std::set<uint64_t> answered; // since the latest crash
