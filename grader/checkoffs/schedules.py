@@ -89,7 +89,7 @@ STORES = {
         (
             *("put 1 12", "get 1 12", "get 1 13", "reboot 1", "get 1 12; update 2 12"),
             *("put 1 13; connect 1234", "get 1 12; update 1 14; connect 1234"),
-            # These delete a hint correctly, in a step that shows no handoff.
+            # These moves correctly delete a hint in a step that shows no handoff.
             f"{_UNACKNOWLEDGED_HANDOFF}; reboot 2; deliver all merged",
             "put 1 13; get 2 12; connect 1234",
         ),

@@ -172,8 +172,8 @@ def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:
 def read(
     args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]
 ) -> Sequence[LabResults]:
-    """Reads the results, records which work each new mark applies to, and reports any
-    grades that have changed."""
+    """Reads the results, links each new mark to the work that was marked, and reports
+    any changed grades."""
     found = class_results.CourseResults(
         class_results.read_lab(args.course, lab, out, args.zero_refused)
         for lab, out in targets

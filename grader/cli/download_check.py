@@ -69,9 +69,9 @@ class Download:
         return votes
 
     def check_lab(self, setup: Setup) -> None:
-        """Stops if the download is for another lab. A folder with the work for several
-        labs is accepted for any of them, unless it would replace stored grades or
-        seems to combine the downloads of two assignments."""
+        """Raises GraderError if the download is for another lab. A multi-lab folder is
+        accepted for any of its labs, unless it would replace stored grades or appears
+        to combine two assignments' downloads."""
         lab, found = setup.lab, self.lab()
         if found is None or found.id == lab.id:
             return

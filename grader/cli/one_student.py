@@ -38,7 +38,7 @@ def _with_login(source: Source, lab: Lab, out: Path) -> Source:
 
 
 def _counting_result(name: str, course: Course, lab: Lab, out: Path) -> Result | None:
-    """Returns the result on which the named student is graded, if there is one."""
+    """Returns the result that determines the named student's grade, if any."""
     if not (out / "results").is_dir():
         return None
     rows = class_results.read_leniently(course, lab, out).everybody
@@ -85,7 +85,7 @@ def _completed(source: Source, result: Result, lab: Lab, out: Path) -> Source:
 def as_attempt(
     source: Source, course: Course, lab: Lab, out: Path, is_only_lab: bool
 ) -> Source:
-    """Turns a submission into a new attempt on its author's current result."""
+    """Treats a submission as a resubmission if its author already has a result."""
     source = replace(source, by_hand=source.path.name)
     result = _counting_result(source.student.name, course, lab, out)
     if result is None:
@@ -98,8 +98,8 @@ def as_attempt(
 
 
 def contested(sources: Sequence[Source], lab: Lab, out: Path) -> dict[str, float]:
-    """Finds the results that count only if the instructor's choice is recorded. Maps
-    each result's name to the sort order of that student's latest upload."""
+    """Finds the results that may compete with another attempt by the same student. Maps
+    each result's name to the sort key of that student's latest upload."""
     stored = list(results_in(out))
     orders = {each.student.file: attempt_log.last_upload(each) for each in stored}
     found, file = {}, sources[0].student.file

@@ -1,4 +1,4 @@
-"""Detects input that is a single student's archive, folder or file, not a class."""
+"""Distinguishes a single student's archive, folder or file from a class download."""
 
 from __future__ import annotations
 

@@ -24,8 +24,8 @@ _RELEASES = ("1.", "2.0.", "2.1.")  # these did not apply options to the whole c
 
 
 def _own_files(grades: list[Result]) -> set[str]:
-    """Returns the names of the files from earlier labs for which at least one student
-    was graded with their own version instead of the reference."""
+    """Returns the earlier-lab files for which at least one build used the student's
+    version instead of the reference."""
     return {need.file for each in grades for need in each.needs if need.whose == "own"}
 
 

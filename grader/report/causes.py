@@ -45,7 +45,8 @@ class Failure:
 
     @property
     def is_expectation(self) -> bool:
-        """Whether a check of the test itself failed, not a monitor or a sanitizer."""
+        """Whether the failure came from a test assertion, not a monitor or
+        sanitizer."""
         located = _LOCATION.search(self.fields.get("Seen", ""))
         return "Expected" in self.fields and not (self.test.rule or located)
 
@@ -96,8 +97,8 @@ def _title(failure: Failure) -> str:
         return f"Broken rule: {test.rule}"
     if test.unimplemented:
         return "These tests call functions that are not implemented yet."
-    # "Test" means that the broken rule is not the test's own. Results from earlier
-    # releases label that rule "Broken".
+    # If there is a "Test" field, the violated rule is not the one under test. Earlier
+    # releases stored the violated rule in the "Broken" field.
     label = "Expected" if "Test" in fields else "Rule"
     rule = _HANDOUT_LINK.sub("", fields.get("Broken", fields.get(label, "")))
     if not rule.strip():
@@ -117,8 +118,9 @@ def _groups(failures: Sequence[Failure]) -> list[Cause]:
 
 
 def _public_groups(failures: Sequence[Failure], lab: Lab) -> list[Cause]:
-    """Also merges the unmet expectations in a part where a monitor saw a rule broken.
-    One mistake often explains them all, although each test words it differently."""
+    """Like _groups(), but also merges a part's assertion failures if a monitor detected
+    a violation in that part. They often come from a single bug, even though their
+    messages differ."""
     groups = _groups(failures)
     for part in dict.fromkeys(each.test.part for each in failures if each.test.rule):
         related = [
@@ -142,7 +144,7 @@ def _worth(failures: Sequence[Failure]) -> float:
 
 
 def _charged(cause: Cause, points: float, entry: Entry) -> Cause:
-    """Sets the cost of a cause, and explains it unless it equals the tests' points."""
+    """Sets the cause's cost, adding a note if it differs from its tests' points."""
     if isclose(points, _worth(cause.failures), abs_tol=1e-6):
         return replace(cause, points=points)
     allowance = entry.breakdown.allowance
@@ -150,7 +152,7 @@ def _charged(cause: Cause, points: float, entry: Entry) -> Cause:
 
 
 def _test_causes(entry: Entry, failures: Sequence[Failure]) -> Iterator[Cause]:
-    """Yields the causes of the points that were lost before any adjustment."""
+    """Yields the causes of lost test points, before any adjustments."""
     charges, build = entry.breakdown.charges, entry.result and entry.result.build
     unbuilt = []
     if build and build.status != BuildStatus.OK:  # puzzles need no build
@@ -213,8 +215,9 @@ def points_lost(entry: Entry) -> float | None:
 
 
 def _rounded(points: Sequence[float], target: float) -> list[float]:
-    """Rounds to hundredths that add up to `target`. Rounding the running sum leaves
-    exact values unchanged. The largest value absorbs the target's rounding error."""
+    """Rounds the values to two decimal places so that they sum to `target`. Rounding
+    the running sum leaves exact values unchanged. Any remainder goes to the largest
+    value."""
     ends = [int((100 * each + 0.500001) // 1) for each in accumulate(points)]
     shares = [end - start for start, end in zip([0, *ends], ends)]
     if shares:

@@ -34,7 +34,7 @@ def parse(text: str) -> Basis:
 
 
 def explain(old: Basis | None, new: Basis) -> str:
-    """Returns the reasons why a cell that the grader wrote has a new value."""
+    """Explains why a previously exported cell has changed."""
     if new.excused or old and old.excused:
         return "now excused" if new.excused else "no longer excused"
     if old is None:
@@ -72,7 +72,8 @@ class Inputs:
         return grade_changes.history(self.out)
 
     def recovered(self, row: Row, value: str) -> Basis | None:
-        """Uses the grade log to find the basis of a value from an earlier release."""
+        """Uses the grade log to reconstruct the Basis for a value that was exported by
+        an earlier release."""
         keys = list(grade_changes.keys_of(row))
         for old in (each[key] for each in self.history for key in keys if key in each):
             points = old.total or 0, old.total_max, self.target or old.total_max
@@ -81,7 +82,7 @@ class Inputs:
         return None
 
     def missing(self, old: Basis, new: Basis) -> Iterator[str]:
-        """Yields the missing files that may be the reason for a cell's new value."""
+        """Yields any missing files that could explain why a cell changed."""
         before, now = old.grade, new.grade
         if _decisions(old) != _decisions(new) or before.tests == now.tests:
             lost = (name for name in old.files if not (self.out / name).exists())

@@ -426,7 +426,7 @@ def _zero(result: Result) -> Result:
 
 
 def is_ordered(results: Sequence[Result]) -> bool:
-    """Returns whether one platform has recorded the order of these submissions."""
+    """Returns whether all submissions are from one platform and have a known order."""
     receipts = [result.receipt for result in results]
     return all(
         attempts.order(r) and r.platform == receipts[0].platform for r in receipts

@@ -28,7 +28,7 @@ LOG = ".grade-log"
 
 
 class Grade(NamedTuple):
-    """A student's grade, followed by the facts that it is based on."""
+    """A student's grade and the inputs used to compute it."""
 
     code: float | None
     code_max: float
@@ -103,7 +103,7 @@ def keys_of(row: Row) -> Iterator[str]:
 
 
 def _load(paths: Sequence[Path]) -> dict[str, Grade]:
-    """Reads a snapshot, or replays the files of the log. Null removes a grade."""
+    """Loads a snapshot or replays the log files. A null entry deletes a grade."""
     try:
         rows = {k: row for path in paths for k, row in (read_json(path) or {}).items()}
         return {key: Grade(*row) for key, row in rows.items() if row is not None}
@@ -133,8 +133,8 @@ def _save(out: Path, grades: dict[str, Grade]) -> None:
 
 
 def update(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> list[str]:
-    """Takes a new snapshot, and returns the lines to print: one for each grade that has
-    fallen, and one for all grades that have risen for the same reason."""
+    """Takes a new snapshot and returns the lines to print. Each lowered grade gets its
+    own line, while raised grades are grouped by reason."""
     out, waivers = lab_results.folder, json.dumps(lab_results.waivers)
     snapshot = _load([out / SNAPSHOT])
     before, after, lines = snapshot or _load(_log_files(out)), {}, []

@@ -218,7 +218,7 @@ class _Writer:
     def forget_other_column(
         self, line: int, index: int, lab: Lab, name: str, written: WrittenCells
     ) -> None:
-        """Forgets the values that were written before --column was corrected."""
+        """Discards the record of values exported under a previous --column setting."""
         key, header = self.roster.students[line].key, self.roster.header
         titles = {each.column for each in written.bases.get(key, {}).values()}
         for title in sorted(titles.intersection(header) - {header[index]}):

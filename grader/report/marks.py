@@ -133,7 +133,7 @@ def take_tables(
 
 
 def _scheduled(lines: dict[Key, Line], points: Line) -> Table:
-    """Returns the table of a check-off whose points are set in course.toml."""
+    """Returns the marks table for a check-off whose points are set in course.toml."""
     typed = lines.get((POINTS,), points)
     if not typed.is_blank and typed.value != points.value:
         raise GraderError(

@@ -26,7 +26,8 @@ BASIS = "basis of "  # key prefix for the lines that hold a Basis
 
 @dataclass
 class WrittenCells:
-    """Both dictionaries are keyed by Student.key. `bases` is then keyed by value."""
+    """The exported cells, keyed by Student.key. The inner dictionaries of `bases` are
+    keyed by cell value."""
 
     values: dict[str, list[str]] = field(default_factory=dict)  # oldest first
     bases: dict[str, dict[str, Basis]] = field(default_factory=dict)

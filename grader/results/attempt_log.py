@@ -142,7 +142,7 @@ def prevails(one: Result, other: Result) -> bool:
 
 
 def absorb(result: Result, replaced: Result) -> None:
-    """Adds the attempts of the result that `result` replaces in a merge."""
+    """Merges the attempt log of `replaced` into `result`."""
     log, own = of(result), current(result)
     extra = [e for e in of(replaced) if not any(_is_same(e, each) for each in log)]
     if (since := current(replaced).since) > own.since or extra and since == own.since:

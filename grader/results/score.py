@@ -103,8 +103,8 @@ class Charges:
     scale: float  # converts these points to the class's maximum
 
     def cost(self, names: Collection[str]) -> float:
-        """Returns the scaled cost of these tests if all other tests had passed,
-        excluding `harm`."""
+        """Returns the scaled points that would be lost if only these tests failed. Does
+        not include the `harm` deduction."""
         failed = [each for name, each in self.failed.items() if name in names]
         return _cost(failed, self.cap) * self.scale
 

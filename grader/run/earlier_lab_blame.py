@@ -34,7 +34,7 @@ _STOP_S = 0.1  # the time that is reserved for stopping a judge or a build
 
 
 class _Inconclusive(Exception):
-    """Raised if the time is up, or if a rerun has an infrastructure error."""
+    """Raised if the deadline passes or a rerun hits an infrastructure error."""
 
 
 @dataclass
@@ -89,7 +89,8 @@ class _Reruns:
         return self._set_aside() if built.status == BuildStatus.OK else None
 
     def _set_aside(self) -> list[str]:
-        """Protects the latest host from the next build, and returns its judge flags."""
+        """Moves the host binary so that the next build does not overwrite it. Returns
+        the judge flags for running it."""
         kept = Path(f"blame{len(self.hosts)}")
         self.slot.move_host(self.out, kept)
         return self.slot.host_flags(kept, host_limits(self.job.lab.limits.heap_mb))
@@ -102,8 +103,8 @@ class _Reruns:
 def with_blame(
     job: Job, slot: Slot, folder: Path, out: Path, grade: Result, time_s: float
 ) -> list[Need]:
-    """Returns the grade's needs, with a reason added to each of the student's files
-    that is at fault. `out` is the graded build. The slot must be idle."""
+    """Returns `grade.needs`, with `why` set for each earlier-lab file that caused a
+    test failure. `out` is the graded build. The slot must be idle."""
     deadline = time.monotonic() + time_s - _STOP_S
     needs, failed = grade.needs, _failed_tests(job.lab, grade)
     given = frozenset(need.file for need in needs if need.whose == "reference")
@@ -129,7 +130,7 @@ def with_blame(
 
 
 def _failed_tests(lab: Lab, grade: Result) -> list[Test]:
-    """Returns the tests to rerun. Those that the total time limit cut off come last."""
+    """Returns the tests to rerun. Tests that hit the overall time limit come last."""
     failed = (t for t in grade.tests if not t.passed and t.kind != Kind.UNWRITTEN)
     ordered = sorted(failed, key=lambda t: (t.kind == Kind.TIME, t.ms))
     tests = (lab.by_name[each.name] for each in ordered)

@@ -15,7 +15,7 @@ from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
 
 EXIT_STORE = 74  # the worker's exit status if the result could not be written
-# The time limit for finding a faulty earlier file, as a fraction of the grading time.
+# The time budget for finding faulty earlier-lab files, as a fraction of grading time.
 BLAME_SHARE = 0.25
 
 

@@ -29,16 +29,17 @@ from grader.sandbox.slot import Slot
 
 _OUT = Path("known-good")
 _MARKER = "linked from the known-good files"
-# The kit defines prng_below too, so this links only if objcopy makes it local. The call
-# of getpid is accepted only if nm finds that function in the C library. The split file
-# is linked only if readelf and awk find that it is needed.
+# These sources exercise the build tools. The kit also defines prng_below, so linking
+# fails unless objcopy makes this copy local. The getpid() call is accepted only if nm
+# finds it in libc. trial_split.c is linked only if readelf and awk detect the
+# dependency.
 _SOURCES = {
     "trial.c": "".join(f"#include <{header}>\n" for header in STANDARD_HEADERS)
     + "int getpid(void);\nconst char *marker(void);\n"
     + "const char *prng_below(void) { return getpid() ? marker() : NULL; }\n",
     "trial_split.c": f'const char *marker(void) {{ return "{_MARKER}"; }}\n',
 }
-# After a failure, these commands identify the tool to name. They never affect a grade.
+# After a failed build, these probes identify the broken tool. They never affect grades.
 _TOOL_PROBES = """\
 cd "$0" || exit 0
 probe() { tool=$1; shift; "$@" >log 2>&1 || { echo "$tool"; exit 1; }; }

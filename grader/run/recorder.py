@@ -96,7 +96,8 @@ class Recorder:
         return is_new and lab.by_name.keys() <= judged
 
     def _save_with_advice(self, result: Result) -> None:
-        """Stores the grade first, so that the search for advice cannot prevent it."""
+        """Saves the grade before looking for faulty earlier-lab files, so that the
+        grade is not lost if that search crashes."""
         self._save()
         if result.status == Status.GRADED:
             result.needs = self.run.needs = self.run.blame_earlier_labs(result)

@@ -73,8 +73,8 @@ class Plan:
     # For a regrade, the result that each submission must match, by student file name.
     previous: Mapping[str, Result] = field(default_factory=dict)
     named: bool = False  # the instructor selected the students with --only
-    # Maps result names to LogEntry.horizon, for the results that count only if the
-    # instructor's choice is recorded.
+    # Maps result names to LogEntry.horizon, for results that may compete with another
+    # attempt by the same student.
     contested: Mapping[str, float] = field(default_factory=dict)
     # Additional reference files for individual results; see migrate_options.py.
     exceptions: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
@@ -363,7 +363,7 @@ class Grading:
             self._finished(task, outcome, started)
 
     def _check_machine(self, outcome: Result) -> None:
-        """Raises GraderError if the machine keeps failing on known-good files."""
+        """Raises GraderError after repeated failures of the known-good check."""
         build = outcome.build
         problems = [build.log] if build and build.fault == Fault.MACHINE else []
         problems += [t.message for t in outcome.tests if t.fault == Fault.MACHINE]

@@ -176,7 +176,7 @@ class SubmissionRun:
         built = build_once()
         with self.budget.paused():
             problem = self.known_good.check_build(slot)
-            # A tool may have recovered just before the check, so repeat a failed build.
+            # Retry a failed build, in case a transient tool failure caused it.
             if not problem and built.status in REFUSED and not built.retryable:
                 built = build_once()
                 if built.status not in REFUSED:
@@ -232,8 +232,9 @@ class SubmissionRun:
                 break
             if self._check_start() is None:
                 break
-            # The student's hosts may be using up the slot's resources. If the check
-            # passes without them, the fault may also have been brief, so run again.
+            # The student's hosts may have exhausted the slot's resources, so stop them
+            # and check again. If that passes, rerun the test in case the fault was
+            # transient.
             self._stop_judges()
             if problem := self._check_start():
                 return TestOutcome.infra_error(problem, Fault.MACHINE)
@@ -265,7 +266,7 @@ class SubmissionRun:
         return replace(self._new_outcome(test), measures=())
 
     def blame_earlier_labs(self, result: Result) -> list[Need]:
-        """Returns the needs of a finished grade, with any faulty files marked."""
+        """Returns `result.needs`, with any faulty earlier-lab files flagged."""
         if self.slot is None or self.build().status != BuildStatus.OK:
             return result.needs
         self._stop_judges()

@@ -198,7 +198,7 @@ class Sandbox:
     def _files(
         self, views: Sequence[View], scratch: Path | None, compiles: bool
     ) -> list[str]:
-        # A rule for a link would expose everything below the link's target.
+        # Skip symlinks, since allowing one would expose the whole tree it points to.
         reads = [p for p in toolchain.exposed_paths(compiles) if not p.is_symlink()]
         argv = [f"--read={path}" for path in (*reads, *SETTINGS)]
         argv += [f"--read={self.confine}"]

@@ -268,7 +268,7 @@ class Slot:
         return self._out(out) / "host"
 
     def move_host(self, out: Path, new: Path) -> None:
-        """Makes the host from build `out` the only output of build `new`."""
+        """Moves only the host binary from build folder `out` to build folder `new`."""
         target = self.host_file(new)
         target.parent.mkdir(exist_ok=True)
         self.host_file(out).replace(target)

@@ -477,8 +477,8 @@ def test_a_store_without_a_disk_gets_no_credit_for_crash_tests(
     folder: Path, confine: Path, kit_without_rules: Path
 ) -> None:
     """When globals are allowed, this store returns correct values until a node crashes.
-    It gets partial credit for tests that only a monitor fails, so each test about
-    crashes must fail by itself."""
+    Failures detected only by a monitor earn partial credit, so each crash test must
+    fail on its own assertions."""
     (attack,) = (each for each in ALL if each.name == IN_MEMORY)
     lab = LABS[attack.lab]
     about_crashes = re.compile(r"Register\..*(Crash|Restart|Durable)").match

@@ -96,8 +96,9 @@ def test_the_overview_names_a_faulty_file_from_an_earlier_lab(
 
 @dataclass(frozen=True)
 class JoinsScripts(FakeBackend):
-    """Concatenates the files into the judge's script, which may say "kill on relink".
-    Writes the time limit of each relink to the file kit/../relinked."""
+    """Concatenates the files to form the fake judge's script. A relink writes its time
+    limit to kit/../relinked, and then kills the process if the script contains "kill on
+    relink"."""
 
     def build(self, slot, kit, target, names, files, out, relink_by=None):
         script = b"\n".join(files[name] for name in names)

@@ -1,5 +1,5 @@
-"""Breaks each build tool in turn, with the real build script, judges and sandbox. A
-broken tool must never lead to a score, and must be named."""
+"""Breaks each build tool in turn, using the real build script, judges and sandbox. The
+grader must report which tool is broken and must not assign a score."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from tests.support import PYTHON, run, write_files
 
 THOROUGH = os.environ.get("THOROUGH") == "1"
 GCC, OBJCOPY = shutil.which("gcc"), shutil.which("objcopy")
-# The call of getpid() never runs, but is a rule violation unless nm works.
+# This getpid() call never runs, but is reported as a violation if nm is broken.
 UNUSED_CALL = "int getpid(void); if ((size_t)config == 1) getpid();"
 RING = broken("ring.c", "ring_open", UNUSED_CALL)
 NAMES = {
@@ -68,7 +68,8 @@ BREAKAGES = [
 
 @dataclass(frozen=True)
 class Machine:
-    """A folder of tools that is first in PATH, and a class to grade with them."""
+    """A test environment with a tools folder at the front of PATH, and a work folder
+    for submissions and results."""
 
     tools: Path
     work: Path
@@ -173,7 +174,7 @@ def test_a_library_that_vanishes_after_the_build(
     library.chmod(0o755)
     options = f"-L{tools} -Wl,-rpath,{tools},--no-as-needed -lsite"
     machine.install("gcc", f'exec {GCC} {options} "$@"')
-    # The second judge runs the student's test, and the next two check the machine.
+    # The second judge runs the student's test. The next two run the known-good host.
     judge = f"""#!/bin/sh
         echo >>{judges}/starts
         case $(wc -l <{judges}/starts)-{returns} in

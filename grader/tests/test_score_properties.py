@@ -60,7 +60,7 @@ def test_passing_one_more_test_never_lowers_a_score(seed):
 
 
 def random_entry(rng, lab):
-    """Returns a graded entry that may have any kind of lost or added points."""
+    """Returns a graded entry with a random mix of failures and score adjustments."""
     if rng.random() < 0.3:
         lab = lab.with_tests(replace(t, points=rng.uniform(0.1, 3)) for t in lab.tests)
     lenient, share = rng.random() < 0.3, rng.choice([0, 0.1, 0.333])

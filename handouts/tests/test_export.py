@@ -45,7 +45,7 @@ def names(folder: Path) -> set[str]:
 
 @contextmanager
 def cluster(export: Path, nodes: int) -> Iterator[str]:
-    """Runs make cluster, and yields its output once that many nodes are ready."""
+    """Runs `make cluster` and yields its output once `nodes` nodes are ready."""
     command = ["timeout", "300", "make", "-s", "cluster"]
     with subprocess.Popen(
         command, cwd=export, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
@@ -62,7 +62,7 @@ def cluster(export: Path, nodes: int) -> Iterator[str]:
 
 
 def assert_serves(export: Path) -> int:
-    """Builds the node, writes through the first one and reads through the last.
+    """Builds and starts a cluster, writes to the first node and reads from the last.
     Returns the first node's port."""
     make(export, "-j2", "CFLAGS=-O0")
     port, settings = free_ports(10), export / "cluster.conf"

@@ -140,8 +140,8 @@ def test_help_lists_every_command_in_the_readme(
 
 
 def test_a_partial_solution_gets_its_figures(tmp_path: Path) -> None:
-    """If only one of lab 5's experiments works, the failed ones show a placeholder, and
-    those that reached a stub are omitted."""
+    """The working experiment is plotted, failed experiments get a placeholder, and
+    experiments that call a stub are omitted."""
     program = tmp_path / "figures"
     real = ROOT / "build/hosts/solution/lab5-figures"
     program.write_text(

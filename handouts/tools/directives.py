@@ -212,8 +212,8 @@ def failure_example(lab: Lab, of: str) -> str:
 
 
 def story_example(lab: Lab, of: str) -> str:
-    """Returns only the example report's story, because its other fields refer to a test
-    that other labs' packages do not have."""
+    """Returns only the "What happened" field of the example report. The remaining
+    fields refer to a test that is not shipped with other labs."""
     story = re.search(r"(?m)^  What happened.*\n(?:   .*\n)+", failure_example(lab, of))
     return f"``````text\n{story[0]}``````" if story else ""
 

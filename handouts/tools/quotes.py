@@ -118,7 +118,7 @@ def _headers_of(lab: Lab) -> dict[str, headers.Header]:
 
 
 def parse(lab: Lab, argument: str) -> tuple[headers.Header, list[str]]:
-    """Returns the header and the selectors that a directive names."""
+    """Parses a directive's argument into a header and a list of selectors."""
     name, *selectors = shlex.split(argument) or [""]
     if name not in _headers_of(lab):
         raise HandoutError(f"cannot quote {name!r}, which students do not get")

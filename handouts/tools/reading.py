@@ -46,8 +46,8 @@ def words_in_comments(code: str) -> int:
 
 def required_sections(lab: Lab, markdown: str) -> dict[tuple[str, str], int]:
     """Returns the word count of each required header section. Students must read the
-    headers that they implement, and any section that `markdown` links to. If it
-    quotes from a header, the quotes replace that header."""
+    headers that they implement, and any section that `markdown` links to. Headers
+    quoted in `markdown` are skipped, since students read the excerpts instead."""
     known = headers.find(lab.root, [lab])
     quoted = re.findall(r'data-header="(.*?)"', markdown)
     links = [(f"{Path(name).stem}.h", "") for name in lab.files]

@@ -1,4 +1,4 @@
-"""Finds the steps in a handout, and the tests and the reference code of each step.
+"""Finds the steps in a handout, along with their tests and reference code.
 
 A step is a section of a part, with a heading of the form `## Step: Title {#anchor}`.
 """

@@ -288,7 +288,7 @@ def _to_review(
 
 
 def _relative(text: str, base: Path) -> Advice:
-    """Shortens the paths and commands in a message for a reader who works in `base`."""
+    """Rewrites the paths and commands in a message to be relative to `base`."""
     course = re.escape(f" --course {shlex.quote(str(base))}")
     folder = re.escape(str(base))
     pattern = re.compile(rf"{course}(?!\.?[\w/-])|(?<![\w./-]){folder}/")

@@ -44,7 +44,8 @@ def _seven_zip(page: bytes) -> bytes:
 
 
 def _with_summary(section: str) -> str:
-    """Lists a section's causes before their details, which plain text cannot fold."""
+    """Adds a summary of a section's causes above the details, because plain text has no
+    collapsible sections."""
     causes = re.findall(r"(?s)<h3>.*?</h3>", section)
     if len(causes) < 2 or "<details" not in section:
         return section
