@@ -29,7 +29,7 @@ def _link(program: Path, references: Sequence[Path]) -> Path:
 
 
 def _broken_rules(card: Scorecard | None) -> str:
-    """Shows by how much a day missed the goal, as in " (11 missed)"."""
+    """Formats the results that exceeded their limits, as in " (11 missed)"."""
     if card is None:
         return ""
     rules = card["goal"].values()
@@ -46,7 +46,8 @@ def blame(card: Scorecard, program: Path | None, references: Sequence[Path]) -> 
     linked, seed = program, int(card["seed"], 16)
 
     def passes(own: Sequence[Path], seed: int = seed) -> bool:
-        """Plays the day with the student's version of only these files."""
+        """Runs the day with the student's code for `own` and the reference's for the
+        other files."""
         if own:
             mixed = _link(linked, [each for each in references if each not in own])
             result = play(mixed, f"--day={card['day']}", f"--seed={seed}")
@@ -71,8 +72,8 @@ def blame(card: Scorecard, program: Path | None, references: Sequence[Path]) -> 
         middle = (good + bad) // 2
         good, bad = (middle, bad) if passes(references[:middle]) else (good, middle)
     print("Confirming the result with another seed.", flush=True)
-    # Close to a limit, any change can tip the result. The suspect must therefore
-    # cause the failure by itself, in an otherwise correct store.
+    # Near a limit, any change can flip the verdict. Blame the suspect file only if it
+    # also causes a failure in an otherwise correct store.
     suspect, other = references[good], (seed + 1) % 2**64
     if not passes([suspect], other) and passes([], other):
         return (

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from labs.experiments.lab5_days import Scorecard, reference_program, replay
 
-# The parts of the cost, each with the likely reason why a store has too much of it.
+# Maps each cost component to the hint that is shown when it is too high.
 PARTS = {
     "calls": "The shop probably has to retry or hedge more calls on your store.",
     "messages": "Look for needless retransmissions, read repairs and replies.",
@@ -31,7 +31,7 @@ class Comparison:
 
 
 def is_measured(card: Scorecard) -> bool:
-    """Real runs, and those of earlier releases, have no breakdown."""
+    """Scorecards from real clusters or older releases have no cost breakdown."""
     return bool(card["figures"].get("cost_parts"))
 
 
@@ -40,10 +40,10 @@ def _is_complete(card: Scorecard) -> bool:
 
 
 def compare(card: Scorecard, program: Path) -> Comparison | None:
-    """Returns None if the cost cannot be compared. `program` has the student's store.
+    """Compares the cost of the student's store (in `program`) with the reference's.
 
-    A short day replaces a long one that met the goal, to save time. It also replaces
-    a day that collapsed, whose cost mostly reflects the overload.
+    Returns None if no comparison is possible. Uses SHORT_DAY instead if the day was
+    long and met the goal (to save time), or if overload distorted its cost.
     """
     if card["real"] or card["day"] == "restart":
         return None

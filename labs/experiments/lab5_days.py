@@ -24,7 +24,7 @@ def shop_program() -> Path | None:
 
 
 def reference_program(program: Path) -> Path:
-    """Returns the program with the reference store, which make links next to it."""
+    """Returns the path of the executable that is linked with the reference store."""
     return program.with_name("lab5-shop")
 
 

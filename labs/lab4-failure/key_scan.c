@@ -47,8 +47,8 @@ struct key_scan {
     /* An entry is freed once the peer is known to have its set. */
     struct entry *batch[BATCH_KEYS];
     uint32_t pending, steps;
-    /* The operation number of batch[0]. Each batch has new numbers, so that a
-     * late reply, possibly from a disk that is gone, does not count. */
+    /* The operation number of batch[0]. Each batch uses fresh numbers so that
+     * late replies are ignored: the peer may have lost its disk since. */
     uint64_t operation;
 };
 
@@ -315,8 +315,7 @@ static void on_versions(struct node *coordinator, struct key_scan *scan,
     if (entry == NULL || !are_equal(entry->key, reply->key))
         return;
     is_equal = are_equal(entry->set, reply->versions);
-    /* A peer before version 2.2 runs no scan of its own, so take its
-     * versions. */
+    /* Peers older than 2.2 do not run scans, so merge their versions here. */
     if (scan->step.repair && !is_equal && reply->versions.size > 0)
         (void)coordinator_merge(coordinator, env, reply->key, reply->versions,
                                 &merged);

@@ -38,7 +38,8 @@ static inline _Noreturn void fail(const char *function, const char *problem)
     exit(1);
 }
 
-/* The exit status tells labs/experiments/program.py that nothing is broken. */
+/* Exits with a status that labs/experiments/program.py treats as "not
+ * implemented" rather than as a failure. */
 static inline _Noreturn void stop_at_stub(const char *function)
 {
     (void)fprintf(stderr,

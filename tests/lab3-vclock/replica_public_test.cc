@@ -302,8 +302,8 @@ GRADED_WORLD(ReadRepair, HandlesRepliesInAnyOrder, /*cases=*/60,
     ExpectRepliesRepaired(t, "vclock");
 }
 
-// A coordinator of "x", whose latest value is on only one other replica. The
-// test plays the other replicas, and drops every repair.
+// A coordinator for key "x". Only one of the other replicas has the latest
+// value. The test simulates those replicas and drops all repair messages.
 class StaleCoordinator
 {
   public:
@@ -314,7 +314,7 @@ class StaleCoordinator
     {
     }
 
-    // Leaves the operation that sent these requests without replies.
+    // Withholds replies from the operation that sent these requests.
     void Stall(const SentMessages &sent)
     {
         for (const auto &[to, request] : sent)
@@ -348,8 +348,8 @@ class StaleCoordinator
 
                 is_sent |=
                     is_merge && to == stale && HasValue(request.versions);
-                // The get may be queued behind the stalled operation, which
-                // then gets its replies after all.
+                // The get may be queued behind the stalled operation, so stop
+                // withholding replies if it does not complete in time.
                 if ((is_merge || stalled_.count(request.operation) > 0) &&
                     (done_ms || ms < 2 * setup.retry_ms))
                     continue;

@@ -67,8 +67,8 @@ class SyncCluster
     void Post(const Packet &packet, uint64_t latency_ms = 1);
     void Run(uint64_t ms);
     // Runs at least `rounds` rounds on one node. To save time, the others only
-    // reply. Stops after a round in which the node has sent something, so that
-    // any pause between its comparisons lies entirely ahead.
+    // reply. Stops just after a round in which the node sent a message, so that
+    // the wait for its next comparison is as long as possible.
     void Age(node_id node, uint64_t rounds);
 
     // Ends the network's faults, and checks that the running owners converge
@@ -139,8 +139,8 @@ std::string SetNumber(uint64_t number);
 // versions of its own actor.
 std::string MergedSets(Trial &t, const std::string &a, const std::string &b);
 
-// Checks that one of two replicas regains its key after losing its disk, when
-// it has been idle or down for the given number of rounds.
+// Checks that a wiped replica recovers its key from its only peer after being
+// idle or down for `rounds` rounds.
 void ExpectAgedPairRefilled(Trial &t, uint64_t rounds, bool peer_is_down);
 
 } // namespace judge

@@ -66,7 +66,7 @@ std::string ShowHint(const HintHolder::Hint &hint)
            TraceBytes(hint.second) + "\"";
 }
 
-// Like ShowHint, but in the form that a failure's story recognises.
+// Like ShowHint, but in the format parsed by the failure story builder.
 std::string HintText(const HintHolder::Hint &hint)
 {
     return "hint with " + KeyText(hint.second) + " for " + NodeName(hint.first);

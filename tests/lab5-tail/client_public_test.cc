@@ -470,7 +470,7 @@ GRADED_TEST(ClientInput, RejectsInvalidArguments,
     reader.Get(0);
 }
 
-// Catches a polling interval that grows slowly without a limit.
+// Catches a polling interval that slowly grows without bound.
 GRADED_TEST(Client, PollsAtAnyAge,
             "The client keeps polling on time, after thousands of polls that "
             "brought no news or got no reply.")

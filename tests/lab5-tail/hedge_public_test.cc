@@ -365,8 +365,8 @@ GRADED_TEST(HedgeInput, RejectsInvalidArguments,
     ExpectHedgeNullsRefused(t);
 }
 
-// Catches a delay that grows slowly while hedged requests do not help, and
-// credit that overflows while it is not used.
+// Catches a hedge delay that creeps up when hedging does not help, and unused
+// credit that accumulates until it overflows.
 GRADED_TEST(Hedge, HedgesAtAnyAge,
             "A slow read is hedged on time, after thousands of reads that "
             "needed no hedged request or that got no reply.")

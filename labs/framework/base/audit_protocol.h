@@ -22,9 +22,8 @@
 #define RUNTIME_SENDER UINT32_MAX /* no node has this ID */
 
 enum audit_call {
-    /* Returns a number that increases whenever the node moves keys to their
-     * owners, or 0 until it has finished doing so. The reply's value is the
-     * array of the ring's members. */
+    /* Returns a counter that increases with each rebalance, or 0 while one is
+     * in progress. The reply's value is an array of ring members. */
     AUDIT_READ_RING = 1,
     /* Takes a struct scan_step as its value, and returns a scan_state. */
     AUDIT_STEP_SCAN,
@@ -51,7 +50,7 @@ enum scan_state {
 
 #define AUDIT_OPERATIONS (UINT64_C(0xd3a91c57) << 32)
 
-/* The first byte of the value of the audit's "status" messages. */
+/* Audit message types, stored in the first byte of a "status" value. */
 enum { AUDIT_REPORT = 'R', AUDIT_DIGESTS = 'D', AUDIT_MATCHES = 'M' };
 
 static inline bool is_audit_message(const struct message *message)

@@ -16,7 +16,7 @@ _STORY = re.compile(r"(?m)^  What happened (\(.*\))((?:\n(?: +\d|   ).*)+)")
 _STORY_STEP = re.compile(r"(?m)^ {1,4}(\d+\. .*(?:\n {7}\S.*)*)")
 _MARKS = re.compile(r"\s*(\[#\d+\]|<- first wrong step)")
 _HANDOUT_LINK = re.compile(r"\s*\(\S+\.html#\S*\)")
-# Reports about a monitor's rule use other labels for the test's rule and expectation.
+# Maps the labels in monitor violation reports to the standard labels.
 _LABELS = {"Test": "Rule", "Broken": "Expected"}
 
 

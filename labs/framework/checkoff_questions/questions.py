@@ -30,7 +30,7 @@ TOPICS = {
 }
 # These topics are on every sheet, if the course assigns their parts.
 REQUIRED = {"lab5": [lab5_shop.TOPIC]}
-# For each lab, the part whose protocol "Find the first wrong step" asks about.
+# The part of each lab that the "Find the first wrong step" question covers.
 STORE_PARTS = {"lab2": "B", "lab3": "C", "lab4": "C"}
 PRACTICE_RUNS = Path(__file__).with_name("practice_runs.json")
 PER_SHEET = 3  # questions of all kinds

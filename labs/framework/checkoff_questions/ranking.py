@@ -25,14 +25,14 @@ from labs.framework.checkoff_questions.statements import (
 REMOVED_LINES_MAX = 6
 COLUMNS_MAX = 100
 MIN_SCORE, GOOD_SCORE = -2.0, 3.0
-# Students with similar code should get different questions. The best few candidates are
-# therefore treated as equals if they are good, and every score gets a random bonus.
+# Students with similar code should get different questions, so the top few good
+# candidates are treated as tied, and random jitter is added to every score.
 EQUALS, JITTER = 8, 2.0
 ATTEMPTS = 8
 # Subtracted from the scores of a function's other candidates after a failed attempt.
 RETRY_PENALTY = 3.0
 
-# Words in identifiers that suggest that code is about the subject of the labs.
+# Identifier fragments that suggest distributed systems logic.
 _TOPICS = re.compile(
     r"ack|answered|asked|budget|bucket|clock|concurrent|context|counter|cover|credit"
     r"|deadline|delay|descend|dirty|distinct|dominat|dot$|dup|durable|fresh|hash|heard"

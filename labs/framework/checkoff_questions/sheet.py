@@ -64,7 +64,7 @@ class CodeQuestion:
 
 @dataclass(frozen=True)
 class WrongStep:
-    """A run of a flawed store. `wrong` and later fields appear only in the key."""
+    """A buggy store's run. Only the answer key shows `wrong` and later fields."""
 
     setting: str
     steps: Sequence[str]

@@ -23,7 +23,7 @@ Tokens = tuple[str, ...]
 
 @dataclass(frozen=True)
 class Statement:
-    """A statement of a block. No other code shares its lines."""
+    """A statement inside a block, on lines that contain no other code."""
 
     lines: range  # line numbers, starting at 1
     tokens: Tokens

@@ -27,7 +27,7 @@ _FOLDERS = {
     "labs/include/": "kit/include/",
     r"labs/lab\d+-\w+/": "kit/node/",
 }
-# A student who does not use the provided code has none of it in the export.
+# Matches references to the provided code, which is exported only if it is used.
 _PROVIDED = re.compile(
     r" The provided code is described in labs/provided/\w+\.h\.".replace(
         " ", _SPACE

@@ -137,7 +137,7 @@ def _play_sales_day(work: Workspace, choice: Choice) -> bool:
     command = ["make", "-s", "shop", f"SRC={work.source}", f"B={work.build}"]
     command += [f"files_store={' '.join(own)}", "DAY=full", "SEED=1", "STORE=", "REAL="]
     if work.is_repository:
-        # A student's folder has only the files that its track and parts ask for.
+        # A student has only the files required for their track and assigned parts.
         absent = (m for m in work.assigned if not (work.source / f"{m}.c").exists())
         listed = work.source / ".reference-files"
         names = [f"{m}.c" for m in absent]

@@ -74,8 +74,8 @@ struct client {
     struct guest guest;
     size_t guest_bytes; /* received while unauthenticated */
     struct command_reader *reader;
-    /* A command that is waiting for an earlier command on the same key, for the
-     * budget or for `query`, or NULL. */
+    /* The blocked command, or NULL. It is waiting for an earlier command on the
+     * same key, for budget to become available, or for `query`. */
     struct command *blocked;
     uint64_t query; /* the audit's query for a blocked INFO, or 0 */
     struct pipeline pipeline;

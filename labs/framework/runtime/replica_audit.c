@@ -12,7 +12,7 @@
 enum {
     REPORT_MS = 1000,  /* an unchanged report is repeated at this interval */
     SILENCE_MS = 5000, /* a report expires if its node is silent this long */
-    QUERY_MS = 1000,   /* or if the node does not answer a query in this time */
+    QUERY_MS = 1000,   /* query timeout, which also expires the peer's report */
 };
 
 /* On the wire, AUDIT_REPORT is followed by these fields, in big-endian. */
@@ -25,7 +25,7 @@ struct report {
 
 enum { REPORT_SIZE = 1 + sizeof(struct report) };
 
-/* This node's knowledge of one configured node, which may be itself. */
+/* Audit state for one configured node (a peer or the local node). */
 struct audited_node {
     node_id id;
     bool is_member;
@@ -78,7 +78,7 @@ static bool has_other_code(const struct replica_audit *audit, node_id id)
                                code_of(audit, audit->config->self));
 }
 
-/* Returns true for a connected peer before version 2.2. */
+/* Returns true if the peer is connected and runs a version older than 2.2. */
 static bool has_unknown_code(const struct replica_audit *audit,
                              const struct audited_node *node)
 {
@@ -115,8 +115,8 @@ static bool is_silent(const struct replica_audit *audit,
             now_ms(audit) - node->heard_ms >= SILENCE_MS);
 }
 
-/* A node that has left the ring may still hold keys. It counts until it falls
- * silent, since it may have been removed because it is gone for good. */
+/* A node that has left the ring may still hold keys, so it is audited while it
+ * responds. After that it is ignored, as it may have failed permanently. */
 static bool is_participant(const struct replica_audit *audit,
                            const struct audited_node *node)
 {
@@ -207,7 +207,7 @@ static void refresh(struct replica_audit *audit)
 
         if (node == audit->self)
             continue;
-        /* The peer may be back with an empty disk, and need repairs now. */
+        /* Rescan after a reconnect: the peer may have lost its disk. */
         if (node->connection != connection)
             node->schedule = (struct scan_schedule){0};
         node->connection = connection;
@@ -263,7 +263,7 @@ static void on_report(struct replica_audit *audit, struct audited_node *from,
         bytes_read(bytes + 1, 8), bytes_read(bytes + 9, 8),
         bytes_read(bytes + 17, 8), bytes_read(bytes + 25, 8)};
 
-    /* The peer may have restarted, and then lacks this node's report. */
+    /* Resend our report, since the peer may have restarted and lost it. */
     if (report.generation != from->received.generation)
         from->sent_ms = 0;
     from->received = report;
@@ -288,7 +288,7 @@ static void step_scan(struct replica_audit *audit, struct audited_node *peer)
                              .no_digests = is_old_version(audit, peer)};
     uint64_t state;
 
-    /* The scan of a paused peer waits, instead of skipping keys. */
+    /* Suspend the scan while the peer is unresponsive, so no key is skipped. */
     if (peer->connection == 0 || (is_silent(audit, peer) && !step.no_digests) ||
         !scan_schedule_next(&peer->schedule, audit->epoch, now_ms(audit),
                             &step))

@@ -56,8 +56,9 @@ void audit_tick(struct replica_audit *audit);
 bool audit_take(struct replica_audit *audit, node_id from,
                 const struct message *message);
 
-/* Starts the round trip for an INFO command, and returns its query number.
- * Returns 0 if none is needed, because the answer is not "yes". */
+/* Asks the peers to confirm the audit result for an INFO command, and returns
+ * the query number. Returns 0 if the result is not "yes", and so needs no
+ * confirmation. */
 uint64_t audit_begin_query(struct replica_audit *audit);
 
 /* Returns true once the query has been confirmed or has failed, which takes at

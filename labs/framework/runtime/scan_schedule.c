@@ -1,7 +1,7 @@
 #include "runtime/scan_schedule.h"
 
-/* The pause before a scan is repeated in the same epoch is this many rounds of
- * anti-entropy, plus this multiple of the last scan's running time. */
+/* Within an epoch, the delay between scans is PAUSE_ROUNDS anti-entropy rounds
+ * plus PAUSE_FACTOR times the duration of the last scan. */
 enum { PAUSE_ROUNDS = 10, PAUSE_FACTOR = 4 };
 
 static bool is_due(const struct scan_schedule *schedule, uint64_t epoch,
@@ -14,8 +14,8 @@ static bool is_due(const struct scan_schedule *schedule, uint64_t epoch,
     return (needs_result || repair) && now_ms >= schedule->next_scan_ms;
 }
 
-/* A scan proves nothing once its epoch has ended. One that also repairs starts
- * again only once, because frequent hints could otherwise keep it from ever
+/* An epoch change invalidates the current scan. A repair scan is restarted at
+ * most once, because frequent hints could otherwise prevent it from ever
  * reaching the last keys. */
 static bool should_abandon(const struct scan_schedule *schedule, uint64_t epoch,
                            bool repair)

@@ -12,9 +12,9 @@ enum { SCAN_STEP_MS = 100 };
 struct scan_schedule {
     bool is_running;
     bool was_abandoned;      /* the previous scan did not finish */
-    uint64_t steps;          /* taken by the current scan */
-    uint64_t epoch;          /* in which the current or last scan started */
-    uint64_t verified_epoch; /* the same for the last scan, if it succeeded */
+    uint64_t steps;          /* number of steps in the current scan */
+    uint64_t epoch;          /* the epoch in which the latest scan started */
+    uint64_t verified_epoch; /* the last scan's epoch, if it succeeded */
     uint64_t next_scan_ms;
 };
 
@@ -22,7 +22,7 @@ struct scan_schedule {
 bool scan_schedule_next(struct scan_schedule *schedule, uint64_t epoch,
                         uint64_t now_ms, struct scan_step *step);
 
-/* Records the result of that step. `sync_ms` is the interval between
+/* Records the result of a scan step. `sync_ms` is the interval between
  * anti-entropy rounds. */
 void scan_schedule_record(struct scan_schedule *schedule, enum scan_state state,
                           uint64_t now_ms, uint32_t sync_ms);

@@ -8,17 +8,17 @@ namespace judge
 {
 
 struct HandlerCounts {
-    // Includes the few times that a node starts or gets an admin command.
+    // Also counts node startups and admin commands, which are rare.
     uint64_t calls = 0;
     uint64_t messages = 0; // includes those that a node sends to itself
     uint64_t timers = 0;   // only those that fire
 };
 
-// Like SetNodeFactory, but the nodes count their handlers.
+// Like SetNodeFactory, but also counts handler invocations.
 void SetCountedNodeFactory(std::unique_ptr<NodeHost> (*factory)());
 
-// The totals of all nodes. A process simulates one store at a time, which
-// resets the totals when it opens.
+// Returns the counts summed over all nodes. A process simulates one store at a
+// time, and opening a store resets the counts.
 HandlerCounts &CountedHandlers();
 
 } // namespace judge

@@ -19,8 +19,8 @@ struct StoreCall {
     size_t siblings = 0; // the number of values that a get found
     size_t queued = 0;   // the longest queue of any node when the call arrived
     bool is_direct = false; // part of a direct read
-    // Whether a timer sent it while an earlier call of the same kind was in
-    // flight for the key.
+    // True if this call was sent from a timer while another call of the same
+    // kind was in flight for the same key.
     bool is_hedge = false;
 };
 

@@ -138,7 +138,7 @@ class SimulatedDayStore : public DayStore
         traffic.handlers = CountedHandlers();
         const auto [calls, messages, timers] = traffic.handlers;
 
-        // Apart from handlers, only syncs occupy a node.
+        // Any busy time not spent in handlers was spent on disk syncs.
         traffic.syncs =
             (traffic.work_us - (calls + messages + timers) * kStoreHandlerUs) /
             kStoreSyncUs;

@@ -23,7 +23,7 @@ constexpr const char *kMessagePurposes[] = {
     "gets and puts", "fallback writes", "anti-entropy comparisons",
     "handoffs and repairs", "gossip and probes"};
 
-// The time that a simulated node takes, as stated in shop.h.
+// The simulated durations of a handler and a disk sync (see shop.h).
 constexpr uint32_t kStoreHandlerUs = 300, kStoreSyncUs = 1000;
 
 // The store's totals since the start of the day.
@@ -34,7 +34,7 @@ struct StoreTraffic {
     uint64_t bytes = 0, work_us = 0;
     // The number of messages for each of kMessagePurposes, in the simulator.
     std::array<uint64_t, std::size(kMessagePurposes)> by_purpose = {};
-    // The events that took up work_us, in the simulator.
+    // Counts of the events that contribute to work_us (simulator only).
     HandlerCounts handlers;
     uint64_t syncs = 0;
 };

@@ -116,8 +116,8 @@ Scorecard ExpectGoalOnAverage(Trial &t, const std::string &name)
 
 // ---- Secret seeds ----
 
-// Returns nullopt if the shop crashed or was stopped. That costs no points,
-// because the student's own tests could not have shown it.
+// Returns nullopt if the shop crashed or was killed. This is not penalized,
+// because the student could not have found the failure with the public seeds.
 std::optional<PlayedDay> PlaySecretDay(const std::string &name, uint64_t seed)
 {
     try {

@@ -201,7 +201,7 @@ bool MissAnalysis::WasDeniedHedge(size_t index) const
             return TimeInFlight(call, due_us, end_us) >= kLongUs;
         });
 
-    // In an overload, a budget that runs out is doing its job.
+    // The hedging budget is expected to run out under overload.
     if (slow == calls.end() || &CauseOf(index) == &kOverload)
         return false;
     for (const StoreCall &call : calls)

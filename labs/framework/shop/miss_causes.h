@@ -23,8 +23,8 @@ class MissAnalysis
     // the key that completed last.
     std::vector<StoreCall> CallsOf(size_t request) const;
     const MissCause &CauseOf(size_t request) const;
-    // Returns whether a request waited long for a call without hedging it,
-    // although its instance had just hedged several others.
+    // Returns true if the request had a slow call that was not hedged, although
+    // the same shop instance had recently hedged several other calls.
     bool WasDeniedHedge(size_t request) const;
 
   private:

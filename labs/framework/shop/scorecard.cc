@@ -279,7 +279,7 @@ std::string DescribeCause(const DayRecord &record, const CauseCount &cause)
         ": " + (cause.count == 1 ? "the" : "each") + " request " +
         cause.cause->what + ".";
 
-    // The shop's budget is not visible, so a few cases prove nothing.
+    // We cannot inspect the hedging budget, so require several occurrences.
     if (cause.unhedged >= 3 && 4 * cause.unhedged >= cause.count)
         text += " The shop had probably run out of hedging budget: it did not "
                 "hedge " +

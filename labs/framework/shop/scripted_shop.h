@@ -48,8 +48,8 @@ class ScriptedShop
     bool WaitUntil(uint64_t ms, const std::function<bool()> &done);
     // Like WaitUntil, but also answers all calls.
     bool ServeUntil(uint64_t ms, const std::function<bool()> &done);
-    // Runs for `ms`, in which the calls that match `fails` fail and all others
-    // succeed. Returns the number of failed calls.
+    // Runs for `ms` milliseconds, failing the calls that match `fails` and
+    // serving the rest. Returns the number of failed calls.
     size_t FailFor(uint64_t ms,
                    const std::function<bool(const CallResult &)> &fails);
     // Waits for a request's reply, and fails the test unless it is DYN_OK.

@@ -1,4 +1,4 @@
-// trace_story_test.cc: tests which steps a story has, and how they are worded.
+// trace_story_test.cc: tests the selection and wording of story steps.
 #include "trace/story.h"
 
 #include "judge/output/failure_summary.h"

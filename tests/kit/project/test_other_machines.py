@@ -65,7 +65,7 @@ def test_a_path_that_leaves_a_system_folder_is_rejected(tmp_path, include_path):
     [
         # conda's gcc adds this option to every link, and gold rejects it.
         ("gcc", f'exec {shutil.which("gcc")} -Wl,-disable-new-dtags "$@"'),
-        # The gold of another toolchain must not run at all.
+        # Another toolchain's ld.gold must never be invoked.
         ("ld.gold", 'touch "$0.ran"'),
     ],
     ids=["wrapper", "foreign gold"],
@@ -82,7 +82,8 @@ def test_a_host_links_beside_another_toolchain(tmp_path, name, script):
 
 @pytest.fixture
 def mirror(tmp_path, monkeypatch):
-    """Returns the pool of a mirror with the packages a and b, next to an empty env/."""
+    """Creates an empty env/ and a mirror with packages a and b. Returns the mirror's
+    pool directory."""
     write_files(tmp_path, {"usr/include/a.h": b"h", "usr/lib/arch/liba.a": b"a"})
     with tarfile.open(tmp_path / "data.tar.xz", "w:xz") as archive:
         archive.add(tmp_path / "usr", "./usr")
@@ -122,7 +123,7 @@ def test_libraries_can_be_downloaded_by_hand(tmp_path, mirror):
 
 def test_packages_are_checked_again_in_a_new_environment(tmp_path):
     def build(folder, status=0):
-        """Requests an object that is up to date after the first call."""
+        """Runs make on one object file, which only the first call has to compile."""
         command = ["make", "-s", f"B={tmp_path}", tmp_path / "kit/obj/base/err.o"]
         path = f"{tmp_path / folder}/bin:{os.environ['PATH']}"
         return run(*command, env={"PATH": path}, status=status)

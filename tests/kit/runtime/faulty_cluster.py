@@ -1,4 +1,4 @@
-"""A cluster of standalone "dynamo" nodes, with faults and an oracle for its disks."""
+"""A standalone "dynamo" cluster with fault injection and a durability oracle."""
 
 from __future__ import annotations
 
@@ -137,7 +137,7 @@ class FaultyCluster:
     # ---- The oracle ----
 
     def items_on_disks(self) -> dict[int, set[bytes]]:
-        """Returns the items on each disk, in replicas or hints, at one instant."""
+        """Returns a consistent snapshot of the items on each disk, including hints."""
         with ExitStack() as stack:
             for node in self.responsive():
                 self.pause(node)
@@ -149,7 +149,7 @@ class FaultyCluster:
         }
 
     def is_safe(self, node: int) -> bool:
-        """Returns true if the node says "yes", and checks that answer on the disks."""
+        """Returns true if the node reports "yes". Verifies this against the disks."""
         info = self.info(node)
         if info["safe_to_replace_disk"] != "yes":
             return False

@@ -44,7 +44,7 @@ class History:
         print(f"seed {seed}: {count} nodes, {', '.join(settings)}")
         mix = [programs[(seed + node) % len(programs)] for node in range(count)]
         self.cluster = FaultyCluster(stack, folder, mix, *settings)
-        # The nodes that are members, whichever changes a lost disk has undone.
+        # Nodes that remain members even if a disk loss reverts a membership change.
         self.members = set(range(1, (first or count) + 1))
         self.longest_recovery_s = 0.0
 
@@ -82,7 +82,8 @@ class History:
         self.leave(node)
 
     def recover(self) -> None:
-        """Ends all faults, and waits for "yes". Removed nodes may stay down."""
+        """Clears all faults, and waits until every running node reports that disk
+        replacement is safe. Removed nodes may stay down."""
         cluster, started = self.cluster, time.monotonic()
         cluster.partition([])
         for node in list(cluster.paused):

@@ -23,7 +23,7 @@ FRAME = struct.pack("<IQ", 8 + len(STORE), 1) + STORE
 
 
 def reserve_port(stack: ExitStack) -> int:
-    """A node can listen on the port, but the kernel gives it to nobody else."""
+    """Reserves a port for a node, so that the kernel does not assign it elsewhere."""
     holder = stack.enter_context(socket.socket())
     holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
     holder.bind(("127.0.0.1", 0))

@@ -1,4 +1,4 @@
-"""Tests the field safe_to_replace_disk of INFO against the nodes' disks."""
+"""Checks INFO's safe_to_replace_disk field against the data on disk."""
 
 import os
 import shutil
@@ -16,7 +16,7 @@ from tests.support import ROOT, TIMEOUT_S, wait_until  # noqa: E402
 
 KEYS = [f"k{i}" for i in range(200)]
 SEEDS = range(1, 31 if os.environ.get("THOROUGH") == "1" else 3)
-# Nothing but the fault under test causes hints, and no anti-entropy round takes place.
+# Long timeouts prevent spurious hints and keep anti-entropy from running.
 QUIET = ("retry-ms 1000", "give-up-ms 60000", "sync-ms 3600000")
 
 
@@ -43,7 +43,7 @@ def wait_until_settled(cluster):
 
 
 def assert_stays_unsafe(cluster):
-    """Checks the answers until each node has received several rounds of reports."""
+    """Asserts that no node reports "yes" during several rounds of audit reports."""
 
     def received(node):
         assert not cluster.is_safe(node)

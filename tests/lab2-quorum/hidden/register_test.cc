@@ -394,8 +394,8 @@ GRADED_TEST(RegisterOpen, RejectsInvalidConfigOrStore,
                  "\"rubbish\" under the key \"?\"");
 }
 
-// Catches backoff that carries over from one request to the next, and a
-// replica that is written off for good.
+// Catches nodes that do not reset their backoff between requests, or that
+// permanently stop contacting an unresponsive replica.
 GRADED_WORLD(Register, MeetsLivenessBudgetAtAnyAge, /*cases=*/0, /*explored=*/0,
              "Requests meet the liveness budget of register.h, however long "
              "the node has been idle, busy or cut off.")

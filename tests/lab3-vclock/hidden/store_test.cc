@@ -98,8 +98,8 @@ GRADED_WORLD(StoreLimits, EnforcesVersionLimit, /*cases=*/1, /*explored=*/0,
     ExpectVersionLimit(t, "vclock");
 }
 
-// Catches backoff that carries over from one request to the next, and a
-// replica that is written off for good.
+// Catches nodes that do not reset their backoff between requests, or that
+// permanently stop contacting an unresponsive replica.
 GRADED_WORLD(Store, MeetsLivenessBudgetAtAnyAge, /*cases=*/0, /*explored=*/0,
              "Requests meet the liveness budget of coordinator.h, however long "
              "the node has been idle, busy or cut off.")

@@ -129,8 +129,8 @@ GRADED_WORLD(AntiEntropy, SkipsAKeyThatCannotBeMerged, /*cases=*/0,
     });
 }
 
-// Catches backoff that grows slowly without a limit, and a peer that is written
-// off for good.
+// Catches slowly growing, uncapped backoff, and nodes that permanently stop
+// contacting an unresponsive peer.
 GRADED_WORLD(AntiEntropy, RepairsAtAnyAge, /*cases=*/0, /*explored=*/0,
              "An owner regains its keys within the time budget, even if it was "
              "idle or down for thousands of rounds.")

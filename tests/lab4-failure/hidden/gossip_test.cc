@@ -140,7 +140,7 @@ GRADED_WORLD(
         t, setup, Shoppers(/*clients=*/4, /*rounds=*/4, /*keys=*/3), commands);
 }
 
-// Catches backoff that grows slowly without a limit.
+// Catches slowly growing, uncapped backoff.
 GRADED_WORLD(Gossip, SpreadsChangesAtAnyAge, /*cases=*/0, /*explored=*/0,
              "Gossip does not slow down, however long the view has been stable "
              "or a peer has been down.")

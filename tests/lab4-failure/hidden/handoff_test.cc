@@ -207,7 +207,7 @@ GRADED_WORLD(SloppyStore, SupportsArbitraryQuorumSizes, /*cases=*/9,
         t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/2));
 }
 
-// Catches backoff that grows slowly without a limit, and hints that expire.
+// Catches slowly growing, uncapped backoff, and hints that expire.
 GRADED_WORLD(Handoff, DeliversAtAnyAge, /*cases=*/0, /*explored=*/0,
              "An owner gets its hints within 10 rounds of its recovery, even "
              "after thousands of rounds without a reply.")

@@ -74,7 +74,7 @@ def stories(name):
 
 def unsupported_claims(step, trace):
     text, events = step["text"], [trace[index] for index in step["events"]]
-    # A test's own notes are quoted as they are.
+    # Notes logged by the test are quoted verbatim.
     if events[0]["e"] == "note" and events[0]["text"][1:] in text:
         return
     for pattern, kind, field in NODE_CLAIMS:

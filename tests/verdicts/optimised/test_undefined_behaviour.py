@@ -57,7 +57,8 @@ def functions(bodies: list[str]) -> str:
 
 
 def build(folder: Path, text: str, status: int = 0, **variables: str) -> str:
-    """Builds the reference's ring, which aborts unless works() in `text` is true."""
+    """Builds the reference ring.c with `text` appended, and patches ring_open to abort
+    unless works() returns true."""
     check = r"static bool works(void);\n\1    if (!works())\n        abort();\n"
     ring = re.sub(r"(?m)^(int ring_open\([^)]*\)\n\{\n)", check, whole("ring.c"))
     (folder / "ring.c").write_text(ring + text)
@@ -71,7 +72,7 @@ def failure(folder: Path) -> str:
 
 
 def run_optimised(folder: Path) -> None:
-    """Compiles the host's files as for the shop, and opens a ring."""
+    """Compiles the host's sources with optimisation, and calls ring_open."""
     script = "labs/framework/scripts/compile-unsanitized.sh"
     texts = folder.glob("compiled/*.o.i")
     objects = run("sh", script, folder / "plain", "-O2", "-w", "--", *texts).split()
@@ -101,7 +102,7 @@ def test_a_harmless_one_in_an_earlier_file_still_passes(tmp_path: Path) -> None:
 
 
 def test_the_class_decides_whether_a_missing_return_counts(tmp_path: Path) -> None:
-    """All builds share a folder, so none may reuse the result of other rules."""
+    """The builds share a folder, to check that a rule change forces a rebuild."""
     text = MISSING + CALLS_F
     build(tmp_path, text, EDITION="5")
     assert failure(tmp_path) == ""
@@ -157,7 +158,7 @@ def test_what_the_tests_tolerate_works_when_optimised(tmp_path: Path) -> None:
 
 
 def test_an_undeclared_function_works_when_optimised(tmp_path: Path) -> None:
-    """The caller reads an int, of which optimised code sets only the lowest byte."""
+    """The caller expects an int, but the optimised callee sets only the low byte."""
     (tmp_path / "ring_more.c").write_text(
         "_Bool is_six(int *a) { if (a[0] * a[1] == 6) return 1; return 0; }"
     )

@@ -1,5 +1,5 @@
-/* Undefined behaviour that the tests' build tolerates. works() returns true
- * there, and must also do so in the shop, the figures and an export. */
+/* Undefined behaviour that is harmless in the test build. works() must also
+ * return true in the shop, figure and export builds. */
 #include <assert.h>
 #include <stdbool.h>
 #include <stdint.h>
