@@ -13,9 +13,11 @@
  * operation by up to retry_ms, to report the owners that missed the put.
  *
  * A target that is added later replies under an alias: the ID of a peer that
- * has not replied. That peer then needs an alias too. The invariant is that aliases are one-to-one and never
- * change, so R and W count distinct nodes. Simply crediting each reply to the owner that its sender replaces would count a node twice if it became the fallback for a second owner
- * during the operation. */
+ * has not replied. That peer then needs an alias too. The invariant is that
+ * aliases are one-to-one and never change, so R and W count distinct nodes.
+ * Simply crediting each reply to the owner that its sender replaces would count
+ * a node twice if it became the fallback for a second owner during the
+ * operation. */
 #include "router.h"
 
 #include "../env/send_filter.h"
