@@ -44,7 +44,7 @@ struct key_scan {
     size_t cursor_size;
     bool is_at_end, has_skipped;
 
-    /* An entry is freed once the peer is known to have its set. */
+    /* An entry is freed once the peer has that key's versions. */
     struct entry *batch[BATCH_KEYS];
     uint32_t pending, steps;
     /* The operation number of batch[0]. Each batch uses fresh numbers so that

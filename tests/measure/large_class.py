@@ -127,7 +127,8 @@ def roster(people: list[Student], labs: list[Lab]) -> str:
 def create_results_folder(out: Path, lab: Lab) -> Path:
     """Without frozen points, the grader would assume a class of the first edition."""
     (out / "results").mkdir(parents=True)
-    (out / frozen.NAME).write_text(frozen.to_toml(frozen.freeze(lab_of(lab.id), Syllabus())))
+    record = frozen.freeze(lab_of(lab.id), Syllabus())
+    (out / frozen.NAME).write_text(frozen.to_toml(record))
     return out / "results"
 
 

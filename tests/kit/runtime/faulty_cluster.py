@@ -121,7 +121,7 @@ class FaultyCluster:
         self.acknowledged |= {i for i, reply in zip(items, replies) if reply == b"OK"}
 
     def overwrite(self, node: int, key: str) -> None:
-        """Replaces the key's versions with one that has their items and a new one."""
+        """Merges the key's siblings, adds an item, and writes the result back."""
         client, item = self.client(node), next(self.items)
         with suppress(redis.ResponseError):
             context, values = client.execute_command("DYN.GET", key)
