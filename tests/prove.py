@@ -37,7 +37,7 @@ THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
 # The graded tests use a fixed seed, so that `make test` is repeatable. To try other
 # seeds, run `make test SEED=0x2` or `make repeat-lab1`.
 SEED = os.environ.get("SEED") or "0x1"
-# The steps of `make test-more`, with the longest first.
+# The steps of `make test-more`, in the order in which they start.
 MORE = """mutants mechanical grader handouts alternatives journeys shops optimised chaos
     courses soak lint traces puzzles step figures""".split()
 # Maps former step names, which are still accepted, to the current names.
@@ -359,8 +359,8 @@ def named(all_steps: list[Step], names: str) -> list[Step]:
 
 
 def slow_steps(all_steps: list[Step]) -> list[Step]:
-    """Returns the steps of `make test-more`, without the test files that would run
-    exactly as in `make test-all`."""
+    """Returns the steps of `make test-more`, without the test files that do not
+    mention THOROUGH."""
     return [
         replace(step, command=[*step.command, "-p", "tests.thorough_only"])
         if "pytest" in step.command
