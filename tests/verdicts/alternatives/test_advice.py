@@ -2,6 +2,8 @@
 
 Each mistake must be reported with its name and line. A solution that follows all the
 advice must then get full marks.
+
+With THOROUGH=1, the judge shrinks failing cases before it reports them.
 """
 
 from __future__ import annotations

@@ -4,6 +4,8 @@ These tests modify the reference solution to use helper names that collide with 
 functions, as well as unusual but legitimate C features, compiler extensions, library
 functions and leftover code. The kit may reject only constructs that change how the code
 is built or checked.
+
+With THOROUGH=1, the judge shrinks failing cases before it reports them.
 """
 
 from __future__ import annotations

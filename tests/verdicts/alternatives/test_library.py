@@ -1,4 +1,7 @@
-"""Tests how students' files are linked with the library in labs/framework/lib/."""
+"""Tests how students' files are linked with the library in labs/framework/lib/.
+
+With THOROUGH=1, the judge shrinks failing cases before it reports them.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Checks that the handed-out checkers name the rule that a wrong result violates."""
+"""Checks that the handed-out checkers name the rule that a wrong result violates.
+
+With THOROUGH=1, the judge shrinks failing cases before it reports them.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,8 @@
 
 The failing case is replayed with a different seed, using only the client operations and
 faults in its .nemesis file. The replay must violate the same rule.
+
+With THOROUGH=1, the judge shrinks failing cases before it reports them.
 """
 
 from __future__ import annotations

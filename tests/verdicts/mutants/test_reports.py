@@ -1,4 +1,7 @@
-"""Checks that the reports of cluster tests show the evidence, and show it once."""
+"""Checks that the reports of cluster tests show the evidence, and show it once.
+
+With THOROUGH=1, the judge shrinks failing cases before it reports them.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Checks that code which passes the tests also works when it is optimised."""
+"""Checks that code which passes the tests also works when it is optimised.
+
+With THOROUGH=1, the judge shrinks failing cases before it reports them.
+"""
 
 from __future__ import annotations
 
