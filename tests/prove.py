@@ -37,8 +37,9 @@ THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
 # The graded tests use a fixed seed, so that `make test` is repeatable. To try other
 # seeds, run `make test SEED=0x2` or `make repeat-lab1`.
 SEED = os.environ.get("SEED") or "0x1"
-# The steps of `make test-more`, in the order in which they start.
-MORE = """mutants mechanical grader handouts alternatives journeys shops optimised chaos
+# The steps of `make test-more`, in the order in which they start. The chaos step is
+# long but mostly idle, so it goes first and overlaps with the others.
+MORE = """chaos mutants mechanical grader handouts alternatives journeys shops optimised
     courses soak lint traces puzzles step figures""".split()
 # Maps former step names, which are still accepted, to the current names.
 FORMER_NAMES = {
