@@ -23,6 +23,8 @@ each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 
 # Trial::FailAllocation, and the helpers that call it.
 FAILS_ALLOCATIONS = r"\b\w*(?:Fail\w*Allocation|AllocationFailure)\w*\s*\("
+# Trial::Guards, and the simulator's helpers that call it.
+DECLARES_HARM = r"\b(?:Guards|ExpectLatest|GetLatestValues|Expect\w+PowerFailure)\s*\("
 
 
 def in_hidden_tests(pattern: str, folder: Path) -> list[str]:
@@ -85,7 +87,7 @@ def test_allocation_failure_tests_are_public(lab: Lab) -> None:
 @each_lab
 def test_only_public_tests_declare_harm(lab: Lab) -> None:
     """Students must be able to find every mistake that causes a deduction."""
-    assert in_hidden_tests(r"\bGuards\s*\(", ROOT / "tests" / lab.slug / "hidden") == []
+    assert in_hidden_tests(DECLARES_HARM, ROOT / "tests" / lab.slug / "hidden") == []
 
 
 def summary(lab: Lab, host: Path, *flags: str) -> str:
