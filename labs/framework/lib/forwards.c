@@ -1,5 +1,10 @@
-/* forwards.c: a sender's highest operation number is stored under "o" followed
- * by the sender's 4-byte ID. */
+/* forwards.c: deduplicates forwarded puts, so that each runs at most once.
+ *
+ * Running a retransmitted put again would create a second version of the same
+ * write. A table in memory alone would allow that after a crash, so each
+ * sender's highest operation number is also stored, under "o" followed by the
+ * sender's 4-byte ID. After a restart, puts up to that number are reported as
+ * forgotten instead of new. */
 #include "forward_table.h"
 
 #include "dynamo/bytes.h"
