@@ -37,10 +37,10 @@ THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
 # The graded tests use a fixed seed, so that `make test` is repeatable. To try other
 # seeds, run `make test SEED=0x2` or `make repeat-lab1`.
 SEED = os.environ.get("SEED") or "0x1"
-# The steps of `make test-more`, in the order in which they start. The chaos step is
-# long but mostly idle, so it goes first and overlaps with the others.
-MORE = """chaos mutants mechanical grader handouts alternatives journeys shops optimised
-    courses soak lint traces puzzles step figures""".split()
+# The steps of `make test-more`, in the order in which they start. The chaos and soak
+# steps are long but mostly idle, so they start early and overlap with the others.
+MORE = """chaos mutants mechanical grader handouts journeys soak shops alternatives lint
+    step optimised courses traces puzzles figures""".split()
 # Maps former step names, which are still accepted, to the current names.
 FORMER_NAMES = {
     "cluster": "runtime",
@@ -269,7 +269,7 @@ def steps(jobs: int) -> list[Step]:
             ["build/judge/dynamo-cluster", "break-nodes", "--node=build/dynamo-node"]
             + ["--program=dynamo", "--minutes=5"],
             by_status,
-            cores=jobs,
+            cores=0,
             on_request=True,
         ),
     ]
