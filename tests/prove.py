@@ -267,7 +267,7 @@ def steps(jobs: int) -> list[Step]:
         Step(
             "soak",
             ["build/judge/dynamo-cluster", "break-nodes", "--node=build/dynamo-node"]
-            + ["--program=dynamo", "--minutes=5"],
+            + ["--program=dynamo", "--minutes=6"],
             by_status,
             cores=0,
             on_request=True,
