@@ -16,6 +16,7 @@ from handouts import build
 from handouts.tools import package
 from labs.course.errors import UserError
 from labs.course.file_url import file_url
+from labs.course.jobs import default_jobs
 from labs.course.lab import ROOT, Lab
 
 SCRIPTS = ROOT / "labs/framework/scripts"
@@ -71,7 +72,7 @@ def fill(folder: Path, labs: list[Lab]) -> None:
     paths = (path for each in PROGRESS for path in (folder / "build").glob(each))
     progress = {path: path.read_bytes() for path in paths}
     with tempfile.TemporaryDirectory() as scratch:
-        with ThreadPoolExecutor(min(len(labs), len(os.sched_getaffinity(0)))) as pool:
+        with ThreadPoolExecutor(min(len(labs), default_jobs())) as pool:
             archives = list(pool.map(partial(write_package, out=Path(scratch)), labs))
         remove_unedited_starters(folder)
         for each in reversed(archives):  # the last lab to be added is the current one

@@ -33,10 +33,10 @@ from grader.common.errors import GraderError
 from grader.common.options import BUILT, MACHINE, declare
 from grader.common.paths import COMMAND, IMPLICIT_COURSE, INSTALLED, find_course
 from grader.report import waivers
-from grader.run import scheduler
 from grader.run.backend import Backend
 from grader.results import version
 from labs.course import course_file
+from labs.course.jobs import default_jobs
 
 EXIT_ERROR, EXIT_INTERRUPTED = 2, 130
 
@@ -576,9 +576,10 @@ def _add_jobs(sub: argparse.ArgumentParser) -> None:
     sub.add_argument(
         "--jobs",
         type=int,
-        default=scheduler.default_jobs(),
+        default=default_jobs(),
         metavar="N",
-        help="the number of submissions to run in parallel (default: one per core)",
+        help="the number of submissions to run in parallel (default: one per core, "
+        "or fewer if memory or the process limit is low)",
     )
 
 

@@ -24,8 +24,14 @@ trap 'rm -rf "$run"' EXIT
 trap 'exit 130' HUP INT PIPE TERM
 worst=0 ran=0
 for judge in $judges; do
+    if [ ! -x "$judge" ]; then
+        echo "Programs cannot run from this folder, probably because its disk is mounted with" \
+            "noexec. Move the folder to your home directory, and run make clean there." >&2
+        exit 3
+    fi
     if [ -n "$test" ]; then
-        "$judge" "--gtest_filter=$test" --gtest_list_tests | grep -q '^  ' || continue
+        "$judge" "--gtest_filter=$test" --gtest_list_tests >"$run/matches" || exit 3
+        grep -q '^  ' "$run/matches" || continue
     fi
     ran=1
     : >"$run/summary" # in case this judge dies, which would make the totals wrong

@@ -9,6 +9,7 @@
 #include "judge/runner/workers.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
+#include "judge/support/violation.h"
 #include "scenario/fault_script.h"
 
 #include <cinttypes>
@@ -114,8 +115,14 @@ int main(int argc, char **argv)
         std::printf("%s: %s%s, seed 0x%" PRIx64 "\n\n",
                     judge::TheLab().id.c_str(), judge::TheLab().title.c_str(),
                     TitleSuffix(), judge::TheOptions().seed);
-    const int gtest_status =
-        single_process ? RUN_ALL_TESTS() : judge::RunInWorkers(options.jobs);
+    int gtest_status = 0;
+    try {
+        gtest_status = single_process ? RUN_ALL_TESTS()
+                                      : judge::RunInWorkers(options.jobs);
+    } catch (const judge::InfraError &error) {
+        std::fprintf(stderr, "judge: %s\n", error.what());
+        return 3;
+    }
     judge::StopAllProcesses();
     if (testing::UnitTest::GetInstance()->test_to_run_count() == 0) {
         std::fprintf(stderr, "judge: no test matches --gtest_filter=%s\n",

@@ -142,7 +142,7 @@ Worker StartWorker(Taken *taken, const std::vector<size_t> &order)
         Infra("cannot create a pipe");
     const pid_t pid = fork();
     if (pid < 0)
-        Infra("cannot fork a worker");
+        Infra("cannot start a worker process");
     if (pid == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
         if (getppid() != judge)

@@ -1,0 +1,51 @@
+#!/bin/sh
+# default-jobs.sh: prints the default number of parallel jobs for make and the grader.
+#
+#     sh default-jobs.sh [ROOT]
+#
+# This is one job per core, or fewer if memory or processes would run out. ROOT is the
+# folder that contains proc/ and sys/, for testing.
+root=${1:-}
+# Grading lab 4 peaks at about 450 MB and 160 processes and threads. Compiling a judge
+# needs more memory.
+JOB_MB=900 JOB_TASKS=200
+jobs=$(nproc 2>/dev/null || echo 1)
+
+# limit_jobs TOTAL PER_JOB [USED] ignores a TOTAL that is not a number, such as "max".
+limit_jobs() {
+    case $1 in '' | *[!0-9]*) return ;; esac
+    fitting=$((($1 - ${3:-0}) / $2))
+    [ "$fitting" -ge "$jobs" ] || jobs=$fitting
+}
+
+# limit_jobs_by_file FILE PER_JOB [FILE_WITH_USAGE]
+limit_jobs_by_file() {
+    total='' used=0
+    [ ! -r "$1" ] || read -r total <"$1"
+    [ ! -r "${3:-}" ] || read -r used <"$3"
+    limit_jobs "$total" "$2" "$used"
+}
+
+exec 2>/dev/null # any of these files may be missing
+limit_jobs "$(sed -n 's/^MemAvailable: *\([0-9]*\).*/\1/p' "$root/proc/meminfo")" $((JOB_MB << 10))
+
+# The judge and the grader raise the soft limit to the hard one. It covers all of the
+# user's threads, which are worth counting only if the limit is low.
+hard=$(sed -n 's/^Max processes *[^ ]* *\([0-9]*\).*/\1/p' "$root/proc/self/limits")
+if [ -n "$hard" ] && [ "$hard" -lt $((jobs * JOB_TASKS + 4096)) ]; then
+    limit_jobs "$hard" $JOB_TASKS "$(find "$root"/proc/[0-9]*/task -mindepth 1 -maxdepth 1 -user "$(id -u)" | wc -l)"
+fi
+
+# Containers, batch systems and systemd set limits on a control group or its ancestors.
+while IFS=: read -r _ controller group; do
+    case $controller in '' | memory | pids) ;; *) continue ;; esac
+    while :; do
+        folder=$root/sys/fs/cgroup/$controller$group
+        limit_jobs_by_file "$folder/memory.max" $((JOB_MB << 20))
+        limit_jobs_by_file "$folder/memory.limit_in_bytes" $((JOB_MB << 20))
+        limit_jobs_by_file "$folder/pids.max" $JOB_TASKS "$folder/pids.current"
+        [ "$group" != "${group%/*}" ] || break
+        group=${group%/*}
+    done
+done <"$root/proc/self/cgroup"
+echo $((jobs > 1 ? jobs : 1))
