@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import fcntl
 import os
-import shutil
 import socket
 import tempfile
 from contextlib import suppress
 from pathlib import Path
 
+from grader.common.cleanup import remove_tree
 from grader.common.errors import GraderError, StoreError
 from grader.results import result as results
 
@@ -37,7 +37,7 @@ class work_folder:
         return self.path
 
     def __exit__(self, *_: object) -> None:
-        shutil.rmtree(self.path, ignore_errors=True)
+        remove_tree(self.path)
         if self.lock is not None:
             os.close(self.lock)
 
@@ -52,7 +52,7 @@ def _remove_if_stale(folder: Path) -> None:
         return
     lock = _lock(folder)
     if lock is not None:
-        shutil.rmtree(folder, ignore_errors=True)
+        remove_tree(folder)
         os.close(lock)
 
 

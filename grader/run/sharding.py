@@ -50,6 +50,9 @@ def fingerprint(download: Path, version: str) -> str:
     sizes = [("", download.stat().st_size)] if download.is_file() else []
     for folder, subfolders, names in os.walk(download):
         subfolders[:] = [name for name in subfolders if not name.startswith(".")]
+        # Intake refuses far shallower folders, and os.walk may be recursive.
+        if len(Path(folder).relative_to(download).parts) > 100:
+            subfolders.clear()
         if "results" in subfolders and ".lock" in names:  # the grader's own output
             subfolders.clear()
             continue

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import hashlib
 import os
-import shutil
 import stat
 import subprocess
 import tempfile
@@ -21,6 +20,7 @@ from pathlib import Path
 from types import TracebackType
 
 from grader.common import toolchain
+from grader.common.cleanup import remove_tree
 from grader.common.errors import GraderError
 from grader.common.paths import blocking_folder
 from grader.sandbox.command_prefix import (
@@ -168,7 +168,7 @@ class Slot:
             self._user = SlotUser(self.index)
             self.uid = self._user.uid
         self.sandbox = Sandbox(self.level.name, staged, self.uid, self.level.bwrap)
-        shutil.rmtree(self.folder, ignore_errors=True)
+        remove_tree(self.folder)
         self.folder.mkdir(mode=0o700)
         self._set_permissions(self.folder, 0o750)
         for name in ("src", "out", "tmp"):
@@ -182,7 +182,7 @@ class Slot:
         trace: TracebackType | None,
     ) -> None:
         self.reap()
-        shutil.rmtree(self.folder, ignore_errors=True)
+        remove_tree(self.folder)
         if self._user is not None:
             self._user.release()
 
@@ -276,7 +276,7 @@ class Slot:
 
     def discard(self, out: Path) -> None:
         """Deletes the output of build `out`."""
-        shutil.rmtree(self._out(out), ignore_errors=True)
+        remove_tree(self._out(out))
 
     def check(self) -> str | None:
         """Returns a description of the slot's problem, or None if the slot works.
@@ -356,7 +356,7 @@ class Slot:
     def _reset_folder(self, name: str, path: Path | None = None) -> None:
         """Creates an empty folder in the slot, replacing any existing one."""
         path = path or self.folder / name
-        shutil.rmtree(path, ignore_errors=True)
+        remove_tree(path)
         path.mkdir(mode=0o700)
         self._set_permissions(path, 0o750)
         if self.uid is not None and (name == "tmp" or path.parent.name == "out"):
