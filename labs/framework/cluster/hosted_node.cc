@@ -5,6 +5,7 @@
 #include "judge/api/graded_test.h"
 #include "judge/calls/fill_pattern.h"
 #include "judge/calls/host_pool.h"
+#include "judge/calls/minor_errors.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "simulator/node_host.h"
@@ -302,6 +303,8 @@ std::vector<std::string> HostedNodeCommand(uint32_t budget_mb)
         command.push_back("--wrap=" + word);
     for (const std::string &word : options.symbolizer)
         command.push_back("--symbolizer=" + word);
+    if (ignore_minor_errors)
+        command.push_back("--ignore-minor-errors");
     command.push_back("--");
     return command;
 }
@@ -319,6 +322,7 @@ void RunIfHostedNode(int argc, char **argv)
     hosted->budget_bytes = ReadNumber(argv[2] + kBudgetFlag.size()).value_or(0)
                            << 20;
     ParseOptions(std::vector<std::string>(argv + 3, separator));
+    ignore_minor_errors = TheOptions().ignore_minor_errors;
     Guard(LoadTheLab);
     *separator = argv[0];
     _exit(

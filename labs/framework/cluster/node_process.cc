@@ -68,9 +68,9 @@ void ReportFailureAndWait(const NodeFailure &failure)
 {
     const Violation &violation = failure.violation;
     // Instantiating nlohmann::json as well would slow down the build.
-    nlohmann::ordered_json report = {violation.kind, violation.expected,
-                                     violation.seen, failure.fault,
-                                     nullptr,        violation.site};
+    nlohmann::ordered_json report = {
+        violation.kind, violation.expected, violation.seen,    failure.fault,
+        nullptr,        violation.site,     violation.is_minor};
 
     if (const auto &where = violation.unimplemented)
         report[4] = {where->function, where->file, where->program};
@@ -176,9 +176,10 @@ void NodeProcess::HandleLine(const std::string &line)
     const auto report = nlohmann::ordered_json::parse(line, nullptr, false);
     unsigned id, peer, client;
 
-    if (report.is_array() && report.size() == 6) {
+    if (report.is_array() && report.size() == 7) {
         failure_ = {{report[0], report[1], report[2]}, report[3]};
         failure_->violation.site = report[5];
+        failure_->violation.is_minor = report[6];
         if (const auto &where = report[4]; !where.is_null())
             failure_->violation.unimplemented =
                 Unimplemented{where[0], where[1], where[2]};

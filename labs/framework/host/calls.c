@@ -2,6 +2,7 @@
 #include "calls.h"
 #include "heap.h"
 #include "md5_count.h"
+#include "recoverable.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +33,21 @@ static void call_options(struct reader *in, struct writer *out)
 {
     heap_set_fill((uint8_t)read_uint(in));
     heap_record_stacks(read_uint(in) != 0);
+    write_array(out, 0);
+}
+
+/* ignore_recoverable(1 or 0): see recoverable.h. */
+static void call_ignore_recoverable(struct reader *in, struct writer *out)
+{
+    recoverable_ignore(read_uint(in) != 0);
+    write_array(out, 0);
+}
+
+/* heap_reset(): frees all leaked blocks, so that the host can be reused. */
+static void call_reset(struct reader *in, struct writer *out)
+{
+    (void)in;
+    heap_reset();
     write_array(out, 0);
 }
 
@@ -97,8 +113,14 @@ static void call_md5_count(struct reader *in, struct writer *out)
 }
 
 const struct call heap_calls[] = {
-    {"heap_options", 2, call_options}, {"heap_fail_at", 1, call_fail_at},
-    {"heap_count", 0, call_count},     {"heap_held", 0, call_held},
-    {"heap_refused", 0, call_refused}, {"heap_bytes", 0, call_bytes},
-    {"md5_count", 0, call_md5_count},  {NULL, 0, NULL},
+    {"heap_options", 2, call_options},
+    {"heap_fail_at", 1, call_fail_at},
+    {"heap_count", 0, call_count},
+    {"heap_held", 0, call_held},
+    {"heap_refused", 0, call_refused},
+    {"heap_bytes", 0, call_bytes},
+    {"md5_count", 0, call_md5_count},
+    {"heap_reset", 0, call_reset},
+    {"ignore_recoverable", 1, call_ignore_recoverable},
+    {NULL, 0, NULL},
 };

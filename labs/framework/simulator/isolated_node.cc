@@ -1,6 +1,5 @@
 // isolated_node.cc: a NodeHost that runs the node in its own host process.
 #include "judge/api/graded_test.h"
-#include "judge/calls/allocation_stacks.h"
 #include "judge/calls/fill_pattern.h"
 #include "judge/calls/host_pool.h"
 #include "judge/calls/host_process.h"
@@ -250,7 +249,7 @@ class IsolatedNode : public NodeHost
         server_ = {setup.is_peer && !TheOptions().peers.empty(),
                    ServerNumberOf(setup.self)};
         host_ = TakeHost(server_);
-        host_->ConfigureHeap(NodeHostFill(), record_allocation_stacks);
+        host_->Configure(NodeHostFill());
         recording_ = CallRecorder::StartNode(
             setup.self,
             server_.is_peer ? TheOptions().peers : TheOptions().host,
@@ -382,6 +381,13 @@ class IsolatedNode : public NodeHost
         const uint64_t site = reader.Uint();
         reader.End();
         CheckHeap(held, blocks, {refused, site});
+        if (held > 0) { // the leak was ignored
+            Frame reset(1);
+
+            reset.Array(1);
+            reset.String("heap_reset");
+            Exchange(reset, "close");
+        }
         closed_ = true;
     }
 

@@ -4,6 +4,7 @@
 #include "judge/calls/fill_pattern.h"
 #include "judge/calls/host_pool.h"
 #include "judge/calls/host_reply.h"
+#include "judge/calls/minor_errors.h"
 #include "judge/support/bytes.h"
 #include "judge/support/contract.h"
 #include "judge/support/lab_file.h"
@@ -109,6 +110,8 @@ void Trial::CheckHeap()
         judge::CheckHeap(
             held.at(0).get<uint64_t>(), blocks,
             {refused.at(0).get<uint64_t>(), refused.at(1).get<uint64_t>()});
+        if (!blocks.empty()) // the leak was ignored
+            session_->Quiet("heap_reset", json::array());
     } catch (const json::exception &) {
         throw Violation{ViolationKind::Channel, "",
                         "the host sent a malformed reply. Your code must not "
@@ -133,7 +136,7 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
                      : ", in " + locations[0]) +
                 "\n" + ExplainFillPattern(std::to_string(refused.size))};
     }
-    if (held == 0)
+    if (held == 0 || ignore_minor_errors)
         return;
     std::string seen = std::to_string(held) +
                        (held == 1 ? " allocated block" : " allocated blocks") +
@@ -153,6 +156,7 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
                 (count > 1 ? std::to_string(count) + " blocks of " : "") +
                 line + "\n";
     Violation violation{ViolationKind::Leak, "", seen};
+    violation.is_minor = true;
     for (const std::string &location : locations)
         if (violation.site.empty() && !location.empty()) {
             violation.site = location;

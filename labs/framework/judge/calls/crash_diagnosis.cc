@@ -560,7 +560,8 @@ void ThrowKilledExternally(const std::string &how)
     throw InfraError(
         "a host process was killed externally: " + how +
             ". Either another program killed it, or this machine ran out of "
-            "memory or processes. Close other programs and try again. If "
+            "memory or processes. Close other programs and try again with "
+            "JOBS=1. If "
             "this happens every time, check for an infinite loop that "
             "allocates memory.",
         Fault::External);
@@ -594,6 +595,8 @@ Violation DiagnoseExit(int status, const std::string &out,
         Violation violation = trap      ? *trap
                               : address ? DiagnoseAddress(lines, i)
                                         : DiagnoseUndefined(lines, i);
+        violation.is_minor =
+            err.find(HOST_MARKER_RECOVERABLE) != std::string::npos;
         // If an allocation failed earlier, mention it, because the crash may be
         // caused by an unchecked NULL result.
         for (const std::string &line : lines)

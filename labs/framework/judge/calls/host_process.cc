@@ -1,8 +1,10 @@
 #include "judge/calls/host_process.h"
 
 #include "host/markers.h"
+#include "judge/calls/allocation_stacks.h"
 #include "judge/calls/crash_diagnosis.h"
 #include "judge/calls/hang_replay.h"
+#include "judge/calls/minor_errors.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
 #include "judge/support/violation.h"
@@ -395,17 +397,21 @@ std::vector<uint8_t> HostProcess::Exchange(const std::vector<uint8_t> &frame)
     return in;
 }
 
-void HostProcess::ConfigureHeap(unsigned fill, bool records_stacks)
+void HostProcess::Configure(unsigned fill)
 {
-    if (fill == limits_.fill && records_stacks == records_stacks_)
+    if (fill == limits_.fill && records_stacks_ == record_allocation_stacks &&
+        ignores_minor_errors_ == ignore_minor_errors)
         return;
-    char frame[32];
-    const size_t size = mp_format(frame, sizeof frame, "[[%s%u%u]]",
-                                  "heap_options", fill, records_stacks ? 1 : 0);
+    char frame[64];
+    const size_t size =
+        mp_format(frame, sizeof frame, "[[%s%u%u][%s%u]]", "heap_options", fill,
+                  record_allocation_stacks ? 1 : 0, "ignore_recoverable",
+                  ignore_minor_errors ? 1 : 0);
 
     (void)Exchange({frame, frame + size});
     limits_.fill = fill;
-    records_stacks_ = records_stacks;
+    records_stacks_ = record_allocation_stacks;
+    ignores_minor_errors_ = ignore_minor_errors;
 }
 
 } // namespace judge

@@ -33,9 +33,9 @@ class HostProcess
     // server.
     std::vector<uint8_t> Exchange(const std::vector<uint8_t> &frame);
 
-    // Sets the byte that fills new heap blocks, and whether the host records
-    // allocation stacks. Throws like Exchange.
-    void ConfigureHeap(unsigned fill, bool records_stacks);
+    // Sets the byte that fills new heap blocks, and applies the settings in
+    // allocation_stacks.h and minor_errors.h. Throws like Exchange.
+    void Configure(unsigned fill);
 
     // Returns false if the fork server, and therefore the host, has died.
     bool Lives() const
@@ -63,7 +63,7 @@ class HostProcess
     [[noreturn]] void ThrowExitDiagnosis();
 
     HostLimits limits_;
-    bool records_stacks_ = true;
+    bool records_stacks_ = true, ignores_minor_errors_ = false;
     std::shared_ptr<ForkServer> server_;
     size_t index_ = 0; // this host's index in the fork server
     int calls_ = -1, replies_ = -1, out_ = -1, err_ = -1; // pipes

@@ -1,6 +1,5 @@
 #include "judge/calls/session.h"
 
-#include "judge/calls/allocation_stacks.h"
 #include "judge/support/contract.h"
 #include "judge/support/violation.h"
 
@@ -211,7 +210,7 @@ struct Session::State {
         }
         if (process == nullptr)
             process = std::make_unique<HostProcess>(limits);
-        process->ConfigureHeap(limits.fill, record_allocation_stacks);
+        process->Configure(limits.fill);
         replies = Parse(process->Exchange(frame), calls.Calls());
     }
 

@@ -23,6 +23,8 @@ std::string SerializeVerdict(const Verdict &v)
                              {"skipped", v.skipped},
                              {"harm", v.harm},
                              {"passes", v.passes_without_monitors},
+                             {"minor", v.stopped_by_minor_error},
+                             {"only_minor", v.passes_without_minor_errors},
                              {"drawn_cases", v.drawn_cases},
                              {"stopped", v.stopped_by_monitor}};
 
@@ -54,6 +56,8 @@ Verdict DeserializeVerdict(const std::string &line)
     v.passes_without_monitors = fields.at("passes");
     fields.at("drawn_cases").get_to(v.drawn_cases);
     v.stopped_by_monitor = fields.at("stopped");
+    v.stopped_by_minor_error = fields.at("minor");
+    v.passes_without_minor_errors = fields.at("only_minor");
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
     v.events = fields.at("events");

@@ -57,6 +57,8 @@ struct Verdict {
     // If a monitor stopped the test, `cause` is the broken rule. The grader
     // charges each rule once.
     bool stopped_by_monitor = false, passes_without_monitors = false;
+    // See judge/calls/minor_errors.h. Only grading sets the second field.
+    bool stopped_by_minor_error = false, passes_without_minor_errors = false;
     // Set if the test failed because it reached a stub.
     std::optional<Place> unimplemented;
     uint64_t seed = 0;

@@ -174,6 +174,8 @@ bool WriteResult(const Verdict &v)
         line["cause"] = v.cause;
     else if (v.stopped_by_monitor)
         line["rule"] = v.cause;
+    if (v.passes_without_minor_errors)
+        line["minor"] = true;
     if (v.unimplemented)
         line["unimplemented"] = {{"function", v.unimplemented->function},
                                  {"file", v.unimplemented->file}};

@@ -8,6 +8,7 @@
 #include "judge/calls/fill_pattern.h"
 #include "judge/calls/hang_replay.h"
 #include "judge/calls/host_pool.h"
+#include "judge/calls/minor_errors.h"
 #include "judge/cases/case_sequence.h"
 #include "judge/cases/shrink.h"
 #include "judge/output/failure_files.h"
@@ -294,6 +295,7 @@ class Runner
     bool PassesWithoutMonitors()
     {
         monitored_ = tracing_ = recording_ = record_allocation_stacks = false;
+        ignore_minor_errors = TheOptions().classify_minor_errors;
         for (Cases cases = LocalCases(); cases.Next();)
             if (Attempt(cases.TheChoices(), HostChoice::Reuse).violation)
                 return false;
@@ -561,6 +563,7 @@ class Runner
     {
         verdict->kind = violation.kind;
         verdict->stopped_by_monitor = !violation.rule.empty();
+        verdict->stopped_by_minor_error = violation.is_minor;
         verdict->harm = violation.unimplemented ? Harm::None : violation.harm;
         verdict->unimplemented.reset();
         if (violation.unimplemented)
@@ -678,6 +681,7 @@ class Runner
                    // Shrinking must not change the score.
                    outcome.violation->harm == failure.violation->harm &&
                    outcome.violation->rule == failure.violation->rule &&
+                   outcome.violation->is_minor == failure.violation->is_minor &&
                    outcome.hit == failure.hit;
         };
         const auto choices_fail = [&](std::vector<uint64_t> &choices) {
@@ -724,7 +728,22 @@ class Runner
 
 Verdict RunGradedTest(const TrialInfo &info, TrialBody body)
 {
-    return Runner(info, body).Run();
+    ignore_minor_errors = false;
+    Verdict strict = Runner(info, body).Run();
+    if (!TheOptions().classify_minor_errors ||
+        strict.status != Status::Failed || !strict.stopped_by_minor_error)
+        return strict;
+    // Repeat all cases, so that a minor error cannot hide a wrong result.
+    ignore_minor_errors = true;
+    Verdict lenient = Runner(info, body).Run();
+    lenient.ms += strict.ms;
+    strict.ms = lenient.ms;
+    strict.passes_without_minor_errors = lenient.Succeeded();
+    if (lenient.Succeeded())
+        strict.harm = Harm::None;
+    // If the error leads to a crash, the first report is closer to the bug.
+    return lenient.Succeeded() || lenient.kind == strict.kind ? strict
+                                                              : lenient;
 }
 
 void RunAsExplorer(const TrialInfo &info, TrialBody body)

@@ -119,6 +119,10 @@ void ParseOptions(int *argc, char **argv)
             options.standard_cases = true;
         else if (flag == "--no-boundary-cases")
             options.boundary_cases = false;
+        else if (flag == "--classify-minor-errors")
+            options.classify_minor_errors = true;
+        else if (flag == "--ignore-minor-errors")
+            options.ignore_minor_errors = true;
         else if (flag == "--changes")
             options.changes = true;
         else if (flag == "--quiet")

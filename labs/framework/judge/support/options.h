@@ -41,6 +41,9 @@ struct Options {
     bool standard_cases = false;
     bool boundary_cases = true; // false for classes that predate these cases
     std::optional<uint64_t> edition; // overrides the edition in lab.toml
+    // Whether to repeat a test after a minor error, and whether this process is
+    // a real node in such a repetition (see judge/calls/minor_errors.h).
+    bool classify_minor_errors = false, ignore_minor_errors = false;
     // The secret seed for GRADED_RACE tests. It is passed in a file because
     // other users can read a process's arguments.
     std::optional<uint64_t> race;

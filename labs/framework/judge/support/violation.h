@@ -60,6 +60,7 @@ struct Violation {
     // Set if the violation sums up a long run. No single call is at fault, so
     // the run is neither repeated for the report nor offered for debugging.
     bool is_summary = false;
+    bool is_minor = false; // see judge/calls/minor_errors.h
 };
 
 // The party responsible for a test that did not pass.
@@ -91,7 +92,13 @@ struct InfraError : std::runtime_error {
 // Throws an InfraError with the description of errno appended to `what`.
 [[noreturn]] inline void Infra(const std::string &what)
 {
-    throw InfraError(what + ": " + std::strerror(errno));
+    const int error = errno;
+    const char *advice = error == EAGAIN || error == ENOMEM
+                             ? "; this machine is short of processes or "
+                               "memory, so try again with JOBS=1"
+                             : "";
+
+    throw InfraError(what + ": " + std::strerror(error) + advice);
 }
 
 } // namespace judge

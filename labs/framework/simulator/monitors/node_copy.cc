@@ -1,5 +1,6 @@
 #include "simulator/monitors/node_copy.h"
 
+#include "judge/calls/minor_errors.h"
 #include "judge/cases/choices.h"
 #include "simulator/open_failure.h"
 #include "simulator/requests.h"
@@ -128,7 +129,9 @@ SentMessages ProbeCopy(const NodeSetup &setup, const Entries &store,
 {
     static std::unordered_map<uint64_t, SentMessages> cache;
     static size_t cached_bytes = 0;
-    const uint64_t fingerprint = ProbeFingerprint(setup, store, question);
+    // A result from a run that ignored a leak must not hide that leak later.
+    const uint64_t fingerprint =
+        ProbeFingerprint(setup, store, question) + ignore_minor_errors;
 
     if (const auto found = cache.find(fingerprint); found != cache.end())
         return found->second;
