@@ -2,7 +2,6 @@
  * This is part F.
  *
  * The interface is specified in dynamo/admission.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/admission.h"
 
 #include "dynamo/err.h"

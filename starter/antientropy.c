@@ -2,7 +2,6 @@
  * This is part E.
  *
  * The interface is specified in dynamo/antientropy.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/antientropy.h"
 
 #include "dynamo/err.h"

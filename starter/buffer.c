@@ -3,7 +3,6 @@
  * This is part E.
  *
  * The interface is specified in dynamo/buffer.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/buffer.h"
 
 #include "dynamo/err.h"

@@ -3,7 +3,6 @@
  * This is part C. dynamo/coordinator.h specifies its guarantees and messages.
  * lib/coordinator_node.h describes these handlers, and includes the library
  * that they can use. */
-/* Package edition 6. Keep this line. */
 #include "lib/coordinator_node.h"
 
 #include <assert.h>

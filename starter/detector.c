@@ -2,7 +2,6 @@
  * This is part A.
  *
  * The interface is specified in dynamo/detector.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/detector.h"
 
 #include "dynamo/err.h"

@@ -3,7 +3,6 @@
  * This is part E.
  *
  * The interface is specified in dynamo/dvv.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/dvv.h"
 
 #include "dynamo/bytes.h"

@@ -2,7 +2,6 @@
  * This is part G.
  *
  * The interface is specified in dynamo/fanout.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/fanout.h"
 
 #include "dynamo/err.h"

@@ -3,7 +3,6 @@
  * This is part F.
  *
  * The interface is specified in dynamo/gossip.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/gossip.h"
 
 #include "dynamo/err.h"

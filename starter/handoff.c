@@ -3,7 +3,6 @@
  * This is part C.
  *
  * The interface is specified in dynamo/handoff.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/handoff.h"
 
 #include "dynamo/err.h"

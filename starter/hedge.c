@@ -3,7 +3,6 @@
  * This is part D.
  *
  * The interface is specified in dynamo/hedge.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/hedge.h"
 
 #include "dynamo/err.h"

@@ -2,7 +2,6 @@
  * This is part A.
  *
  * The interface is specified in dynamo/histogram.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/histogram.h"
 
 #include "dynamo/bytes.h"

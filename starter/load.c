@@ -2,7 +2,6 @@
  * This is part B.
  *
  * The interface is specified in dynamo/load.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/load.h"
 
 #include "dynamo/err.h"

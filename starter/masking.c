@@ -4,7 +4,6 @@
  *
  * The interface is specified in dynamo/masking.h. The parts that are shared
  * with register.c are specified in dynamo/register.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/masking.h"
 
 #include "dynamo/err.h"

@@ -2,7 +2,6 @@
  * This is part D.
  *
  * The interface is specified in dynamo/merkle.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/merkle.h"
 
 #include "dynamo/err.h"

@@ -3,7 +3,6 @@
  * This is part H.
  *
  * The interface is specified in dynamo/outage.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/outage.h"
 
 #include "dynamo/err.h"

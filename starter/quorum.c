@@ -2,7 +2,6 @@
  * This is part A.
  *
  * The interface is specified in dynamo/quorum.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/quorum.h"
 
 #include "dynamo/err.h"

@@ -3,7 +3,6 @@
  *
  * dynamo/register.h specifies its guarantees. lib/register_node.h describes
  * these handlers, and includes the library that they can use. */
-/* Package edition 6. Keep this line. */
 #include "lib/register_node.h"
 
 #include <assert.h>

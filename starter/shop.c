@@ -4,7 +4,6 @@
  * The interface is specified in dynamo/shop.h. This service works while every
  * node is healthy: it sends each get and put to one random node, and waits.
  * Run `make shop`, read the scorecard, and improve the service. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/shop.h"
 
 #include "dynamo/err.h"

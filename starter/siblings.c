@@ -3,7 +3,6 @@
  * This is part B.
  *
  * The interface is specified in dynamo/siblings.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/siblings.h"
 
 #include "dynamo/bytes.h"

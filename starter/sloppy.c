@@ -3,7 +3,6 @@
  * This is part B.
  *
  * The interface is specified in dynamo/sloppy.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/sloppy.h"
 
 #include "dynamo/err.h"

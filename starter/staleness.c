@@ -3,7 +3,6 @@
  * This is part D.
  *
  * The interface is specified in dynamo/staleness.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/staleness.h"
 
 #include "dynamo/err.h"

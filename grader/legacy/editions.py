@@ -6,24 +6,29 @@ from dataclasses import replace
 
 from labs.course import frozen
 from labs.course.frozen import Frozen
-from labs.course.history import FIRST, FIRST_SAVED_EDITION, as_of, saved_copy, tests_of
-from labs.course.lab import EDITION, Lab, Test
+from labs.course.history import (
+    FIRST,
+    FIRST_SAVED_EDITION,
+    as_of,
+    saved_copy,
+    tests_of,
+    weights_of,
+)
+from labs.course.lab import EDITION, RULE_EDITIONS, Lab, Test
 from labs.course.syllabus import Syllabus, chosen
 
 NEW_FILES_EDITION = 4  # the last edition that added a file to a lab
-STRICT_BUILD_EDITION = 6  # the first edition in which a missing return does not build
 
 
 def latest_like(lab: Lab, edition: int) -> int:
-    """Returns the latest edition with the same parts, points and build errors as
-    `edition`."""
+    """Returns the latest edition with the same parts, points and rules as `edition`."""
     if edition <= FIRST and lab.added_parts:
         return FIRST
     for number in range(edition, EDITION):
         adds_tests = any(test.since == number + 1 for test in lab.tests)
-        adds_errors = number + 1 == STRICT_BUILD_EDITION
+        adds_rules = number + 1 in RULE_EDITIONS.values()
         changes_points = tests_of(lab, number) or saved_copy(lab, number)
-        if adds_tests or adds_errors or changes_points:
+        if adds_tests or adds_rules or changes_points or weights_of(lab, number):
             return number
     return EDITION
 
@@ -89,7 +94,8 @@ def freeze(lab: Lab, syllabus: Syllabus, edition: int) -> Frozen:
 
 
 def judge_flags(lab: Lab) -> list[str]:
-    """Returns the judge's options that select a class's test cases. Classes before
+    """Returns the judge's options that depend on the edition. Classes before
     edition 4 keep drawing all cases from the seed, so a regrade has the same inputs."""
     cases = "--standard-cases" if lab.edition >= 4 else "--no-boundary-cases"
-    return [cases, f"--edition={lab.edition}"]
+    minor = ["--classify-minor-errors"] if lab.has_rule("carry_forward") else []
+    return [cases, *minor, f"--edition={lab.edition}"]

@@ -26,7 +26,7 @@ from grader.sandbox.slot import SlotConfig
 from labs.course.history import FIRST
 from labs.course.lab import EDITION, ROOT, Lab
 
-_EDITION = re.compile(rb"Package\s+edition\s+(\d)")
+_EDITION = re.compile(rb"Package\s+edition\s+(\d{1,3})")
 
 
 def _older_files(choice: Choice, lab: Lab) -> Iterator[Candidate]:
@@ -40,11 +40,11 @@ def _older_files(choice: Choice, lab: Lab) -> Iterator[Candidate]:
 
 def edition_in(text: bytes) -> int:
     """Returns the edition that a file was written for. A file without an edition
-    comment counts as current if it is part of the reference solution or includes a
-    provided header."""
+    comment counts as current if it is a copy of one of the kit's own files, or includes
+    a provided header."""
     if found := _EDITION.search(text):
         return int(found[1])
-    if text in _reference_texts() or _provided_headers() & quoted_strings(text):
+    if text in _kit_texts() or _provided_headers() & quoted_strings(text):
         return EDITION
     return FIRST
 
@@ -75,8 +75,8 @@ def _provided_headers() -> frozenset[str]:
 
 
 @cache
-def _reference_texts() -> frozenset[bytes]:
-    paths = [*ROOT.glob("solution/*.c"), *ROOT.glob("solution/provided/*.c")]
+def _kit_texts() -> frozenset[bytes]:
+    paths = [*ROOT.glob("solution/**/*.c"), *ROOT.glob("starter/**/*.c")]
     return frozenset(path.read_bytes() for path in paths)
 
 

@@ -24,11 +24,11 @@ from grader.tests.fake_backend import FakeBackend
 from labs.course import frozen, starter
 from labs.course.errors import UserError
 from labs.course.history import as_of
-from labs.course.lab import ROOT, TRACKS, Lab, all_labs, load_lab
+from labs.course.lab import EDITION, ROOT, TRACKS, Lab, all_labs, load_lab
+from labs.course.merged_source import EDITION_COMMENT
 from labs.course.syllabus import Syllabus, chosen
 from tests.support import write_files
 
-EDITION = "/* Package edition 6. Keep this line. */\n"
 SOLUTION = "/* @solution {} */\nint f(void);\n/* @starter\n// yours\n@end */\n"
 EVERY_TRACK = 'added = ["core", "full"]\nadded_files = ["extra.c"]\n'
 CORE_ONLY = 'added = ["core"]\nadded_files = ["extra.c"]\n'
@@ -76,10 +76,10 @@ def test_added_parts_count_only_if_they_raise_the_percentage(course: Course) -> 
     submit(course, "complete", "")
     submit(course, "partial", FAILS_IN_A)
     submit(course, "raised", FAILS_IN_A, "int extra;")
-    submit(course, "tried", FAILS_IN_B, EDITION + "int extra;")
+    submit(course, "tried", FAILS_IN_B, EDITION_COMMENT + "int extra;")
     submit(course, "harmful", "Lists.Walk harm lost write", "int extra;")
-    submit(course, "current", EDITION + FAILS_IN_B, "int extra;")
-    submit(course, "incomplete", EDITION)
+    submit(course, "current", EDITION_COMMENT + FAILS_IN_B, "int extra;")
+    submit(course, "incomplete", EDITION_COMMENT)
     run(course, "grade", LENIENT)
     assert gradebook(course) == {
         "Possible": "70",
@@ -117,7 +117,7 @@ def test_the_majority_decides_the_edition_for_everybody(
     course = reweight(with_part_b(course, EVERY_TRACK), "full")
     students = ["ada", "bo", "cy", "di"]
     for index, student in enumerate(students):
-        comment = EDITION * (index >= without_comment)
+        comment = EDITION_COMMENT * (index >= without_comment)
         submit(course, student, comment + FAILS_IN_A + FAILS_IN_B, "int extra;")
     run(course, "grade", "--only=ada")
     run(course, "grade")
@@ -129,7 +129,7 @@ def test_the_majority_decides_the_edition_for_everybody(
     assert f"Files from another edition of the package ({differing})" in overview
     # Once the class has grades, no majority changes its edition.
     for student in students:
-        comment = EDITION * (maximum == 40)
+        comment = EDITION_COMMENT * (maximum == 40)
         submit(course, student, comment + FAILS_IN_A + FAILS_IN_B, "int extra;")
     run(course, "grade")
     assert gradebook(course) == expected
@@ -142,7 +142,7 @@ def test_changed_points_count_only_if_they_raise_the_percentage(
     course, words = reweight(with_part_b(course, ""), track), [f"--track={track}"]
     submit(course, "lost", FAILS_IN_A, "int extra;")
     submit(course, "gained", FAILS_IN_B, "int extra;")
-    submit(course, "current", EDITION + FAILS_IN_A, "int extra;")
+    submit(course, "current", EDITION_COMMENT + FAILS_IN_A, "int extra;")
     run(course, "grade", LENIENT, *words)
     # With the earlier points, either failure leaves 60 of 70.
     expected = {"Possible": "80", "lost": "68.57", "gained": "70", "current": "60"}
@@ -173,7 +173,7 @@ def test_one_early_submission_does_not_decide_the_edition(
     submit(course, "ada", FAILS_IN_B, "int extra;")
     run(course, "grade")
     for student in ("bo", "cy"):
-        submit(course, student, EDITION + FAILS_IN_B, "int extra;")
+        submit(course, student, EDITION_COMMENT + FAILS_IN_B, "int extra;")
     assert call(course, "grade", str(course.submissions)) == 2
     assert "add --earlier-packages=no" in capsys.readouterr().err
     run(course, "grade", "--earlier-packages=no")
@@ -348,9 +348,9 @@ def test_new_starters_next_to_earlier_work(
     starters = {name: starter.starter_of(lab, name) for name in lab.files}
     source, lab = Source(person("ada"), tmp_path), replace(lab, earlier_packages=True)
     write_files(tmp_path, {f"{folder}/{n}": t.encode() for n, t in starters.items()})
-    assert read_submission(source, lab).edition == 6
+    assert read_submission(source, lab).edition == EDITION
     # The first edition had neither the comment nor provided headers.
-    newer = rf'{re.escape(EDITION)}|#include "\w+_\w+\.h"\n'
+    newer = rf'{re.escape(EDITION_COMMENT)}|#include "\w+_\w+\.h"\n'
     older = {n: re.sub(newer, "", starters[n]) for n in lab.for_earlier_package().files}
     older[lab.files[0]] += "static int work(void) { return 1; }\n"
     write_files(tmp_path, {f"starter/{n}": t.encode() for n, t in older.items()})

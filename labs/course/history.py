@@ -2,7 +2,8 @@
 
 They are in the lab's history.toml. Its table [points] has each test's points in
 editions 1 and 2. For a later edition N, the table [editionN] has the files, parts and
-tests of that edition's lab.toml. An edition is listed only if the next one changed it.
+tests of that edition's lab.toml, and [weights.editionN] has only the weights of single
+tests. An edition is listed only if the next one changed it.
 
 An instructor's lab may instead have a file editionN.toml for each edition.
 """
@@ -30,17 +31,28 @@ FIRST_SAVED_EDITION = 3  # the first edition that has a table [editionN]
 
 
 def as_of(lab: Lab, edition: int) -> Lab:
-    """Returns the lab with the files, parts and tests of the first copy of lab.toml
-    that was saved in `edition` or later, without the tests of later editions. If
-    nothing has changed since `edition`, returns `lab` itself."""
-    copies = (saved_copy(lab, number) for number in range(edition, EDITION))
-    if old := next(filter(None, copies), None):
-        lab = replace(lab, files=old.files, needs=old.needs, parts=old.parts)
-        lab = lab.with_tests(old.tests)
+    """Returns the lab with the files, parts, tests and weights of `edition`.
+    If nothing has changed since then, returns `lab` itself."""
+    for number in reversed(range(edition, EDITION)):
+        if old := saved_copy(lab, number):
+            lab = replace(lab, files=old.files, needs=old.needs, parts=old.parts)
+            lab = lab.with_tests(old.tests)
+        elif weights := weights_of(lab, number):
+            lab = lab.with_tests(
+                replace(t, weight=weights.get(t.name, t.weight)) for t in lab.tests
+            ).with_divided_points()
     tests = [test for test in lab.tests if (test.since or 0) <= edition]
     if len(tests) == len(lab.tests) or not lab.is_weighted:
         return lab
     return lab.with_tests(tests).with_divided_points()
+
+
+def weights_of(lab: Lab, edition: int) -> dict[str, float]:
+    """Returns the weights that the next edition changed, by current test name."""
+    path, key = lab.home / HISTORY, f"edition{edition}"
+    table = _table(path).get("weights", {}).get(key, {}) if lab.is_weighted else {}
+    reader = Reader(path, f"[weights.{key}]", table)
+    return {lab.current_name(name): reader.points(name) for name in reader.table}
 
 
 def saved_copy(lab: Lab, edition: int) -> Lab | None:

@@ -15,7 +15,7 @@ import sys
 from pathlib import Path
 
 from labs.course.errors import UserError
-from labs.course.lab import EDITION, all_labs
+from labs.course.lab import all_labs
 
 ROOT = Path(__file__).resolve().parents[2]
 TEMPLATES = ROOT / "labs/framework/new-lab"
@@ -63,7 +63,6 @@ def create_lab(name: str) -> list[Path]:
         "TITLE": name.capitalize(),
         "LAB": f"lab{number}",
         "NUMBER": str(number),
-        "EDITION": str(EDITION),
     }
 
     def expand(text: str) -> str:

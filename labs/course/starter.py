@@ -22,11 +22,15 @@ from pathlib import Path
 
 from labs.course import marked
 from labs.course.lab import Lab, find_lab, load_lab, with_split
+from labs.course.merged_source import EDITION_COMMENT
 
 PROVIDED = "labs/provided"  # the folder of the provided files in a package
 
 _HEADING = re.compile(r"(?m)^(?=/\* ---- Part (\w+)\b)")
 _PART = re.compile(r"\b[Pp]art ([A-Z])\b")
+# Matches the position of the edition comment, which is before the first directive. An
+# instructor's own starter may already have one.
+_EDITION_LINE = re.compile(r"(?m)^/\* Package edition .*\n|^(?=#)|\Z")
 _PREAMBLE = ""  # the key of the text before the first heading
 _END_OF_TASK = """
 
@@ -82,7 +86,11 @@ def _with_part_names(lab: Lab, text: str) -> str:
 
 
 def starter_of(lab: Lab, name: str) -> str:
-    """Returns the starter text for one of the lab's files."""
+    """Returns the starter for one of the lab's files, with the edition comment."""
+    return _EDITION_LINE.sub(EDITION_COMMENT, _starter_text(lab, name), count=1)
+
+
+def _starter_text(lab: Lab, name: str) -> str:
     solution = lab.root / "solution" / name
     if marked.is_marked(solution):
         return marked.starter_of(lab, solution)
@@ -138,7 +146,7 @@ def provided_files(lab: Lab) -> dict[str, bytes]:
 def has_provided_code(lab: Lab) -> bool:
     """Whether students get code that they would write in the whole lab."""
     return any(
-        starter_of(lab, name)
+        _starter_text(lab, name)
         != _with_part_names(lab, (lab.root / "starter" / name).read_text("utf-8"))
         for name in lab.files
     )

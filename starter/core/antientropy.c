@@ -3,7 +3,6 @@
  *
  * The interface is specified in dynamo/antientropy.h.
  * Optional helpers are described in labs/provided/antientropy_helpers.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/antientropy.h"
 
 #include "antientropy_helpers.h"

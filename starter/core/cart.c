@@ -3,7 +3,6 @@
  *
  * The interface is specified in dynamo/cart.h.
  * The provided code is described in labs/provided/cart_storage.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/cart.h"
 
 #include "cart_storage.h"

@@ -2,7 +2,6 @@
  * This is part C.
  *
  * The interface is specified in dynamo/client.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/client.h"
 
 #include "client_state.h"

@@ -4,7 +4,6 @@
  *
  * The interface is specified in dynamo/dvv.h.
  * The provided code is described in labs/provided/dvv_storage.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/dvv.h"
 
 #include "dvv_storage.h"

@@ -4,7 +4,6 @@
  *
  * The interface is specified in dynamo/handoff.h.
  * The provided code is described in labs/provided/handoff_storage.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/handoff.h"
 
 #include "dynamo/err.h"

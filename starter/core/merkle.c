@@ -3,7 +3,6 @@
  *
  * The interface is specified in dynamo/merkle.h.
  * The provided code is described in labs/provided/merkle_subtrees.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/merkle.h"
 
 #include "dynamo/err.h"

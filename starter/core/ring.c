@@ -2,7 +2,6 @@
  * preference lists.
  *
  * The interface is specified in dynamo/ring.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/ring.h"
 
 #include "ring_support.h"

@@ -4,7 +4,6 @@
  *
  * The interface is specified in dynamo/siblings.h.
  * The provided code is described in labs/provided/siblings_storage.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/siblings.h"
 
 #include "dynamo/err.h"

@@ -2,7 +2,6 @@
  *
  * The interface is specified in dynamo/vclock.h.
  * The provided code is described in labs/provided/vclock_entries.h. */
-/* Package edition 6. Keep this line. */
 #include "dynamo/vclock.h"
 
 #include "dynamo/err.h"
