@@ -28,6 +28,7 @@ from grader.common.paths import IMPLICIT_COURSE, judge_path
 from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
+from grader.common.toolchain import detects_uninitialised_variables
 from grader.legacy import migrate_names, old_scoring
 from grader.legacy.old_submissions import read_submission
 from grader.run import reference_files, written_work
@@ -51,6 +52,10 @@ from labs.course.lab import ROOT, SUITES, Lab
 from labs.course.syllabus import describe_selection
 
 INFRA_TRIES = 2
+OLD_COMPILER = (
+    "this version of gcc may miss uninitialised variables, so grades can differ from "
+    "those on other machines. Put gcc 12 or later first in PATH."
+)
 # pytest's exit codes for success, failed tests, an interrupt and an empty selection.
 NORMAL_PYTEST_EXITS = (0, 1, 2, 5)
 
@@ -504,6 +509,8 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
         )
         if level.warning:
             report_progress(f"Warning: {level.warning}")
+        if plan.lab.has_rule("strict_build") and not detects_uninitialised_variables():
+            report_progress(f"Warning: {OLD_COMPILER}")
         migrate_names.migrate(plan.out, [source.student for source in sources])
         lab = plan.lab
         secrets = [
@@ -521,10 +528,6 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
         finally:
             if not plan.previous:
                 unfinished.remove(plan.out, grading.settled, plan.submissions)
-
-
-def default_jobs() -> int:
-    return max(1, len(os.sched_getaffinity(0)))
 
 
 if sys.version_info < (3, 9):
