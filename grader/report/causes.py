@@ -16,6 +16,7 @@ from math import isclose
 from grader.common.text import counted, cut, number, visible
 from grader.report.class_results import Entry
 from grader.report.visibility import ShownStatus, ShownTest
+from grader.results.score import CAUSE_SHARE, MINOR_SHARE
 from grader.results.statuses import BuildStatus, Status
 from labs.course.lab import Lab, total
 
@@ -35,6 +36,15 @@ _ONCE = (
     "You lost only part of these tests' points, because a broken rule is charged once, "
     "however many unrelated tests it stops."
 )
+_MINOR = "Memory leaks or undefined behaviour"
+_MINOR_NOTE = (
+    "These tests gave the right results, so together they cost at most "
+    f"{MINOR_SHARE:.0%} of the lab."
+)
+_INHERITED_NOTE = (
+    "These tests give the right results with the reference version of {files}. A "
+    f"faulty file costs at most {CAUSE_SHARE:.0%} of the lab in other parts."
+)
 
 
 @dataclass(frozen=True)
@@ -44,11 +54,11 @@ class Failure:
     fields: dict[str, str]  # the fields of the judge's report, by label
 
     @property
-    def is_expectation(self) -> bool:
-        """Whether the failure came from a test assertion, not a monitor or
-        sanitizer."""
+    def is_wrong_result(self) -> bool:
+        """Whether an assertion or a monitor failed, rather than a stub or sanitizer."""
         located = _LOCATION.search(self.fields.get("Seen", ""))
-        return "Expected" in self.fields and not (self.test.rule or located)
+        is_other = self.test.unimplemented or located
+        return bool(self.test.rule) or "Expected" in self.fields and not is_other
 
     @property
     def main_fields(self) -> list[tuple[str, str]]:
@@ -66,6 +76,7 @@ class Cause:
     points: float | None  # negative for a bonus; None if there is no score
     failures: Sequence[Failure] = ()
     note: str = ""
+    shows_hints: bool = True  # False if the hidden tests' hints do not apply
 
     @property
     def cost(self) -> str:
@@ -118,25 +129,78 @@ def _groups(failures: Sequence[Failure]) -> list[Cause]:
 
 
 def _public_groups(failures: Sequence[Failure], lab: Lab) -> list[Cause]:
-    """Like _groups(), but also merges a part's assertion failures if a monitor detected
-    a violation in that part. They often come from a single bug, even though their
-    messages differ."""
-    groups = _groups(failures)
-    for part in dict.fromkeys(each.test.part for each in failures if each.test.rule):
+    """Like _groups(), but merges each part's wrong results. They often come from a
+    single bug, even though their messages differ."""
+    groups = _groups([each for each in failures if not each.test.faulty_files])
+    for part in lab.parts:
         related = [
             cause
             for cause in groups
-            if all(f.test.part == part and f.is_expectation for f in cause.failures)
+            if cause.failures[0].test.part == part.id
+            and cause.failures[0].is_wrong_result
         ]
         if len(related) > 1:
-            tests = [failure for cause in related for failure in cause.failures]
-            title = (
-                f"{len(tests)} other tests failed (part {lab.part_name(part)}), "
-                "possibly because of a broken rule in the same part."
-            )
             groups = [cause for cause in groups if cause not in related]
-            groups.append(Cause(title, _worth(tests), tests))
+            groups.append(_merged(related, part.name))
+        if tests := [
+            f for f in failures if f.test.part == part.id and f.test.faulty_files
+        ]:
+            files = _faulty_files(tests)
+            title = (
+                f"Part {part.name} fails even with the reference version of {files}."
+            )
+            note = (
+                f"Fix {files} first, because the reports below may show that mistake."
+            )
+            groups.append(Cause(title, _worth(tests), tests, note))
     return groups
+
+
+def _merged(groups: Sequence[Cause], part: str) -> Cause:
+    """Lists the monitors' rules first, because they stop a run closest to the bug."""
+    monitored = [cause for cause in groups if cause.failures[0].test.rule]
+    groups = monitored + [cause for cause in groups if cause not in monitored]
+    tests = [failure for cause in groups for failure in cause.failures]
+    lines = [f"Wrong results in part {part}."]
+    lines += [cause.title for cause in monitored or groups[:1]]
+    return Cause("\n".join(lines), _worth(tests), tests)
+
+
+def _faulty_files(failures: Sequence[Failure]) -> str:
+    names = {name for each in failures for name in each.test.faulty_files}
+    return visible(" and ".join(sorted(names)))
+
+
+def _capped_groups(failures: Sequence[Failure]) -> Iterator[Cause]:
+    """Yields one cause for all minor errors, and one for each set of faulty files."""
+    if minor := [each for each in failures if each.test.minor]:
+        location = _LOCATION.search(minor[0].fields.get("Seen", ""))
+        title = f"{_MINOR} (first seen {location[0]})" if location else _MINOR
+        yield Cause(title, None, minor, _MINOR_NOTE, shows_hints=False)
+    inherited = [each for each in failures if each.test.inherited]
+    for names in sorted(dict.fromkeys(f.test.faulty_files for f in inherited), key=len):
+        tests = [each for each in inherited if each.test.faulty_files == names]
+        files = _faulty_files(tests)
+        title = f"Tests of other parts failed because of {files}."
+        note = _INHERITED_NOTE.format(files=files)
+        yield Cause(title, None, tests, note, shows_hints=False)
+
+
+def _with_hidden(public: Sequence[Cause], hidden: Sequence[Failure]) -> list[Cause]:
+    """Adds each hidden failure to its part's wrong results or stubs, if there are any.
+    The other hidden failures are grouped by their hints."""
+    found = []
+    for cause in public:
+        parts = {
+            each.test.part
+            for each in cause.failures
+            if each.is_wrong_result or each.test.unimplemented
+        }
+        own = [each for each in hidden if each.test.part in parts]
+        hidden = [each for each in hidden if each.test.part not in parts]
+        points = (cause.points or 0) + _worth(own)
+        found.append(replace(cause, points=points, failures=[*cause.failures, *own]))
+    return found + _groups(hidden)
 
 
 def _worth(failures: Sequence[Failure]) -> float:
@@ -148,7 +212,8 @@ def _charged(cause: Cause, points: float, entry: Entry) -> Cause:
     if isclose(points, _worth(cause.failures), abs_tol=1e-6):
         return replace(cause, points=points)
     allowance = entry.breakdown.allowance
-    return replace(cause, points=points, note=allowance.reason if allowance else _ONCE)
+    note = allowance.reason if allowance else cause.note or _ONCE
+    return replace(cause, points=points, note=note)
 
 
 def _test_causes(entry: Entry, failures: Sequence[Failure]) -> Iterator[Cause]:
@@ -158,10 +223,12 @@ def _test_causes(entry: Entry, failures: Sequence[Failure]) -> Iterator[Cause]:
     if build and build.status != BuildStatus.OK:  # puzzles need no build
         unbuilt = [f for f in failures if not entry.lab.by_name[f.name].puzzle]
         failures = [f for f in failures if entry.lab.by_name[f.name].puzzle]
+    capped = list(_capped_groups(failures))
+    failures = [f for f in failures if not (f.test.minor or f.test.inherited)]
     public = _public_groups([f for f in failures if not f.test.hidden], entry.lab)
     hidden = [failure for failure in failures if failure.test.hidden]
     if charges is None:
-        yield from public + _groups(hidden)
+        yield from _with_hidden(public, hidden) + capped
         return
     names: set[str] = set()
     cost = charges.cost
@@ -173,12 +240,14 @@ def _test_causes(entry: Entry, failures: Sequence[Failure]) -> Iterator[Cause]:
 
     if unbuilt:
         yield Cause("Your code was not built.", extra_cost(unbuilt))
-    for cause in public:
-        yield _charged(cause, extra_cost(cause.failures), entry)
+    # A faulty file's cap comes first, because it can lower the cost of other causes.
+    yield from (_charged(cause, extra_cost(cause.failures), entry) for cause in capped)
+    public = [_charged(cause, extra_cost(cause.failures), entry) for cause in public]
     points = extra_cost(hidden)
     if isclose(points, _worth(hidden), abs_tol=1e-6):
-        yield from _groups(hidden)
+        yield from _with_hidden(public, hidden)
     else:  # a cost per hint would reveal which tests a monitor stopped
+        yield from public
         title = f"{counted(len(hidden), 'hidden test')} failed."
         yield _charged(Cause(title, None, hidden), points, entry)
     if points := total([cost(charges.failed), -cost(names)]):

@@ -27,7 +27,7 @@ from grader.report.stored_answers import answer_code, answers_of
 from grader.report.waivers import Waivers
 from grader.results import attempt_log, attempts, settings
 from grader.results.reader import everything, results_in, with_tests
-from grader.results.result import Measure, Result
+from grader.results.result import Measure, Result, parse_rerun
 from grader.results.score import Breakdown, Decisions, Outcome, Scheme, breakdown
 from grader.results.settings import StoredOptions
 from grader.results.statuses import Status
@@ -162,6 +162,8 @@ class Entry:
                 harms.get(name, ""),
                 causes.get(name, ""),
                 rules.get(name, ""),
+                name in summary.get("minor", ()),
+                parse_rerun(summary.get("reruns", {}).get(name)),
             )
             for name, points in summary["tests"].items()
             if (test := lab.by_name.get(lab.current_name(name)))

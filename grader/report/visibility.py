@@ -2,8 +2,9 @@
 exports use this module.
 
 A hidden test shows only a neutral name and its fixed hint, never its real name, its
-values or the program's output. The names of hidden tests are also redacted from all
-other text, such as build logs and the messages of public tests.
+values or the program's output. It also shows whether a minor error or another part's
+file made it fail, because the hint would then mislead. The names of hidden tests are
+redacted from all other text, such as build logs and the messages of public tests.
 """
 
 from __future__ import annotations
@@ -51,6 +52,10 @@ class ShownTest(NamedTuple):
     message: str
     unimplemented: bool = False  # never set for a hidden test
     rule: str = ""  # the rule that a monitor saw broken; never set for a hidden test
+    minor: bool = False  # see score.Outcome
+    # Faulty files of other parts, and whether they are the only cause of the failure.
+    faulty_files: tuple[str, ...] = ()
+    inherited: bool = False
 
 
 @dataclass(frozen=True)
@@ -109,6 +114,15 @@ def _labels(lab: Lab) -> list[tuple[str, str]]:
     return labels
 
 
+def _with_cause(test: ShownTest, stored: TestResult | None) -> ShownTest:
+    if stored is None:
+        return test
+    if rerun := stored.rerun:
+        inherited = rerun.passed or rerun.minor
+        return test._replace(faulty_files=rerun.files, inherited=inherited)
+    return test._replace(minor=stored.minor)
+
+
 def _shown_tests(entry: Entry, result: Result) -> list[ShownTest]:
     lab, scheme, allowance = entry.lab, entry.scheme, entry.breakdown.allowance
     redact, omitted = _redactor(lab), allowance.parts if allowance else ()
@@ -132,7 +146,9 @@ def _shown_tests(entry: Entry, result: Result) -> list[ShownTest]:
         todo = not hidden and stored is not None and stored.unimplemented
         rule = "" if hidden or stored is None else stored.cause or stored.rule
         fields = name, label, test.part, hidden, status, points, worth, message, todo
-        shown.append(ShownTest(*fields, rule and redact(visible(rule))))
+        shown.append(
+            _with_cause(ShownTest(*fields, rule and redact(visible(rule))), stored)
+        )
     return shown
 
 

@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from copy import copy
 from functools import cache, cached_property
 from pathlib import Path
+from typing import Any
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.paths import INSTALLED
@@ -22,6 +23,7 @@ from grader.results.result import (
     load,
     next_path,
     parse,
+    parse_rerun,
     read_json,
 )
 from grader.results.score import Outcome
@@ -54,7 +56,7 @@ class LazyResult(Result):
 
 @cache  # a whole class shares a few hundred distinct outcomes
 def _outcome(
-    name: str, part: str, points: float, verdict: str, *details: str
+    name: str, part: str, points: float, verdict: str, *details: Any
 ) -> Outcome:
     return Outcome(name, part, round(points, 6), verdict == Verdict.PASSED, *details)
 
@@ -74,6 +76,8 @@ def load_lazily(path: Path) -> Result | None:
                 t.get("harm", ""),
                 t.get("cause", ""),
                 t.get("rule", ""),
+                t.get("minor", False),
+                parse_rerun(t.get("rerun")),
             )
             for t in table["tests"]
         ]

@@ -30,6 +30,7 @@ from grader.results.score import (
     Alternative,
     Deduction,
     Outcome,
+    Rerun,
     Scheme,
     breakdown,
 )
@@ -58,6 +59,7 @@ RULE = re.compile(
     r"(?m)^[^\s:][^:\n]*:(?:\d+:)? "
     r"(?!In function |At top level|Assembler messages|Warning: ).+"
 )
+_OPTIONAL_TEST_KEYS = "harm unimplemented cause rule minor rerun shrinkable".split()
 # The fields of a Result that are known before any test runs.
 METADATA_FIELDS = (
     "student",
@@ -104,6 +106,9 @@ class TestResult:
     unimplemented: bool = False  # whether the test reached a function that is a stub
     cause: str = ""  # see score.Outcome
     rule: str = ""
+    minor: bool = False
+    rerun: Rerun | None = None
+    shrinkable: bool = False  # whether `message` shows a case that could be shrunk
 
     __test__ = False
 
@@ -135,7 +140,7 @@ class Need:
     file: str
     whose: Literal["own", "reference"]
     why: str = ""  # why the file was replaced, or why the student's file is at fault
-    log: str = ""  # the log of the failed build with the student's version
+    log: str = ""  # the log of the failed build, or advice on finding the mistake
 
     @property
     def is_at_fault(self) -> bool:
@@ -225,7 +230,17 @@ class Result:
     @property
     def outcomes(self) -> Sequence[Outcome]:
         return [
-            Outcome(t.name, t.part, t.max, t.passed, t.harm, t.cause, t.rule)
+            Outcome(
+                t.name,
+                t.part,
+                t.max,
+                t.passed,
+                t.harm,
+                t.cause,
+                t.rule,
+                t.minor,
+                t.rerun,
+            )
             for t in self.tests
         ]
 
@@ -282,6 +297,8 @@ class Result:
         harms = {test.name: test.harm for test in self.tests if test.harm}
         causes = {test.name: test.cause for test in self.tests if test.cause}
         rules = {test.name: test.rule for test in self.tests if test.rule}
+        minor = [test.name for test in self.tests if test.minor]
+        reruns = {test.name: asdict(test.rerun) for test in self.tests if test.rerun}
         return {
             "submission": self.submission,
             "grader": self.grader,
@@ -295,6 +312,8 @@ class Result:
             **({"harms": harms} if harms else {}),
             **({"causes": causes} if causes else {}),
             **({"rules": rules} if rules else {}),
+            **({"minor": minor} if minor else {}),
+            **({"reruns": reruns} if reruns else {}),
         }
 
     def json(self) -> dict[str, Any]:
@@ -320,11 +339,7 @@ class Result:
             (table, "edition"),
             (table, "earlier_package"),
             (table, "allowance"),
-            *(
-                (t, key)
-                for t in table["tests"]
-                for key in ("harm", "unimplemented", "cause", "rule")
-            ),
+            *((t, key) for t in table["tests"] for key in _OPTIONAL_TEST_KEYS),
             *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):
             if not parent[key]:
@@ -368,10 +383,15 @@ class Result:
         return {key: table[key] for key in order if key in table}
 
 
+def parse_rerun(table: dict[str, Any] | None) -> Rerun | None:
+    return Rerun(**{**table, "files": tuple(table["files"])}) if table else None
+
+
 def _parse_test(table: dict[str, Any]) -> TestResult:
     test = TestResult(**table)
     test.verdict, test.kind = Verdict.lenient(test.verdict), Kind.lenient(test.kind)
     test.fault = Fault.lenient(test.fault) if test.fault else None
+    test.rerun = parse_rerun(table.get("rerun"))
     measures = table.get("measures")
     test.measures = tuple(Measure(**each) for each in measures) if measures else ()
     return test

@@ -12,10 +12,11 @@ The steps are, in order:
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import ROUND_HALF_UP, Decimal
 from functools import cached_property
+from itertools import combinations
 from math import ceil
 from typing import NamedTuple
 
@@ -24,8 +25,22 @@ from grader.results.statuses import Waiver
 from labs.course.lab import Lab, total
 
 # Once a broken rule has cost this fraction of the lab's points, the unrelated tests
-# that it stops cost nothing more.
+# that it stops cost nothing more. A faulty file costs at most the same in other parts.
 CAUSE_SHARE = 0.1
+MINOR_SHARE = 0.05  # the maximum cost of all minor errors together
+
+
+@dataclass(frozen=True)
+class Rerun:
+    """The outcome of a failed test when the reference replaces faulty `files` of other
+    parts. See Outcome for the other fields."""
+
+    files: tuple[str, ...]
+    passed: bool
+    harm: str = ""
+    cause: str = ""
+    rule: str = ""
+    minor: bool = False
 
 
 class Outcome(NamedTuple):
@@ -39,6 +54,21 @@ class Outcome(NamedTuple):
     # The rule that a protocol monitor saw broken, if the test passes without monitors.
     cause: str = ""
     rule: str = ""  # the same, if the test also fails without monitors
+    # Whether the test failed only because of a leak or recoverable undefined behaviour.
+    minor: bool = False
+    rerun: Rerun | None = None
+    files: tuple[str, ...] = ()  # the files that the part grades; set by breakdown()
+
+    def with_reference(self, files: Collection[str]) -> Outcome:
+        """Returns the outcome that counts if the reference replaces these files."""
+        new = self.rerun
+        if new is None:
+            return self
+        if not set(new.files).issubset(files):
+            # A faulty file must not hide a safety failure in another file.
+            return self._replace(harm=self.harm or new.harm)
+        details = new.passed, new.harm, new.cause, new.rule, new.minor
+        return Outcome(self.name, self.part, self.points, *details, files=self.files)
 
 
 @dataclass(frozen=True)
@@ -98,7 +128,7 @@ class Charges:
     """The points that were lost in steps 1 to 3, before scaling."""
 
     failed: Mapping[str, Outcome]  # the failed tests that count, by current name
-    cap: float  # see _cost()
+    max: float  # the total points, which determine the caps
     harm: Deduction | None  # raises the cost of safety failures to the minimum
     scale: float  # converts these points to the class's maximum
 
@@ -106,7 +136,7 @@ class Charges:
         """Returns the scaled points that would be lost if only these tests failed. Does
         not include the `harm` deduction."""
         failed = [each for name, each in self.failed.items() if name in names]
-        return _cost(failed, self.cap) * self.scale
+        return _cost(failed, self.max) * self.scale
 
 
 @dataclass(frozen=True)
@@ -178,7 +208,6 @@ class _Sum(NamedTuple):
     max: float
     deduction: Deduction | None
     failed: Sequence[Outcome]
-    cap: float
     harm: Deduction | None  # the part of `deduction` that is due to safety failures
 
     def out_of(self, maximum: float) -> float:
@@ -187,40 +216,89 @@ class _Sum(NamedTuple):
     def charges(self, scheme: Scheme) -> Charges:
         failed = {scheme.lab.current_name(each.name): each for each in self.failed}
         scale = scheme.max / self.max if self.max else 0
-        return Charges(failed, self.cap, self.harm, scale)
+        return Charges(failed, self.max, self.harm, scale)
 
 
-def _cost(failed: Sequence[Outcome], cap: float) -> float:
-    """Adds up the points of failed tests. Tests that pass without monitors count only
-    until the rule that stopped them has cost `cap`."""
-    costs = [each.points for each in failed if not each.cause]
+def _rounded_up(points: float) -> float:
+    return ceil(round(points * 100, 6)) / 100
+
+
+def _test_cost(failed: Sequence[Outcome], maximum: float) -> float:
+    """Adds up the points of failed tests. Minor errors share one cap. Tests that pass
+    without monitors count only until the rule that stopped them has reached its cap."""
+    costs = [each.points for each in failed if not (each.cause or each.minor)]
+    minor = total(each.points for each in failed if each.minor)
+    costs.append(min(minor, _rounded_up(MINOR_SHARE * maximum)))
     for rule in {each.cause for each in failed if each.cause}:
         charged = total(each.points for each in failed if each.rule == rule)
         unrelated = total(each.points for each in failed if each.cause == rule)
-        costs.append(min(unrelated, max(0, cap - charged)))
+        costs.append(
+            min(unrelated, max(0, _rounded_up(CAUSE_SHARE * maximum) - charged))
+        )
     return total(costs)
 
 
-def _sum(outcomes: Sequence[Outcome], harm_share: float) -> _Sum:
-    """Sums the test scores and applies the deduction. The judge's score_summary.cc
-    explains the same rules to students."""
-    failed = [each for each in outcomes if not each.passed]
+def _replacements(
+    failed: Sequence[Outcome],
+) -> Iterator[tuple[set[str], list[Outcome]]]:
+    """Yields each subset of the faulty files, with the failures that remain when the
+    reference replaces those files in other parts.
+
+    The cheapest subset counts. Charging each test to a single file instead would let a
+    new mistake absorb the cost of an existing one, and so raise the score.
+    """
+    faulty = {name for each in failed if each.rerun for name in each.rerun.files}
+    for size in range(len(faulty) + 1):
+        for files in combinations(faulty, size):
+            outcomes = (each.with_reference(files) for each in failed)
+            yield set(files), [each for each in outcomes if not each.passed]
+
+
+def _cost(failed: Sequence[Outcome], maximum: float, harm_minimum: float = 0) -> float:
+    """Returns the points that failed tests cost, out of `maximum`."""
+    costs = []
+    for files, remaining in _replacements(failed):
+        caps = len(files) * _rounded_up(CAUSE_SHARE * maximum)
+        # A broken rule is often what causes the harm, so it counts towards the minimum.
+        worth = _test_cost(
+            [f for f in remaining if f.harm or f.cause or f.rule], maximum
+        )
+        if all(files.intersection(each.files) for each in remaining if each.harm):
+            worth += caps  # all harm comes from the replaced files
+        shortfall = max(0, harm_minimum - worth)
+        costs.append(total([caps, _test_cost(remaining, maximum), shortfall]))
+    return min(costs)
+
+
+def _explain_caps(failed: Sequence[Outcome], returned: float) -> str:
+    rule = "A broken rule is charged once, however many unrelated tests it stops"
+    if any(each.minor or each.rerun for each in failed):
+        rule = "The cost of a mistake that fails many tests is capped"
+    return f"{rule}, so the score is raised by {number(returned)}."
+
+
+def _sum(outcomes: Sequence[Outcome], lab: Lab) -> _Sum:
+    """Sums the test scores and applies the deduction. The guide and the judge's
+    score_summary.cc explain the same rules to students."""
+    files, harm_share = {part.id: part.files for part in lab.parts}, lab.harm_share
+    failed = [
+        each.with_reference(())._replace(files=files.get(each.part, ()))
+        for each in outcomes
+        if not each.passed
+    ]
     maximum = total([each.points for each in outcomes])
     earned = total([maximum, *(-each.points for each in failed)])
-    cap = ceil(round(CAUSE_SHARE * maximum * 100, 6)) / 100
-    harmful = [each for each in failed if each.harm]
-    # A broken rule is often what causes the harm, so it counts towards the minimum.
-    worth = _cost([f for f in failed if f.harm or f.cause or f.rule], cap)
-    score = total([maximum, -_cost(failed, cap)])
+    cost = _cost(failed, maximum)
+    score = total([maximum, -cost])
     reasons, harm = [], None
     if score > earned:
-        reasons.append(
-            "A broken rule is charged once, however many unrelated tests it stops, so "
-            f"the score is raised by {number(total([score, -earned]))}."
-        )
+        reasons.append(_explain_caps(failed, total([score, -earned])))
+    harmful, minimum = [each for each in failed if each.harm], harm_share * maximum
+    shortfall = _cost(failed, maximum, minimum) - cost if harmful else 0
     # The share is a minimum, so the difference is rounded up.
-    points = min(score, ceil(round((harm_share * maximum - worth) * 100, 6)) / 100)
-    if harmful and points > 0:
+    points = min(score, _rounded_up(shortfall))
+    if points > 0:
+        worth = total([minimum, -shortfall])
         score = total([score, -points])
         harms = " or a ".join(sorted({each.harm for each in harmful}))
         reasons.append(
@@ -230,13 +308,13 @@ def _sum(outcomes: Sequence[Outcome], harm_share: float) -> _Sum:
         )
         harm = Deduction(points, reasons[-1])
     deduction = Deduction(total([earned, -score]), " ".join(reasons))
-    return _Sum(score, maximum, deduction if reasons else None, failed, cap, harm)
+    return _Sum(score, maximum, deduction if reasons else None, failed, harm)
 
 
 def _from_tests(
     outcomes: Sequence[Outcome], scheme: Scheme, alternatives: Sequence[Alternative]
 ) -> tuple[float, _Sum, Allowance | None]:
-    whole = _sum(outcomes, scheme.lab.harm_share)
+    whole = _sum(outcomes, scheme.lab)
     ways = [(whole, Alternative((), "The points have changed since this was graded"))]
     ways += [(_sum_for(each, outcomes, scheme.lab), each) for each in alternatives]
     best, chosen = max(ways, key=lambda way: way[0].out_of(scheme.max))
@@ -258,4 +336,4 @@ def _sum_for(way: Alternative, outcomes: Sequence[Outcome], lab: Lab) -> _Sum:
         for o in outcomes
         if o.points and o.part not in way.omitted
     ]
-    return _sum(counted, lab.harm_share)
+    return _sum(counted, lab)

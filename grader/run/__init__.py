@@ -11,6 +11,10 @@ pytest_items     pytest items for the build and the graded tests
 recorder         stores outcomes in the result file
 written_work     stores written answers with the result
 submission_run   builds one submission and runs its tests
+host_tests       runs tests on one host, with retries
+follow_up        updates a result with the reruns of its failed tests
+faulty_files     finds the files that cause failures
+reruns           reruns tests with reference files in place of the student's
 backend          machine-dependent operations, which tests replace
 build            compiles a submission and classifies build failures
 known_good       checks the tools and the sandbox with files that must work

@@ -15,8 +15,8 @@ from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
 
 EXIT_STORE = 74  # the worker's exit status if the result could not be written
-# The time budget for finding faulty earlier-lab files, as a fraction of grading time.
-BLAME_SHARE = 0.25
+# The time limit for reruns that only improve the report, as a fraction of total_s.
+ADVICE_SHARE = 0.25
 
 
 @dataclass(frozen=True)
@@ -33,7 +33,15 @@ class Job:
     park_after_s: float | None = None
     pytest_args: tuple[str, ...] = ()
     backend: Backend = Backend()
-    blame_share: float = BLAME_SHARE
+
+    @property
+    def total_s(self) -> float:
+        return self.options.total_s or self.lab.limits.total_s
+
+    @property
+    def shrinks_every_failure(self) -> bool:
+        """True if the user reads pytest's output, which shows every failure in full."""
+        return self.result is None or bool(self.pytest_args)
 
     def for_worker(self, number: int) -> "Job":
         """Returns a copy of the job for an xdist worker, with a separate slot."""

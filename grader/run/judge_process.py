@@ -13,17 +13,17 @@ import signal
 import subprocess
 import tempfile
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import Any, Sequence
 
 from grader.common import toolchain
 from grader.run import machine_faults
 from grader.run.time_budget import cpu_time_s
-from grader.results.result import Measure
+from grader.results.result import Measure, TestResult
 from grader.results.statuses import Fault, Kind, Verdict
 from grader.sandbox.process import NO_ENVIRONMENT
-from labs.course.lab import Limits
+from labs.course.lab import Limits, Test
 
 # The judge does not wait for the grader, so polling more often would only slow it down.
 _POLL_S = 0.02
@@ -47,12 +47,32 @@ class TestOutcome:
     cause: str = ""  # see score.Outcome
     rule: str = ""
     drawn_cases: tuple[int, ...] = ()  # the failed cases that depend on a secret seed
+    minor: bool = False
+    shrinkable: bool = False
 
     __test__ = False
 
     @classmethod
     def infra_error(cls, message: str, fault: Fault = Fault.KIT) -> TestOutcome:
         return cls(Verdict.INFRA_ERROR, Kind.INFRA, message, fault=fault)
+
+    @classmethod
+    def of(cls, stored: TestResult) -> TestOutcome:
+        return cls(**{name: getattr(stored, name) for name in _STORED_FIELDS})
+
+    @property
+    def passed(self) -> bool:
+        return self.verdict == Verdict.PASSED
+
+    def result_for(self, test: Test) -> TestResult:
+        points = test.points if self.passed else 0
+        values = {name: getattr(self, name) for name in _STORED_FIELDS}
+        return TestResult(
+            test.name, test.part, test.suite, points, test.points, **values
+        )
+
+
+_STORED_FIELDS = [f.name for f in fields(TestOutcome) if f.name != "drawn_cases"]
 
 
 def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
@@ -73,6 +93,8 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
         str(table.get("cause") or ""),
         str(table.get("rule") or ""),
         tuple(map(int, table.get("drawn_cases", ()))),
+        bool(table.get("minor")),
+        bool(table.get("shrinkable")),
     )
 
 

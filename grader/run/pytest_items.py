@@ -10,9 +10,10 @@ from weakref import WeakKeyDictionary
 import pytest
 
 from grader.common.text import visible
+from grader.run.host_tests import Parked
 from grader.run.judge_process import TestOutcome
 from grader.run.recorder import PARKED, ItemRecord
-from grader.run.submission_run import Parked, SubmissionRun
+from grader.run.submission_run import SubmissionRun
 from grader.results.statuses import Verdict
 from labs.course.lab import Test
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pickle
 import time
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 import pytest
@@ -12,10 +12,11 @@ import pytest
 from grader.common.errors import StoreError
 from grader.common.text import one_line
 from grader.legacy import old_scoring
+from grader.run import follow_up
 from grader.run.job import EXIT_STORE
 from grader.run.judge_process import TestOutcome
 from grader.run.submission_run import SubmissionRun
-from grader.results.result import Attempt, Build, Need, Result, TestResult
+from grader.results.result import Attempt, Build, Need, Result
 from grader.results.statuses import Kind, Status, Verdict
 
 # Marks a parked submission, both in session.shouldstop and in the result's note.
@@ -76,9 +77,10 @@ class Recorder:
             return
         record: ItemRecord = pickle.loads(report.graded)
         if self.attempt is not None:
-            self._add(record, self.attempt.result)
             if self._is_last_verdict(record, self.attempt.result):
-                self._save_with_advice(self.attempt.result)
+                self._finish(record, self.attempt)
+            else:
+                self._add(record, self.attempt.result)
         if time.monotonic() > self.saved_at + SAVE_INTERVAL_S:
             self._save()
         hung = record.outcome.kind == Kind.HANG and record.spent_ms > 0
@@ -90,44 +92,32 @@ class Recorder:
         self._save(PARKED if self.parked else "")
 
     def _is_last_verdict(self, record: ItemRecord, result: Result) -> bool:
-        lab = self.run.lab
-        is_new = record.name in lab.by_name and record.name not in self.run.stored_tests
         judged = {t.name for t in result.tests if t.verdict != Verdict.INFRA_ERROR}
-        return is_new and lab.by_name.keys() <= judged
+        is_last = self.run.lab.by_name.keys() - judged == {record.name}
+        is_new = record.name not in self.run.stored_tests
+        return is_last and is_new and record.outcome.verdict != Verdict.INFRA_ERROR
 
-    def _save_with_advice(self, result: Result) -> None:
-        """Saves the grade before looking for faulty earlier-lab files, so that the
-        grade is not lost if that search crashes."""
+    def _finish(self, last: ItemRecord, attempt: Attempt) -> None:
+        """Stores the last verdict together with the reruns that affect the score, so
+        that an interrupted run never leaves a grade without them. Advice is added after
+        the grade has been saved."""
+        result = replace(attempt.result)
+        self._add(last, result)
+        follow_up.carry_errors_forward(self.run, result)
+        attempt.result = result
         self._save()
         if result.status == Status.GRADED:
-            result.needs = self.run.needs = self.run.blame_earlier_labs(result)
+            follow_up.add_advice(self.run, result)
 
     def _add(self, record: ItemRecord, result: Result) -> None:
-        if record.build is not None:
+        if record.build is not None and result.status != Status.GRADED:
             result.build = record.build
             result.needs, result.files = record.needs, record.files
         result.spent_ms += record.spent_ms
         test, outcome = self.run.lab.by_name.get(record.name), record.outcome
         if test is None or test.name in self.run.stored_tests:
             return
-        stored = TestResult(
-            name=test.name,
-            part=test.part,
-            suite=test.suite,
-            points=test.points if outcome.verdict == Verdict.PASSED else 0,
-            max=test.points,
-            verdict=outcome.verdict,
-            kind=outcome.kind,
-            message=outcome.message,
-            ms=outcome.ms,
-            measures=outcome.measures,
-            fault=outcome.fault,
-            harm=outcome.harm,
-            unimplemented=outcome.unimplemented,
-            cause=outcome.cause,
-            rule=outcome.rule,
-        )
-        result.add(stored, self.run.lab)
+        result.add(outcome.result_for(test), self.run.lab)
 
     def _save(self, note: str = "") -> None:
         if self.attempt is None:

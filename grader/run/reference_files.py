@@ -62,22 +62,23 @@ def check(lab: Lab, reference: Path) -> None:
 def build_inputs(
     lab: Lab, submission: Submission, reference: Path, replaced: Collection[str]
 ) -> tuple[list[str], dict[str, bytes]]:
-    """Returns the arguments for a Build in which the `replaced` files of earlier labs
-    come from the reference solution."""
+    """Returns the arguments for a Build in which the `replaced` files come from the
+    reference solution."""
     provided = {
         f"{PROVIDED_FOLDER}/{name}": data for name, data in provided_files(lab).items()
     }
     if submission.added_files_optional:
         lab = lab.for_earlier_package()
-    names, files = list(lab.files), {**submission.files, **provided}
-    for name in lab.needs:
+    names, files = [], {**submission.files, **provided}
+    for name in lab.sources:
         if name in replaced:
             built = reference_object(reference, name)
             names.append(built.name)
             files[built.name] = built.read_bytes()
         else:
             names.append(name)
-            files[name] = submission.earlier[name]
+            if name in lab.needs:
+                files[name] = submission.earlier[name]
     return names, files
 
 

@@ -34,7 +34,7 @@ from grader.legacy.old_submissions import read_submission
 from grader.run import reference_files, written_work
 from grader.run.backend import Backend
 from grader.run.fork_server import ForkServer
-from grader.run.job import BLAME_SHARE, Job
+from grader.run.job import ADVICE_SHARE, Job
 from grader.run.progress import Tally, format_score, remark
 from grader.run.sharding import StudentLocks
 from grader.intake import repositories
@@ -410,10 +410,9 @@ class Grading:
             None if task.parked else park_after_s,
             self.plan.pytest_args,
             self.plan.backend,
-            BLAME_SHARE,
         )
-        total_s = self.options.total_s or self.lab.limits.total_s
-        limit = (2 + BLAME_SHARE) * total_s + 120
+        # The tests and their reruns each get twice the time limit on a busy machine.
+        limit = (4 + ADVICE_SHARE) * job.total_s + 120
         job_exit = self.servers[slot_config.slot].run(job, log, limit)
         if job_exit.store_error:
             raise StoreError(job_exit.store_error)

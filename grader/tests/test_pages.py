@@ -96,13 +96,9 @@ def test_other_failures_in_the_part_of_a_broken_rule_are_merged() -> None:
     tests[same[0].name].rule = "a get writes back"
     tests[same[1].name].message = REPORT.format("find")
     found = titles(student_page(row(lab, result)))
-    expected = (
-        "2 other tests failed (part ",
-        other.name,
-        "ring.c:7",
-        "a get writes back",
-    )
-    assert len(found) == 4 and all(each in " ".join(found) for each in expected)
+    merged = "Wrong results in part register. Broken rule: a get writes back"
+    expected = merged, other.name, "ring.c:7"
+    assert len(found) == 3 and all(each in " ".join(found) for each in expected)
 
 
 def test_a_report_does_not_reveal_which_rule_a_hidden_test_broke(

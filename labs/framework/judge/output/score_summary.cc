@@ -1,5 +1,7 @@
 #include "judge/output/score_summary.h"
 
+#include "judge/support/edition_rules.h"
+
 #include <algorithm>
 #include <cstdio>
 
@@ -30,6 +32,7 @@ void ScoreSummary::Add(const Verdict &verdict, const GradedTest &test)
     parts_[test.part].passed += verdict.status == Status::Passed;
     if (verdict.status == Status::Failed && test.points > 0) {
         unsafe_ |= verdict.harm != Harm::None;
+        has_minor_error_ |= verdict.stopped_by_minor_error;
         monitor_failures_ += verdict.passes_without_monitors;
     }
 }
@@ -77,8 +80,12 @@ void ScoreSummary::PrintGradingRules() const
         has_hidden |= part.hidden_points > 0 && CountsOf(part).ran > 0;
     if (has_hidden)
         std::printf("  Some of these points come from hidden tests.\n");
-    if (!unsafe_ && monitor_failures_ == 0)
+    if (!unsafe_ && monitor_failures_ == 0) {
+        if (has_minor_error_ && HasRule(EditionRule::CarryForward))
+            std::printf("  Leaks and recoverable undefined behaviour cost at "
+                        "most 5%% of the lab.\n");
         return;
+    }
     std::printf("  A failed test costs its points, but a broken rule is "
                 "charged once, however many\n  unrelated tests it stops");
     if (TheLab().harm_share > 0)

@@ -38,7 +38,7 @@ class ScoreSummary
 
     std::map<std::string, Counts> parts_;
     std::set<std::string> suites_; // "public" or "hidden"
-    bool unsafe_ = false;
+    bool unsafe_ = false, has_minor_error_ = false;
     int monitor_failures_ = 0; // failed tests that pass without monitors
 };
 

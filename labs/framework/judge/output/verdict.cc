@@ -25,6 +25,7 @@ std::string SerializeVerdict(const Verdict &v)
                              {"passes", v.passes_without_monitors},
                              {"minor", v.stopped_by_minor_error},
                              {"only_minor", v.passes_without_minor_errors},
+                             {"shrinkable", v.shrinkable},
                              {"drawn_cases", v.drawn_cases},
                              {"stopped", v.stopped_by_monitor}};
 
@@ -58,6 +59,7 @@ Verdict DeserializeVerdict(const std::string &line)
     v.stopped_by_monitor = fields.at("stopped");
     v.stopped_by_minor_error = fields.at("minor");
     v.passes_without_minor_errors = fields.at("only_minor");
+    v.shrinkable = fields.at("shrinkable");
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
     v.events = fields.at("events");

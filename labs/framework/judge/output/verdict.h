@@ -59,6 +59,7 @@ struct Verdict {
     bool stopped_by_monitor = false, passes_without_monitors = false;
     // See judge/calls/minor_errors.h. Only grading sets the second field.
     bool stopped_by_minor_error = false, passes_without_minor_errors = false;
+    bool shrinkable = false; // shrinking was skipped because of --shrink-s=0
     // Set if the test failed because it reached a stub.
     std::optional<Place> unimplemented;
     uint64_t seed = 0;

@@ -176,6 +176,8 @@ bool WriteResult(const Verdict &v)
         line["rule"] = v.cause;
     if (v.passes_without_minor_errors)
         line["minor"] = true;
+    if (v.shrinkable)
+        line["shrinkable"] = true;
     if (v.unimplemented)
         line["unimplemented"] = {{"function", v.unimplemented->function},
                                  {"file", v.unimplemented->file}};

@@ -589,8 +589,10 @@ class Runner
             info_.real || info_.explored > 0 || shown.draws_faults ||
             shown.violation->is_summary || shown.events > kLongRunEvents;
         const bool is_endless = IsEndless(kind);
-        if (!is_endless && !info_.real && !shown.violation->is_summary)
+        if (!is_endless && !info_.real && !shown.violation->is_summary) {
+            verdict->shrinkable = info_.cases > 0 && TheOptions().shrink_s == 0;
             shown = ShrinkAndConfirm(number, std::move(shown), &shrink_steps);
+        }
         tracing_ = true;
         std::optional<HangReplay> replay;
         if (is_endless && !TheOptions().quiet)
