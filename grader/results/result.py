@@ -384,7 +384,7 @@ class Result:
 
 
 def parse_rerun(table: dict[str, Any] | None) -> Rerun | None:
-    return Rerun(**{**table, "files": tuple(table["files"])}) if table else None
+    return replace(Rerun(**table), files=tuple(table["files"])) if table else None
 
 
 def _parse_test(table: dict[str, Any]) -> TestResult:

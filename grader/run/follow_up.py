@@ -56,8 +56,6 @@ def carry_errors_forward(run: SubmissionRun, result: Result) -> None:
     result.spent_ms += int((budget.clock_s() - started_s) * 1000)
     for test, outcome in search.outcomes.items():
         stored = outcome.result_for(test)
-        # The rerun's message is discarded, because student code could use it to print
-        # the reference's machine code.
         if test in search.blamed:
             files, new = search.blamed[test]
             details = new.passed, new.harm, new.cause, new.rule, new.minor

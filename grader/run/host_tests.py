@@ -61,11 +61,13 @@ class HostTests:
         batch: Callable[[str], list[str]],
         park_after_s: float | None = None,
         shrink: bool = False,
+        verdicts_only: bool = False,
     ) -> None:
         self.bench, self.job, self.budget = bench, bench.job, bench.budget
         self.batch, self.park_after_s, self.shrink = batch, park_after_s, shrink
         limits = host_limits(self.job.lab.limits.heap_mb)
         self.flags = bench.slot.host_flags(out, limits)
+        self.flags += ["--verdicts-only"] if verdicts_only else []
         self.judges: dict[str, Judge] = {}
         # Suites whose judge died. Each of their remaining tests gets its own judge.
         self.crashed_suites: set[str] = set()

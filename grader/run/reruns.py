@@ -103,7 +103,14 @@ class Reruns:
         def batch(suite: str) -> list[str]:
             return [t.name for t in tests if t.suite == suite and t not in cached]
 
-        runner = HostTests(self.bench, host, batch, shrink=shrink)
+        # Reports are never shown if the host has reference files of this lab, because
+        # student code could print their machine code.
+        is_secret = not (replaced - self.hosts.given).isdisjoint(
+            self.bench.job.lab.files
+        )
+        runner = HostTests(
+            self.bench, host, batch, shrink=shrink, verdicts_only=is_secret
+        )
         try:
             for test in tests:
                 outcome = cached.get(test) or runner.outcome(test)

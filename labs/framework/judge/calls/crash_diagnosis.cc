@@ -14,6 +14,7 @@
 #include <cstdio>
 #include <cstring>
 #include <fcntl.h>
+#include <map>
 #include <optional>
 #include <poll.h>
 #include <sstream>
@@ -505,10 +506,15 @@ std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
     if (offsets.empty() || !symbolizing)
         return locations;
     command.insert(command.end(), offsets.begin(), offsets.end());
+    // One bug often fails many tests with the same stack.
+    static std::map<std::vector<std::string>, std::string> cache;
+    std::string &output = cache[command];
+    if (output.empty())
+        output = CommandOutput(command);
     // Each line looks like "ring_join at /home/ann/starter/ring.c:120". Frames
     // in the kit's own code, whose paths contain dynamo-kit/, become empty
     // strings. So do the sanitizers' frames, which are not in C files.
-    for (std::string line : Lines(Printable(CommandOutput(command)))) {
+    for (std::string line : Lines(Printable(output))) {
         // The discriminator identifies a basic block within the line, which
         // does not help the reader.
         line = line.substr(0, line.find(" (discriminator "));

@@ -582,6 +582,9 @@ class Runner
         // Set a minimal report now, in case one of the following steps throws.
         Classify(*first.violation, verdict);
         SetText(FailureReport::Brief(*first.violation), verdict);
+        verdict->cause = first.violation->rule;
+        if (TheOptions().verdicts_only)
+            return;
         Outcome shown = std::move(first);
 
         trace_head_ = report_->TraceHead(number);

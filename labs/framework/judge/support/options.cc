@@ -123,6 +123,8 @@ void ParseOptions(int *argc, char **argv)
             options.classify_minor_errors = true;
         else if (flag == "--ignore-minor-errors")
             options.ignore_minor_errors = true;
+        else if (flag == "--verdicts-only")
+            options.verdicts_only = true;
         else if (flag == "--changes")
             options.changes = true;
         else if (flag == "--quiet")

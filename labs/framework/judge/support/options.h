@@ -56,6 +56,7 @@ struct Options {
     uint64_t jobs = 0;
     bool changes = false; // print only results that differ from the last run
     bool quiet = false;
+    bool verdicts_only = false; // do not replay failures to build their reports
 };
 
 const Options &TheOptions();
