@@ -33,8 +33,9 @@ struct writer {
 static uint64_t sample_write_us(struct prng *prng)
 {
     const bool stalls = prng_below(prng, 2000) == 0;
+    const double write_us = log_normal(prng, 0.3 * MS, 0.3);
 
-    return whole_us(log_normal(prng, 0.3 * MS, 0.3) +
+    return whole_us(write_us +
                     (stalls ? 60.0 * MS - 30.0 * MS * log(uniform(prng)) : 0));
 }
 

@@ -37,9 +37,13 @@ static uint64_t reply_time_us(struct replicas *replicas, uint32_t replica,
     uint64_t *free_us = &replicas->free_us[replica];
     double mean = 1.5 * MS;
 
-    if (!replicas->storm)
-        return now_us + whole_us(log_normal(&replicas->prng, 2.0 * MS, 0.3)) +
-               (prng_below(&replicas->prng, 100) == 0 ? 100 * MS : 0);
+    if (!replicas->storm) {
+        const uint64_t service_us =
+            whole_us(log_normal(&replicas->prng, 2.0 * MS, 0.3));
+        const bool stalls = prng_below(&replicas->prng, 100) == 0;
+
+        return now_us + service_us + (stalls ? 100 * MS : 0);
+    }
     if (now_us >= (uint64_t)STORM_FROM * MILLION &&
         now_us < (uint64_t)STORM_TO * MILLION)
         mean *= 2.4;

@@ -148,8 +148,8 @@ GRADED_PROPERTY(PreferenceList, ListsDistinctNodesClockwise, 30,
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
 
     JoinSome(t, twin, /*min=*/1, t.Choose(4) < 3 ? 8 : 70, /*max_weight=*/1);
-    twin.CompareWalks(ChoosePositions(t, /*count=*/12),
-                      t.Between(1, twin.model.Size()));
+    const size_t n = t.Between(1, twin.model.Size());
+    twin.CompareWalks(ChoosePositions(t, /*count=*/12), n);
     twin.CompareWalks({ChoosePosition(t)}, twin.model.Size());
 }
 

@@ -91,8 +91,8 @@ GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 25,
     NoteMissingPartitions(t, twin);
     JoinSome(t, twin, /*min=*/1, /*max=*/8, /*max_weight=*/3);
     twin.JoinAt(1000, ChooseTokens(t, twin.model, Ties::Avoid));
-    twin.CompareWalks(ChooseBoundaries(t, twin.model, /*count=*/6),
-                      t.Between(1, twin.model.Size()));
+    const size_t n = t.Between(1, twin.model.Size());
+    twin.CompareWalks(ChooseBoundaries(t, twin.model, /*count=*/6), n);
     if (!exact)
         return;
     const Nodes owners = twin.ring.Owners();
@@ -227,8 +227,8 @@ GRADED_PROPERTY(Strategy3, WalksPartitionOwnersInOrder, 20,
     JoinSome(t, twin, /*min=*/1, /*max=*/8, /*max_weight=*/2);
     if (twin.model.Size() == 0)
         return;
-    twin.CompareWalks(ChooseBoundaries(t, twin.model, /*count=*/6),
-                      t.Between(1, twin.model.Size()));
+    const size_t n = t.Between(1, twin.model.Size());
+    twin.CompareWalks(ChooseBoundaries(t, twin.model, /*count=*/6), n);
     const Position at = ChoosePosition(t);
     Nodes expected = twin.model.Walk(at, twin.ring.Owners());
     expected.erase(expected.begin());

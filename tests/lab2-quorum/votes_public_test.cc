@@ -341,8 +341,9 @@ GRADED_PROPERTY(MaskingChoose, HandlesRandomReplies, /*cases=*/60,
                 "the highest version among those that f + 1 distinct nodes "
                 "vouch for.")
 {
-    CompareChoice(t, ChooseReplies(t, /*max=*/9),
-                  static_cast<uint32_t>(t.Choose(4)));
+    const auto f = static_cast<uint32_t>(t.Choose(4));
+
+    CompareChoice(t, ChooseReplies(t, /*max=*/9), f);
 }
 
 // If no correct replica reports a value, that value may never have been

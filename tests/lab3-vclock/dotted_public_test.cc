@@ -199,9 +199,13 @@ GRADED_PROPERTY(
     DottedTwin twin(t);
     std::optional<StudentDvv> decoded;
 
-    for (uint64_t puts = t.Choose(5); puts > 0; puts--)
-        twin.Put(t.Choose(2) == 0 ? Clock{} : ChooseWideClock(t),
-                 nodes[t.Choose(4)], puts, values[t.Choose(4)]);
+    for (uint64_t puts = t.Choose(5); puts > 0; puts--) {
+        const std::string value = values[t.Choose(4)];
+        const auto node = nodes[t.Choose(4)];
+
+        twin.Put(t.Choose(2) == 0 ? Clock{} : ChooseWideClock(t), node, puts,
+                 value);
+    }
     ExpectBytes(t, twin.set.Bytes(), twin.model.Bytes(),
                 "the encoding of the set");
     t.ExpectCode(DYN_OK, StudentDvv::Decode(t, twin.model.Bytes(), &decoded),

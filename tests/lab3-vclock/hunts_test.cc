@@ -63,6 +63,15 @@ HUNT(Race, LosesAWrite, /*cases=*/16, /*explored=*/3000, "race",
 
 constexpr uint32_t kReplicas = 12;
 
+// Returns 0 half of the time, and otherwise a number from `min` to `max`.
+uint64_t ZeroOrBetween(Trial &t, uint64_t min, uint64_t max)
+{
+    const bool is_zero = t.Choose(2) == 0;
+    const uint64_t number = t.Between(min, max);
+
+    return is_zero ? 0 : number;
+}
+
 // Runs a random number of rounds. In each round, some clients get the key
 // concurrently, and then each client puts the key through a different node. One
 // node may be isolated for several rounds. After the last round, reads the key
@@ -71,14 +80,14 @@ void RunRounds(Trial &t, World *world, const std::string &pattern)
 {
     const uint64_t rounds = t.Choose(kReplicas + 2);
     // The ID of the node to isolate, or 0 for none.
-    const uint64_t away = t.Choose(2) * (1 + t.Choose(kReplicas));
+    const uint64_t away = ZeroOrBetween(t, 1, kReplicas);
     const uint64_t leaves = t.Choose(4);
     const uint64_t rejoins = leaves + t.Choose(kReplicas);
     uint64_t number = 0;
 
     for (uint64_t round = 0; round < rounds; round++) {
         const uint64_t first = t.Choose(kReplicas);
-        const uint64_t clients = 1 + t.Choose(2) * t.Choose(kReplicas);
+        const uint64_t clients = 1 + ZeroOrBetween(t, 0, kReplicas - 1);
         std::vector<std::pair<uint32_t, int>> gets;
 
         if (away > 0 && round == leaves)
@@ -111,7 +120,7 @@ void SearchTruncation(Trial &t, const std::string &pattern)
 {
     Setup setup = StoreOf("vclock", kReplicas, kReplicas, /*r=*/7, /*w=*/6);
 
-    if (const uint64_t late = t.Choose(2) * (1 + t.Choose(kReplicas)))
+    if (const uint64_t late = ZeroOrBetween(t, 1, kReplicas))
         setup.ahead_ms[Node(late)] = -1000;
     World world(t, setup);
     RunRounds(t, &world, pattern);

@@ -21,7 +21,8 @@ GRADED_TEST(Clock, HandlesManyEntries,
         t.ExpectCode(DYN_OK, clock.Raise(node * 7000001u, node + 1, node),
                      "vclock_raise");
     }
-    ExpectOrder(t, even.Compare(odd), even.All(), odd.All());
+    const Clock odd_entries = odd.All(), even_entries = even.All();
+    ExpectOrder(t, even.Compare(odd), even_entries, odd_entries);
     t.ExpectCode(DYN_OK, even.Merge(odd), "vclock_merge");
     ExpectSameClock(t, even, both, "the merged clock");
     ExpectBytes(t, even.Bytes(), BytesOf(both),
@@ -35,7 +36,8 @@ GRADED_TEST(Clock, HandlesManyEntries,
     t.ExpectCode(DYN_OK,
                  back->Raise(last, both[last].counter + 1, /*time_ms=*/7),
                  "vclock_raise");
-    ExpectOrder(t, even.Compare(*back), both, back->All());
+    const Clock raised = back->All();
+    ExpectOrder(t, even.Compare(*back), both, raised);
 }
 
 GRADED_TEST(Siblings, HandlesManyVersions,

@@ -67,7 +67,8 @@ GRADED_REAL(RealStore, NoLostWritesWhenProcessesAreKilled,
         outsider++;
     store.Put(outsider, key, store.RandomValue("a"));
     store.KillAndRestart({outsider, owners[0]});
-    store.Put(outsider, key, store.RandomValue("b"), store.Get(outsider, key));
+    const int first_read = store.Get(outsider, key);
+    store.Put(outsider, key, store.RandomValue("b"), first_read);
     const int read = store.Get(owners[0], key);
     store.Isolate({owners[0]});
     store.ExpectCode(store.BeginPut(owners[0], key, "c", read),

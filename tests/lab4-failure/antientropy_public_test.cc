@@ -289,9 +289,9 @@ GRADED_WORLD(AntiEntropy, ToleratesAnUnreliableNetwork, /*cases=*/4,
              "Replicas converge after writes, restarts, and lost, late or "
              "duplicated messages in the middle of their comparisons.")
 {
-    const Setup setup = SyncedStoreOf(
-        /*nodes=*/static_cast<uint32_t>(t.Between(3, 4)),
-        /*n=*/static_cast<uint32_t>(t.Between(2, 3)), /*r=*/1, /*w=*/1);
+    const auto n = static_cast<uint32_t>(t.Between(2, 3));
+    const auto nodes = static_cast<uint32_t>(t.Between(3, 4));
+    const Setup setup = SyncedStoreOf(nodes, n, /*r=*/1, /*w=*/1);
     SyncCluster cluster(t, setup);
 
     cluster.Load(60 * t.Choose(2));

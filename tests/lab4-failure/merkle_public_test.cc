@@ -64,9 +64,12 @@ GRADED_PROPERTY(MerkleHash, DependsOnlyOnContents, /*cases=*/60,
         case 1:
             twin.Remove(ManyKey(number));
             break;
-        case 2:
-            twin.PutMany(number, t.Between(1, 3), t.Choose(3));
+        case 2: {
+            const uint64_t edition = t.Choose(3);
+
+            twin.PutMany(number, t.Between(1, 3), edition);
             break;
+        }
         default:
             // Hash the tree midway, to catch cached hashes that later go stale.
             twin.ExpectRoot("at this point");
@@ -120,8 +123,9 @@ GRADED_TEST(MerkleHash, HandlesLongCommonPrefixes,
 MerkleNode ChooseNode(Trial &t, uint64_t keys)
 {
     const uint32_t depths[] = {0, 1, 2, 3, 4, 5, 31, 32};
+    const uint32_t depth = depths[t.Choose(8)];
 
-    return NodeOfKey(ManyKey(t.Choose(keys + 3)), depths[t.Choose(8)]);
+    return NodeOfKey(ManyKey(t.Choose(keys + 3)), depth);
 }
 
 GRADED_PROPERTY(MerkleHash, HashesArbitrarySubtrees, /*cases=*/60,

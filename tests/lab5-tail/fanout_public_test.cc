@@ -57,9 +57,11 @@ GRADED_PROPERTY(Fanout, RandomDistributions, 60,
     const uint32_t calls =
         static_cast<uint32_t>(1 + t.Choose(uint64_t{1} << t.Choose(11)));
 
-    for (uint64_t left = t.Between(1, 8); left > 0; left--)
-        call.Record(t.Choose(uint64_t{1} << (1 + t.Choose(30))),
-                    t.Between(1, uint64_t{1} << t.Choose(20)));
+    for (uint64_t left = t.Between(1, 8); left > 0; left--) {
+        const uint64_t requests = t.Between(1, uint64_t{1} << t.Choose(20));
+
+        call.Record(t.Choose(uint64_t{1} << (1 + t.Choose(30))), requests);
+    }
     ExpectPagesOver(call, calls, t.Choose(uint64_t{1} << (1 + t.Choose(30))));
     ExpectPagePercentile(call, calls,
                          static_cast<uint32_t>(t.Between(1, 999999)));

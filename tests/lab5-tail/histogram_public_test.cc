@@ -146,9 +146,9 @@ std::vector<Recorded> DrawTimes(Trial &t, uint64_t max_count)
 
     for (uint64_t left = t.Between(1, max_count); left > 0; left--) {
         const uint64_t scale = uint64_t{1} << t.Choose(31);
+        const uint64_t requests = t.Choose(4) == 0 ? t.Between(1, 1000) : 1;
 
-        times.emplace_back(scale - 1 + t.Choose(scale + 1),
-                           t.Choose(4) == 0 ? t.Between(1, 1000) : 1);
+        times.emplace_back(scale - 1 + t.Choose(scale + 1), requests);
     }
     return times;
 }

@@ -97,9 +97,10 @@ class RequestGenerator
             MakeChange(previous.keys[0], &request);
         } else if (random_.Choose(100) < mix_.changes) {
             const std::vector<uint32_t> keys = KeysOfPage();
+            const bool first_key = random_.Choose(2) == 0;
+            const uint64_t index = random_.Choose(keys.size());
 
-            MakeChange(keys[random_.Choose(2) * random_.Choose(keys.size())],
-                       &request);
+            MakeChange(keys[first_key ? 0 : index], &request);
         } else {
             request.keys = KeysOfPage();
         }
@@ -139,9 +140,10 @@ class RequestGenerator
             return;
         }
         // The names are random, so that a shop cannot guess them.
+        const uint64_t number = 100 + random_.Choose(900);
         request->action = SHOP_ADD;
         request->item = kGoods[random_.Choose(std::size(kGoods))] +
-                        std::to_string(100 + random_.Choose(900)) + "-" +
+                        std::to_string(number) + "-" +
                         std::to_string(first_item_ + requests_.size());
         items.push_back({request->item, request->due_us});
     }

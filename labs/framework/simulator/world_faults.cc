@@ -228,8 +228,8 @@ void World::State::SlowBy(uint32_t node, uint32_t factor)
 void World::State::InjectSkew()
 {
     const uint32_t node = AnyNode();
-    const int64_t ms =
-        static_cast<int64_t>(t.Choose(2001)) - (t.Choose(2) ? 1000 : 0);
+    const auto forward_ms = static_cast<int64_t>(t.Choose(2001));
+    const int64_t ms = forward_ms - (t.Choose(2) ? 1000 : 0);
 
     RecordFault("skew " + Ids({node}) + " by " + std::to_string(ms));
     SkewBy(node, ms);

@@ -68,9 +68,10 @@ GRADED_PROPERTY(Placement, MatchesModelAfterRandomChurn, 20,
     for (uint64_t i = t.Between(1, 20); i > 0; i--)
         ChangeAndCompare(t, twin, again, Ties::Favour);
     twin.ring.ExpectMembers(twin.model.Members());
-    if (twin.model.Size() > 0)
-        twin.CompareWalks(ChoosePositions(t, /*count=*/10),
-                          t.Between(1, twin.model.Size()));
+    if (twin.model.Size() == 0)
+        return;
+    const size_t n = t.Between(1, twin.model.Size());
+    twin.CompareWalks(ChoosePositions(t, /*count=*/10), n);
 }
 
 GRADED_TEST(Placement, ComparesAll128Bits,

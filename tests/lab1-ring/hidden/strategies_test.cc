@@ -51,7 +51,8 @@ GRADED_PROPERTY(Table, DecodedRingRebalancesIdentically, 25,
             copy.Leave(node);
         }
     }
-    CompareEncodings(t, twin.model, twin.ring.Encode(), copy.Encode());
+    const std::string seen = copy.Encode();
+    CompareEncodings(t, twin.model, twin.ring.Encode(), seen);
 }
 
 GRADED_PROPERTY(Table, RejectsCorruptInput, 8,

@@ -197,10 +197,10 @@ GRADED_WORLD(SloppyStore, SupportsArbitraryQuorumSizes, /*cases=*/9,
              "No acknowledged put is lost, for any values of N, R and W.")
 {
     const uint32_t n = static_cast<uint32_t>(t.Between(1, 5));
-    Setup setup =
-        SloppyStoreOf(/*nodes=*/n + static_cast<uint32_t>(t.Between(0, 2)), n,
-                      /*r=*/static_cast<uint32_t>(t.Between(1, n)),
-                      /*w=*/static_cast<uint32_t>(t.Between(1, n)));
+    const auto w = static_cast<uint32_t>(t.Between(1, n));
+    const auto r = static_cast<uint32_t>(t.Between(1, n));
+    const auto nodes = static_cast<uint32_t>(t.Between(n, n + 2));
+    Setup setup = SloppyStoreOf(nodes, n, r, w);
 
     setup.faults = DrawFaults(t, Everything());
     ExpectNothingIsLostInTheEnd(

@@ -54,7 +54,8 @@ GRADED_PROPERTY(MerkleCompare, HandlesFuzzedInput, /*cases=*/150,
     MerkleModel theirs;
 
     ours.PutMany(/*first=*/0, 1 + sizes[t.Choose(5)], /*edition=*/1);
-    theirs.PutMany(t.Choose(3), 1 + sizes[t.Choose(5)], /*edition=*/1);
+    const uint64_t count = 1 + sizes[t.Choose(5)];
+    theirs.PutMany(t.Choose(3), count, /*edition=*/1);
     std::string bytes = theirs.Describe({});
     for (uint64_t changes = t.Choose(3); changes > 0; changes--) {
         const size_t at = t.Choose(std::min<size_t>(bytes.size(), 40));
@@ -67,7 +68,9 @@ GRADED_PROPERTY(MerkleCompare, HandlesFuzzedInput, /*cases=*/150,
             bytes.erase(at, 1 + t.Choose(20));
             break;
         default:
-            bytes.insert(at, 1 + t.Choose(20), static_cast<char>(t.Choose(3)));
+            const char byte = static_cast<char>(t.Choose(3));
+
+            bytes.insert(at, 1 + t.Choose(20), byte);
         }
         if (bytes.empty())
             bytes = "L";
@@ -124,8 +127,8 @@ void ExpectDeepHistory(Trial &t)
         twin.Put(deep[i], "v");
     for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
         const std::string key = draw_key();
-        const MerkleNode node =
-            NodeOfKey(draw_key(), static_cast<uint32_t>(t.Choose(5)));
+        const auto depth = static_cast<uint32_t>(t.Choose(5));
+        const MerkleNode node = NodeOfKey(draw_key(), depth);
 
         if (t.Choose(3) == 0)
             twin.Remove(key);
@@ -170,8 +173,9 @@ GRADED_PROPERTY(Merkle, MatchesModelOnRandomOperations, /*cases=*/12,
                 twin.Remove(ManyKey(i));
         }
         twin.ExpectRoot("after the last step");
-        const MerkleNode node = NodeOfKey(ManyKey(t.Choose(inserted + 1)),
-                                          static_cast<uint32_t>(t.Choose(4)));
+        const auto depth = static_cast<uint32_t>(t.Choose(4));
+        const MerkleNode node =
+            NodeOfKey(ManyKey(t.Choose(inserted + 1)), depth);
         twin.ExpectDescription(node);
     }
     ExpectDeepHistory(t);

@@ -126,9 +126,11 @@ GRADED_PROPERTY(HistogramEncoding, HandlesFuzzedInput, 200,
     HistogramModel model;
     std::optional<StudentHistogram> histogram;
 
-    for (uint64_t left = t.Choose(4); left > 0; left--)
-        model.Record(t.Choose(uint64_t{1} << (1 + t.Choose(40))),
-                     t.Between(1, 300));
+    for (uint64_t left = t.Choose(4); left > 0; left--) {
+        const uint64_t requests = t.Between(1, 300);
+
+        model.Record(t.Choose(uint64_t{1} << (1 + t.Choose(40))), requests);
+    }
     const std::string bytes = MutateEncoding(t, model.Bytes(), 20, 10);
     const std::optional<bool> valid = HistogramModel::IsValidEncoding(bytes);
     const int code = StudentHistogram::Decode(t, bytes, &histogram);

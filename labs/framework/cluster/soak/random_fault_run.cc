@@ -319,9 +319,9 @@ class Chaos
     {
         for (int i = 0; i < 20; i++) {
             const auto [from, to] = AnyLink();
+            const auto nth = 1 + Random(20);
 
-            cluster_.Fault(from, to, static_cast<FrameFault>(Random(3)),
-                           1 + Random(20));
+            cluster_.Fault(from, to, static_cast<FrameFault>(Random(3)), nth);
         }
         const auto [from, to] = AnyLink();
 

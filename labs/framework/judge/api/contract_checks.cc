@@ -128,10 +128,12 @@ std::string MutateEncoding(Trial &t, std::string bytes, size_t head,
         case 1:
             bytes.erase(at, 1 + t.Choose(each));
             break;
-        case 2:
-            bytes.insert(at, 1 + t.Choose(each),
-                         static_cast<char>(t.Choose(3)));
+        case 2: {
+            const char byte = static_cast<char>(t.Choose(3));
+
+            bytes.insert(at, 1 + t.Choose(each), byte);
             break;
+        }
         default:
             if (bytes.size() >= head + 2 * each)
                 bytes =
