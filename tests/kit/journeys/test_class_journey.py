@@ -5,11 +5,9 @@ Each step gets the real output of the previous one, and no part of the kit is st
 
 import csv
 import json
-import os
 import platform
 import re
 import shutil
-import sys
 import tarfile
 import zipfile
 
@@ -17,11 +15,9 @@ import pytest
 
 from labs.course.lab import lab_of
 from tests.kit.journeys.clone import Shell, add_compiled_objects, clean_clone
+from tests.kit.journeys.same_cases import IS_PORTABLE, OTHER_MACHINE, check_same_cases
 from tests.support import ROOT, git, run
 
-OTHER_MACHINE = "aarch64" if platform.machine() == "x86_64" else "x86_64"
-# A conda environment has neither static libraries nor a cross compiler.
-IS_PORTABLE = not os.path.isdir(f"{sys.prefix}/conda-meta")
 EXPORT = """\
 Student,ID,SIS User ID,SIS Login ID,Section,Lab 1: The ring (71),Lab 2: Quorums (72)
     Points Possible,,,,,20.00,50.00
@@ -195,5 +191,7 @@ def test_a_class(tmp_path):
     check_gradescope_seeds(instructor)
     check_upcoming_deadline(instructor)
     if IS_PORTABLE:
+        check_same_cases(kit, lab_of("lab1"), "public")
+        check_same_cases(kit, lab_of("lab2"), "public", "--case=1")
         check_native_fallback(instructor, kit)
     shutil.rmtree(kit)
