@@ -41,8 +41,11 @@ GRADED_PROPERTY(
     JoinSome(t, twin, /*min=*/1, /*max=*/7, /*max_weight=*/3);
     for (uint64_t i = t.Choose(5); i > 0; i--)
         ChangeMembers(t, twin);
-    if (twin.model.Size() > 0)
-        CheckShares(t, twin, t.Between(1, twin.model.Size()));
+    if (twin.model.Size() == 0)
+        return;
+    const size_t n = AvoidFullList(twin.model, t.Between(1, twin.model.Size()));
+    if (n > 0)
+        CheckShares(t, twin, n);
 }
 
 std::vector<double> ChooseLoads(Trial &t)

@@ -149,8 +149,8 @@ GRADED_PROPERTY(PreferenceList, ListsDistinctNodesClockwise, 30,
 
     JoinSome(t, twin, /*min=*/1, t.Choose(4) < 3 ? 8 : 70, /*max_weight=*/1);
     const size_t n = t.Between(1, twin.model.Size());
-    twin.CompareWalks(ChoosePositions(t, /*count=*/12), n);
-    twin.CompareWalks({ChoosePosition(t)}, twin.model.Size());
+    twin.CompareWalksExactly(ChoosePositions(t, /*count=*/12), n);
+    twin.CompareWalksExactly({ChoosePosition(t)}, twin.model.Size());
 }
 
 GRADED_TEST(PreferenceList, BreaksTiesByNodeId,
@@ -235,6 +235,35 @@ GRADED_TEST(Successors, ReturnsEmptyListPastLastNode,
     }
 }
 
+// If one function skips a token that another does not, they disagree about a
+// key's replicas.
+GRADED_PROPERTY(
+    Placement, StartsAtATokenOnThePosition, 15,
+    "If a position equals a token, its walk starts at that token. This holds "
+    "for ring_lookup, ring_preference_list and ring_successors.")
+{
+    Twin twin(t, ChooseConfig(t, RING_TOKENS));
+    Nodes seen;
+
+    JoinSome(t, twin, /*min=*/2, /*max=*/4, /*max_weight=*/1);
+    twin.JoinAt(1000, ChooseTokens(t, twin.model, Ties::Favour));
+    const size_t n = twin.model.Size() - 1;
+    std::vector<Position> positions =
+        ChooseBoundaries(t, twin.model, /*count=*/4);
+    for (const auto &[at, node] : twin.model.Tokens())
+        positions.push_back(at);
+    twin.CompareWalksExactly(positions, n);
+    for (const Position &at : positions) {
+        const Nodes expected = twin.model.Walk(at, n);
+
+        t.ExpectCode(DYN_OK, twin.ring.Successors(at, /*skip=*/0, n, &seen),
+                     "ring_successors");
+        t.Expect(seen == expected,
+                 Show(expected) + ": " + twin.model.ExplainWalk(at, {}),
+                 Show(seen));
+    }
+}
+
 // A machine with twice the disk space should store twice as many keys (section
 // 4.2).
 GRADED_PROPERTY(Weights, TokenCountScalesWithWeight, 15,
@@ -262,7 +291,9 @@ void CheckChurn(Trial &t, bool join)
     JoinSome(t, twin, /*min=*/1, /*max=*/8, /*max_weight=*/2);
     while (twin.model.Has(node))
         node++;
-    const size_t n = t.Between(1, twin.model.Size());
+    const size_t n = AvoidFullList(twin.model, t.Between(1, twin.model.Size()));
+    if (n == 0)
+        return;
     const std::vector<Position> keys = ChoosePositions(t, /*count=*/16);
     // A leave is the inverse of a join, but it exercises different code.
     if (!join)

@@ -68,14 +68,14 @@ GRADED_TEST(Strategy2, WalksFromTheEndOfThePartition,
     twin.JoinAt(2, {{quarter, 0}});             // at the start of partition 1
     twin.JoinAt(3, {{2 * quarter + 1, 0}});     // inside partition 2
     twin.JoinAt(4, {{UINT64_MAX, UINT64_MAX}}); // last position in partition 3
-    twin.CompareWalks({{0, 0},
-                       {quarter / 2, 0},
-                       {quarter - 1, UINT64_MAX},
-                       {quarter, 0},
-                       {2 * quarter, 0},
-                       {3 * quarter, 0},
-                       {UINT64_MAX, UINT64_MAX}},
-                      /*n=*/4);
+    twin.CompareWalksExactly({{0, 0},
+                              {quarter / 2, 0},
+                              {quarter - 1, UINT64_MAX},
+                              {quarter, 0},
+                              {2 * quarter, 0},
+                              {3 * quarter, 0},
+                              {UINT64_MAX, UINT64_MAX}},
+                             /*n=*/4);
 }
 
 GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 25,
@@ -229,7 +229,7 @@ GRADED_PROPERTY(Strategy3, WalksPartitionOwnersInOrder, 20,
         return;
     const size_t n = t.Between(1, twin.model.Size());
     twin.CompareWalks(ChooseBoundaries(t, twin.model, /*count=*/6), n);
-    const Position at = ChoosePosition(t);
+    const Position at = AvoidTokens(twin.model, ChoosePosition(t));
     Nodes expected = twin.model.Walk(at, twin.ring.Owners());
     expected.erase(expected.begin());
     t.ExpectCode(DYN_OK,
@@ -299,7 +299,7 @@ GRADED_PROPERTY(
         return;
     const Nodes owners = twin.ring.Owners(), copied = copy.Owners();
     t.Expect(owners == copied, Show(owners), Show(copied));
-    const Position at = ChoosePosition(t);
+    const Position at = AvoidTokens(twin.model, ChoosePosition(t));
     const Nodes expected = twin.model.Walk(at, owners);
     const Nodes seen = copy.PreferenceList(at, expected.size());
     t.Expect(seen == expected, Show(expected), Show(seen));

@@ -1,6 +1,9 @@
 #include "lab1-ring/twin_fixture.h"
 
+#include "judge/support/edition_rules.h"
+
 #include <algorithm>
+#include <set>
 
 namespace judge
 {
@@ -39,6 +42,32 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,
     }
 }
 
+Position AvoidTokens(const RingModel &model, Position at)
+{
+    if (!HasRule(EditionRule::IsolatedBoundaries))
+        return at;
+    if (model.Config().strategy != RING_TOKENS)
+        return {at.hi, std::min(at.lo, UINT64_MAX - 1)};
+    const auto tokens = model.Tokens();
+    const auto is_close = [&](const auto &token) {
+        return token.first.hi == at.hi;
+    };
+    const auto close = std::find_if(tokens.begin(), tokens.end(), is_close);
+    // Stay on the same side of the token, so that both sides are tested.
+    const bool is_after = close != tokens.end() && close->first < at;
+
+    while (std::any_of(tokens.begin(), tokens.end(), is_close))
+        at.hi = is_after ? at.hi + 1 : at.hi - 1;
+    return at;
+}
+
+size_t AvoidFullList(const RingModel &model, size_t n)
+{
+    if (!HasRule(EditionRule::IsolatedBoundaries) || model.Size() == 0)
+        return n;
+    return std::min(n, model.Size() - 1);
+}
+
 int Twin::Join(node_id node, uint32_t weight)
 {
     const int expected = model.Join(node, weight),
@@ -71,6 +100,17 @@ int Twin::Leave(node_id node)
 }
 
 void Twin::CompareWalks(const std::vector<Position> &positions, size_t n)
+{
+    std::vector<Position> moved;
+
+    for (const Position &at : positions)
+        moved.push_back(AvoidTokens(model, at));
+    n = AvoidFullList(model, n);
+    if (n > 0)
+        CompareWalksExactly(moved, n);
+}
+
+void Twin::CompareWalksExactly(const std::vector<Position> &positions, size_t n)
 {
     const Nodes owners =
         model.Config().strategy == RING_PARTITIONS && model.Size() > 0
@@ -229,11 +269,33 @@ ring_config ChoosePartitionsConfig(Trial &t)
                                             : RING_PARTITIONS);
 }
 
+// Moves new tokens slightly, so that each differs in `hi` from all other tokens
+// and from the start of every partition.
+static void SeparateTokens(const RingModel &model,
+                           std::vector<Position> *tokens)
+{
+    std::set<uint64_t> taken;
+
+    for (const auto &[at, node] : model.Tokens())
+        taken.insert(at.hi);
+    if (model.Config().strategy != RING_TOKENS)
+        for (uint32_t p = 0; p < model.Config().partitions; p++)
+            taken.insert(model.PartitionStart(p).hi);
+    // A step of 2 leaves a gap between the tokens for AvoidTokens to use.
+    for (Position &token : *tokens)
+        while (!taken.insert(token.hi).second)
+            token.hi += 2;
+}
+
 std::vector<Position> ChooseTokens(Trial &t, const RingModel &model, Ties ties)
 {
     std::vector<Position> tokens = ChooseBoundaries(t, model, t.Between(1, 4));
 
-    if (ties == Ties::Avoid)
+    if (ties == Ties::Favour)
+        return tokens;
+    if (HasRule(EditionRule::IsolatedBoundaries))
+        SeparateTokens(model, &tokens);
+    else
         for (const auto &[at, node] : model.Tokens())
             for (Position &token : tokens)
                 token.lo += token == at;
@@ -287,7 +349,11 @@ void RunTableHistory(Trial &t, uint32_t max_weight,
             twin.Leave(change.node);
         }
         change.before = change.after;
-        change.after = twin.model.Size() > 0 ? twin.ring.Owners() : Nodes{};
+        // Other tests check ring_owner on a ring with a single member.
+        if (twin.model.Size() == 1 && HasRule(EditionRule::IsolatedBoundaries))
+            change.after.assign(config.partitions, twin.model.Members()[0]);
+        else
+            change.after = twin.model.Size() > 0 ? twin.ring.Owners() : Nodes{};
         check(change);
     }
 }

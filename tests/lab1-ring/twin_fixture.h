@@ -17,6 +17,16 @@ namespace judge
 void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,
                  uint64_t slack = 0);
 
+// A mistake at a boundary should fail only the tests about that boundary. The
+// other tests pass their inputs through these two functions.
+
+// Moves a position slightly if it is on a token, differs from one only in `lo`,
+// or is the last position of a partition.
+Position AvoidTokens(const RingModel &model, Position at);
+// Limits the length of a list so that it omits at least one member. The result
+// may be 0.
+size_t AvoidFullList(const RingModel &model, size_t n);
+
 // Applies the same calls to the student's ring and to the model, and checks
 // that both return the same error code.
 class Twin
@@ -33,6 +43,8 @@ class Twin
 
     // Compares the first n nodes (n >= 1) of each position's walk with the
     // model. Also checks ring_lookup for each position.
+    void CompareWalksExactly(const std::vector<Position> &positions, size_t n);
+    // Like CompareWalksExactly, but applies AvoidTokens and AvoidFullList first.
     void CompareWalks(const std::vector<Position> &positions, size_t n);
 
     StudentRing ring;
@@ -64,8 +76,7 @@ std::vector<Position> ChooseBoundaries(Trial &t, const RingModel &model,
 // max_weight.
 void JoinSome(Trial &t, Twin &twin, size_t min, size_t max,
               uint32_t max_weight);
-// Whether explicit tokens may have the position of an existing token. Most
-// tests avoid such ties, so that a mistake with ties costs only a few points.
+// Whether explicit tokens may have the position of another token or of the start of a partition. Most tests avoid such ties, so that a mistake with ties costs only a few points.
 enum class Ties { Avoid, Favour };
 // Chooses up to four tokens for ring_join_at, most of them at boundaries.
 std::vector<Position> ChooseTokens(Trial &t, const RingModel &model, Ties ties);

@@ -96,9 +96,12 @@ GRADED_PROPERTY(
         JoinSome(t, before, /*min=*/1, /*max=*/5, /*max_weight=*/1);
         JoinSome(t, after, /*min=*/1, /*max=*/5, /*max_weight=*/1);
     }
-    const size_t n =
+    size_t n =
         large ? 67
               : t.Between(1, std::min(before.model.Size(), after.model.Size()));
+    n = AvoidFullList(before.model, AvoidFullList(after.model, n));
+    if (n == 0)
+        return;
     t.ExpectCode(DYN_OK, before.ring.Moved(after.ring, n, keys, &seen),
                  "ring_moved");
     const auto owners = [](Twin &twin) {

@@ -1,5 +1,6 @@
 // placement_test.cc: hidden tests of key placement under strategy 1
 // (part A) and strategies 2 and 3 (part B).
+#include "judge/support/edition_rules.h"
 #include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
@@ -22,7 +23,8 @@ GRADED_PROPERTY(Placement, IsIndependentOfJoinOrder, 20,
     for (node_id node = 0; node < 8; node++)
         if (t.Choose(2) == 1)
             nodes.push_back(node);
-    if (nodes.empty())
+    const size_t omitted = HasRule(EditionRule::IsolatedBoundaries) ? 1 : 0;
+    if (nodes.size() <= omitted)
         return;
     for (const node_id node : nodes)
         t.ExpectCode(DYN_OK, one.Join(node, /*weight=*/1), "ring_join");
@@ -38,8 +40,10 @@ GRADED_PROPERTY(Placement, IsIndependentOfJoinOrder, 20,
     }
     t.ExpectCode(DYN_OK, two.Leave(99), "ring_leave");
     const std::vector<Position> at = ChoosePositions(t, /*count=*/12);
-    const std::vector<Nodes> a = one.PreferenceLists(at, nodes.size());
-    const std::vector<Nodes> b = two.PreferenceLists(at, nodes.size());
+    const std::vector<Nodes> a =
+        one.PreferenceLists(at, nodes.size() - omitted);
+    const std::vector<Nodes> b =
+        two.PreferenceLists(at, nodes.size() - omitted);
     for (size_t i = 0; i < at.size(); i++)
         t.Expect(a[i] == b[i],
                  "two rings with the same members both return " + Show(a[i]),
@@ -53,9 +57,13 @@ void ChangeAndCompare(Trial &t, Twin &twin, Position again, Ties ties)
     ChangeMembers(t, twin, ties);
     if (twin.model.Size() == 0)
         return;
-    twin.CompareWalks({again, ChooseBoundary(t, twin.model),
-                       ChooseBoundary(t, twin.model), again},
-                      twin.model.Size());
+    const std::vector<Position> at = {again, ChooseBoundary(t, twin.model),
+                                      ChooseBoundary(t, twin.model), again};
+    // No other test covers the boundaries of partitions after a change.
+    if (twin.model.Config().strategy == RING_TOKENS)
+        twin.CompareWalks(at, twin.model.Size());
+    else
+        twin.CompareWalksExactly(at, twin.model.Size());
 }
 
 GRADED_PROPERTY(Placement, MatchesModelAfterRandomChurn, 20,
@@ -80,34 +88,36 @@ GRADED_TEST(Placement, ComparesAll128Bits,
 {
     Twin twin(t, Tokens(1));
     const uint64_t top = uint64_t{1} << 63;
+    const bool isolated = HasRule(EditionRule::IsolatedBoundaries);
+    const uint64_t gap = isolated ? 1 : 0; // keeps positions off the tokens
 
     twin.JoinAt(1, {{7, 5}});
     twin.JoinAt(2, {{7, top}});
-    twin.JoinAt(3, {{7, top + 1}});
+    twin.JoinAt(3, {{7, top + 1 + gap}});
     twin.JoinAt(4, {{top, 0}});
     twin.JoinAt(5, {{top + 7, 3}});
     twin.JoinAt(6, {{(uint64_t{1} << 32) + 7, 1}});
-    twin.CompareWalks({{7, 5},
-                       {7, 6},
-                       {7, top},
-                       {7, top + 1},
-                       {7, UINT64_MAX},
-                       {8, 0},
-                       {top - 1, 9},
-                       {top, 1},
-                       {top + 7, 4},
-                       {UINT64_MAX, 0}},
-                      /*n=*/6);
+    twin.CompareWalksExactly({{7, 5 - gap},
+                              {7, 6},
+                              {7, top - gap},
+                              {7, top + 1},
+                              {7, UINT64_MAX},
+                              {8, 0},
+                              {top - 1, 9},
+                              {top, 1},
+                              {top + 7, 4},
+                              {UINT64_MAX, 0}},
+                             AvoidFullList(twin.model, 6));
     // Add enough members to overflow a small array or an 8-bit index.
     for (node_id node = 10; node < 270; node++)
         twin.JoinAt(node, {{node, top - node}});
     twin.CompareWalks({{0, 0}, {40, 0}, {UINT64_MAX, 1}}, twin.model.Size());
-    const Nodes expected = twin.model.Walk({40, 0});
+    const size_t capacity = AvoidFullList(twin.model, 300);
+    const Nodes expected = twin.model.Walk({40, 0}, capacity);
     Nodes seen;
-    t.ExpectCode(
-        DYN_OK,
-        twin.ring.Successors({40, 0}, /*skip=*/0, /*capacity=*/300, &seen),
-        "ring_successors");
+    t.ExpectCode(DYN_OK,
+                 twin.ring.Successors({40, 0}, /*skip=*/0, capacity, &seen),
+                 "ring_successors");
     t.Expect(seen == expected, Show(expected), Show(seen));
     // Give one member more tokens than an 8-bit index can count.
     Twin heavy(t, Tokens(1));
@@ -117,6 +127,8 @@ GRADED_TEST(Placement, ComparesAll128Bits,
     for (uint32_t index = 292; index < 300; index++)
         last.push_back(TokenOf(1, 1, index));
     heavy.CompareWalks(last, /*n=*/1);
+    if (isolated) // CompareWalks needs two members
+        heavy.Join(3, /*weight=*/1);
     heavy.Leave(1);
     heavy.CompareWalks(last, /*n=*/1);
 }
@@ -170,7 +182,8 @@ void CheckSteps(Trial &t, const ring_config &config)
     const Nodes owners = twin.model.Config().strategy == RING_PARTITIONS
                              ? twin.ring.Owners()
                              : Nodes{};
-    const Position at = ChooseBoundaries(t, twin.model, /*count=*/1)[0];
+    const Position at = AvoidTokens(
+        twin.model, ChooseBoundaries(t, twin.model, /*count=*/1)[0]);
     const size_t step = t.Between(1, 4);
     for (;;) {
         Nodes some;

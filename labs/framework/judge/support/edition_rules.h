@@ -13,6 +13,8 @@ namespace judge
 enum class EditionRule : uint64_t {
     // The grader charges a mistake only where it was made.
     CarryForward = 7,
+    // In lab 1, only the tests about a boundary use inputs on that boundary.
+    IsolatedBoundaries = 7,
 };
 
 inline bool HasRule(EditionRule rule)
