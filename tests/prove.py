@@ -52,10 +52,11 @@ FORMER_NAMES = {
 GRADER_SYSTEM_TESTS = [
     f"grader/tests/test_{name}.py"
     for name in """answers_file answers_page attacks attempts checkoffs course_folder
-        decisions earlier_packages failure_causes known_good lab5_editions
-        legitimate_work markers marks migrate_names plugin provided_code random_terms
-        sandbox scheduler score_properties setup sharding similarity slips slurm
-        special_cases stored_files stored_options term two_terms wrong_step""".split()
+        decisions earlier_packages failure_causes faulty_files known_good lab5_editions
+        legitimate_work markers marks migrate_names mistake_costs plugin provided_code
+        random_terms sandbox scheduler score_properties setup sharding similarity slips
+        slurm special_cases stored_files stored_options term two_terms
+        wrong_step""".split()
 ]
 # `make test` grades the class of forty only from a Canvas download.
 OTHER_PLATFORMS = [

@@ -258,7 +258,7 @@ def _cost(failed: Sequence[Outcome], maximum: float, harm_minimum: float = 0) ->
     """Returns the points that failed tests cost, out of `maximum`."""
     costs = []
     for files, remaining in _replacements(failed):
-        caps = len(files) * _rounded_up(CAUSE_SHARE * maximum)
+        caps = total(_rounded_up(CAUSE_SHARE * maximum) for _ in files)
         # A broken rule is often what causes the harm, so it counts towards the minimum.
         worth = _test_cost(
             [f for f in remaining if f.harm or f.cause or f.rule], maximum

@@ -9,6 +9,9 @@ NAME.tests, next to the judge. The actions are:
   harm HARM       fails the test with a harm, such as "lost write"
   cause RULE      fails the test only because a monitor saw a safety rule broken
   rule RULE       the same, but the test also fails without monitors
+  minor           fails the test only because of a leak
+  lucky FILE      fails if FILE does not exist, and creates FILE
+  shrinks         fails with a message that says whether the failure was shrunk
   hang SECONDS    sleeps, then reports a hang
   slow SECONDS    sleeps, then passes
   infra           reports a fault of the kit
@@ -69,8 +72,9 @@ def main():
                 os.kill(os.getpid(), 9)
             if action == "killed":
                 os.kill(os.getpid(), 9)
-            if action == "once":
-                action = "pass" if os.path.exists(argument) else "ended"
+            if action in ("once", "lucky"):
+                first = "ended" if action == "once" else "fail"
+                action = "pass" if os.path.exists(argument) else first
                 open(argument, "w").close()
             if action == "knows":
                 action = "pass" if argument == flags["seed"] else "fail"
@@ -89,6 +93,12 @@ def main():
                 emit(out, test, "infra-error", "infra", "a host was killed", "external")
             elif action == "infra":
                 emit(out, test, "infra-error", "infra", "no socket", "kit")
+            elif action == "minor":
+                emit(out, test, "failed", "leak", "a block was not freed", minor=True)
+            elif action == "shrinks":
+                skipped = flags["shrink-s"] == "0"
+                message = "long" if skipped else "short"
+                emit(out, test, "failed", "expectation", message, shrinkable=skipped)
             elif action == "harm":
                 emit(out, test, "failed", "expectation", "was 3, not 4", harm=argument)
             elif action in ("cause", "rule"):

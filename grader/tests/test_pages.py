@@ -127,7 +127,7 @@ def test_unimplemented_functions_are_one_cause(course: Course) -> None:
     for test in result.tests:
         test.unimplemented = True
     text = text_of(student_page(row(course.lab, result)))
-    assert text.count("not implemented yet. 30 points") == 1
+    assert text.count("not implemented yet. 70 points") == 1
 
 
 def test_the_overview_says_what_happened(course: Course) -> None:

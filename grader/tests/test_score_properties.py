@@ -19,7 +19,7 @@ from grader.report.marks import Mark
 from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page
 from grader.results.result import Build, Result
-from grader.results.score import Decisions, Outcome, Scheme, breakdown, scaled
+from grader.results.score import Decisions, Outcome, Rerun, Scheme, breakdown, scaled
 from grader.results.statuses import BuildStatus, Status, Waiver
 from grader.tests.conftest import HIDDEN, PUBLIC, call
 from grader.tests.test_outputs import graded
@@ -27,6 +27,28 @@ from labs.course import course_file
 
 LABS = [lab for c in course_file.recommended().values() for lab in c.chosen_labs()]
 STUDENTS = ["ada", "bob", "cyd", "dan"]
+
+
+def random_details(rng):
+    """Returns a failure's harm, cause, rule and whether it is minor."""
+    if rng.random() < 0.1:
+        return "", "", "", True
+    cause, rule = rng.sample(["", rng.choice(["", "durable", "unique"])], 2)
+    return "stale read" * (rng.random() < 0.1), cause, rule, False
+
+
+def random_rerun(rng, lab):
+    if rng.random() < 0.5:
+        return None
+    files = tuple(sorted(set(rng.choices(lab.files[:2], k=2))))
+    if rng.random() < 0.7:
+        return Rerun(files, True)
+    return Rerun(files, False, *random_details(rng))
+
+
+def random_failure(rng, lab, test):
+    failure = Outcome(test.name, test.part, test.points, False, *random_details(rng))
+    return failure._replace(rerun=random_rerun(rng, lab))
 
 
 @pytest.mark.parametrize("seed", range(10))
@@ -39,17 +61,7 @@ def test_passing_one_more_test_never_lowers_a_score(seed):
             replace(lab, earlier_packages=lenient, harm_share=share), waivers
         )
         decisions = Decisions(bonus=rng.choice([0, -7.5, 3]), marks=[(1.5, 2)])
-        outcomes = [
-            Outcome(
-                t.name,
-                t.part,
-                t.points,
-                False,
-                "stale read" * (rng.random() < 0.1),
-                *rng.sample(["", rng.choice(["", "durable", "unique"])], 2),
-            )
-            for t in lab.tests
-        ]
+        outcomes = [random_failure(rng, lab, test) for test in lab.tests]
         first = Result(lab.id, Student("ada", "ada"), "", "", "", "", 0, edition=1)
         others, scores = alternatives(scheme.lab, first), []
         for i in rng.sample(range(len(outcomes)), len(outcomes)):
@@ -76,6 +88,8 @@ def random_entry(rng, lab):
             test.harm = "lost write" * (rng.random() < 0.2)
             rule = rng.choice(["", "durable", "unique"])
             test.cause, test.rule = rng.choice([(rule, ""), (rule, ""), ("", rule)])
+            test.minor = not (test.harm or rule) and rng.random() < 0.3
+            test.rerun = random_rerun(rng, lab)
     if rng.random() < 0.1:
         result = replace(result, status=Status.REFUSED, zero=True, tests=[], build=None)
     if rng.random() < 0.2:  # the class's tests have changed since the grading

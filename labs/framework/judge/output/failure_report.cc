@@ -267,10 +267,12 @@ FailureText FailureReport::Text(uint64_t number, int shrink_steps,
     return text;
 }
 
-FailureText FailureReport::Brief(const Violation &violation)
+FailureText FailureReport::Brief(const Outcome &outcome)
 {
-    return {"  Seen      " + Indented(violation.seen),
-            FormatSummary({violation.seen})};
+    const std::string &seen = outcome.violation->seen;
+
+    return {"  Seen      " + Indented(seen), FormatSummary({seen}),
+            CauseOf(outcome)};
 }
 
 FailureText FailureReport::NothingFound(uint64_t runs) const

@@ -33,7 +33,7 @@ class FailureReport
                      const Outcome &outcome) const;
     // Builds a minimal report with only the "Seen" field, as a fallback in case
     // the full report cannot be generated.
-    static FailureText Brief(const Violation &violation);
+    static FailureText Brief(const Outcome &outcome);
     // Builds the report for a search that found nothing in `runs` runs.
     FailureText NothingFound(uint64_t runs) const;
 

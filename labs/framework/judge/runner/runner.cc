@@ -581,8 +581,7 @@ class Runner
 
         // Set a minimal report now, in case one of the following steps throws.
         Classify(*first.violation, verdict);
-        SetText(FailureReport::Brief(*first.violation), verdict);
-        verdict->cause = first.violation->rule;
+        SetText(FailureReport::Brief(first), verdict);
         if (TheOptions().verdicts_only)
             return;
         Outcome shown = std::move(first);

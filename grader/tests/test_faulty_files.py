@@ -1,0 +1,203 @@
+"""Tests the search for faulty files, and the resulting scores, with scripted judges.
+
+The lab has the parts A, B and C, which grade a.c, b.c and c.c. Each file's script lists
+the tests that it breaks. test_mistake_costs.py grades real submissions.
+"""
+
+import os
+import signal
+from dataclasses import dataclass, replace
+from itertools import combinations
+
+import pytest
+
+from grader.report.pages.student_page import student_page
+from grader.results.reader import load_lazily
+from grader.results.statuses import BuildStatus, Status
+from grader.run.build import Built
+from grader.tests.fake_backend import FakeBackend
+from grader.tests.test_outputs import row
+from grader.tests.test_pages import titles
+from labs.course.lab import Part, Test
+
+POINTS = {"A.1": 4, "A.2": 16, "B.1": 2, "B.2": 18, "B.3": 20}
+POINTS |= {"C.1": 3, "C.2": 17, "C.3": 14, "RealC.1": 6}
+OWN, EARLIER = ("a.c", "b.c", "c.c"), ("old.c", "older.c")
+
+
+@dataclass(frozen=True)
+class JoinsScripts(FakeBackend):
+    """Concatenates the files to form the fake judge's script. Lines from earlier labs
+    and earlier parts take precedence, as if their mistakes were reached first."""
+
+    def build(self, slot, kit, target, names, files, out, relink_by=None):
+        order = sorted(names, key=lambda n: (not n.startswith("old"), n), reverse=True)
+        lines = b"\n".join(files[name] for name in order).splitlines()
+        # As in the real judge, a minor error does not hide another failure.
+        script = b"\n".join(sorted(lines, key=lambda line: b"minor" not in line))
+        if relink_by is not None:
+            (kit.parent / "relinked").touch()
+            if (kit.parent / "kill").exists():
+                os.kill(os.getpid(), signal.SIGKILL)
+        if any(
+            f"requires {name[:-2]}.c".encode() in script
+            for name in names
+            if name.endswith(".o")
+        ):
+            return Built(BuildStatus.COMPILE_ERROR, "undefined reference")
+        return super().build(slot, kit, target, ["all"], {"all": script}, out)
+
+
+@pytest.fixture
+def grade(course):
+    """Returns a function that grades scripts such as a="A.1 fail; B.2 fail"."""
+    tests = [Test(name, name[-3], "public", worth) for name, worth in POINTS.items()]
+    parts = tuple(Part(name[0].upper(), "", "", files=(name,)) for name in OWN)
+    course.lab = replace(
+        course.lab.with_tests(tests), files=OWN, needs=EARLIER, parts=parts
+    )
+    (course.root / "judge/lab1-public.tests").write_text("\n".join(POINTS))
+    for name in course.lab.sources:
+        (course.root / name).with_suffix(".o").touch()
+    (course.submissions / "ada").mkdir(parents=True)
+
+    def run(options={}, **scripts):
+        for name in course.lab.sources:
+            script = scripts.get(name[:-2], "").replace("; ", "\n")
+            (course.submissions / "ada" / name).write_text(f"{script}\nint code;")
+        course.grade(reference=course.root, backend=JoinsScripts(), **options)
+        return course.result("ada")
+
+    return run
+
+
+def replaced(result):
+    return [need.file for need in result.needs if need.whose == "reference"]
+
+
+A_BREAKS_B = "A.1 fail; B.1 fail; B.2 fail; B.3 fail"
+LEAKS = "B.1 minor; B.2 minor; C.2 minor"
+COSTS = {
+    "a capped file": (4 + 10, dict(a=A_BREAKS_B)),
+    "one cap for two parts": (4 + 10, dict(a=A_BREAKS_B + "; C.2 fail")),
+    "less than the cap": (4 + 2, dict(a="A.1 fail; B.1 fail")),
+    "the file's own part": (38, dict(b="B.2 fail; B.3 fail")),
+    "a masked mistake": (4 + 10 + 18, dict(a=A_BREAKS_B, b="B.2 fail")),
+    "a masked safety failure": (4 + 10 + 10, dict(a=A_BREAKS_B, b="B.1 harm x")),
+    "a masked rule": (4 + 10 + 10, dict(a=A_BREAKS_B, b="B.2 cause x")),
+    "harm in other parts": (4 + 10, dict(a="A.1 harm x; B.1 harm x; B.2 fail")),
+    "two files": (10 + 10, dict(a="C.2 fail; C.3 fail", b="C.2 fail; C.3 fail")),
+    "a small second file": (10 + 3, dict(a="C.1 fail; C.2 fail", b="C.1 fail")),
+    "leaks in two files": (5, dict(a="A.2 minor; " + LEAKS, c="C.3 minor")),
+    "a rare leak": (2, dict(b="B.1 minor")),
+    "a masked leak": (4 + 10 + 5, dict(a=A_BREAKS_B, b="B.2 minor")),
+    "a helper in another file": (14, dict(a=A_BREAKS_B, b="requires old.c")),
+    "no replacement links": (44, dict(a=A_BREAKS_B, b="requires a.c")),
+    "a test on real processes": (0, dict(old="RealC.1 fail")),
+}
+
+
+@pytest.mark.parametrize("case", COSTS)
+def test_costs(grade, case):
+    cost, scripts = COSTS[case]
+    assert grade(**scripts).score == 100 - cost
+
+
+@pytest.mark.parametrize(
+    "old", ["B.1 harm x; B.2 fail; B.3 fail; C.2 fail", "B.3 minor"]
+)
+@pytest.mark.parametrize("case", ["a capped file", "a masked rule", "a rare leak"])
+def test_an_earlier_file_costs_nothing_and_is_named(grade, case, old):
+    cost, scripts = COSTS[case]
+    result = grade(older=old, **scripts)
+    assert (result.score, replaced(result)) == (100 - cost, ["older.c"])
+
+
+def test_every_faulty_earlier_file_is_named(grade):
+    result = grade(old="B.1 fail", older="C.1 fail")
+    assert (result.score, replaced(result)) == (100, list(EARLIER))
+
+
+def test_another_mistake_never_raises_the_score(grade):
+    mistakes = dict(
+        a="B.2 fail; C.2 fail; C.3 fail", b="B.1 harm x; C.2 fail", c="C.3 minor"
+    )
+    subsets = [s for size in (1, 2, 3) for s in combinations(mistakes, size)]
+    scores = {s: grade(**{name: mistakes[name] for name in s}).score for s in subsets}
+    for fewer, more in combinations(subsets, 2):
+        assert not set(fewer) < set(more) or scores[more] <= scores[fewer], scores
+
+
+def test_a_lucky_rerun_earns_nothing_and_blames_no_file(course, grade):
+    result = grade(c=f"RealC.1 lucky {course.root}/ran")
+    assert (result.score, replaced(result)) == (94, [])
+
+
+def test_tests_that_a_slow_file_kept_from_running_are_rerun(grade):
+    result = grade({"total_s": 6}, old="A.2 hang 0; B.1 slow 1000")
+    assert (result.score, replaced(result)) == (100, ["old.c"])
+
+
+def test_a_correct_submission_needs_no_rerun(course, grade):
+    assert grade().score == 100 and not (course.root / "relinked").exists()
+
+
+def test_there_is_no_grade_until_the_reruns_finish(course, grade):
+    (course.root / "kill").touch()
+    assert grade(a=A_BREAKS_B).status == Status.INFRA_ERROR
+    (course.root / "kill").unlink()
+    result = grade(a=A_BREAKS_B)
+    assert (result.status, result.score) == (Status.GRADED, 86)
+
+
+def test_a_machine_fault_in_a_rerun_costs_nothing(course, grade):
+    (course.root / "a.o").write_text("B.2 infra")
+    assert grade(a=A_BREAKS_B).status == Status.INFRA_ERROR
+    (course.root / "a.o").write_text(f"B.2 once {course.root}/ran")
+    assert grade(a=A_BREAKS_B).score == 86
+
+
+def test_parallel_and_partial_runs_give_the_same_score(grade):
+    scripts = dict(a=A_BREAKS_B, old="C.2 fail")
+    assert not grade({"pytest_args": ("-k", "not part_B")}, **scripts).complete
+    result = grade({"pytest_args": ("-n", "2")}, **scripts)
+    assert (result.score, replaced(result)) == (86, ["old.c"])
+
+
+def test_the_report_and_the_history_have_each_cost(course, grade):
+    result = grade(a=A_BREAKS_B, b="B.1 fail", c="C.2 minor")
+    lazy = load_lazily(course.out / "results/ada.json")
+    assert lazy is not None
+    student = row(course.lab, lazy)
+    assert titles(student_page(student)) == [
+        "Tests of other parts failed because of a.c. 10 points",
+        "Memory leaks or undefined behaviour 5 points",
+        "was 3, not 4 4 points",
+        "Part B fails even with the reference version of a.c. 2 points",
+    ]
+    assert (
+        student.entries[0].earlier_breakdown(result.summary()).deduction
+        == result.deduction
+    )
+
+
+def test_only_the_first_failure_of_a_cause_is_shrunk(grade):
+    result = grade(a="A.1 shrinks; A.2 shrinks", c="C.2 shrinks")
+    assert [t.message for t in result.tests if t.message] == ["short", "long", "short"]
+
+
+def test_an_earlier_edition_only_names_the_faulty_file(course, grade):
+    course.lab = replace(course.lab, edition=6)
+    result = grade(old="C.2 fail")
+    why = "the failed tests pass with the reference version of old.c"
+    assert (result.score, [need.why for need in result.needs]) == (83, [why, ""])
+    assert grade(a=A_BREAKS_B).score == 56
+
+
+@pytest.mark.parametrize("file, text", [("kill", ""), ("old.o", "C.2 slow 1000")])
+def test_advice_that_crashes_or_times_out_keeps_the_grade(course, grade, file, text):
+    course.lab = replace(course.lab, edition=6)
+    (course.root / file).write_text(text)
+    result = grade({"total_s": 8}, old="C.2 fail")
+    assert (course.root / "relinked").exists()
+    assert (result.status, result.score, result.needs[0].why) == (Status.GRADED, 83, "")

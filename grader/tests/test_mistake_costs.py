@@ -1,0 +1,170 @@
+"""Grades real submissions with one or two mistakes, and checks what they cost.
+
+Only a few of the register's tests run, unless THOROUGH is set.
+"""
+
+import json
+from dataclasses import replace
+from fnmatch import fnmatchcase
+from functools import cache
+from itertools import combinations
+
+import pytest
+
+from grader.cli.parser import main
+from grader.common.options import Options
+from grader.intake.find_submissions import find_submissions
+from grader.legacy import editions
+from grader.run import scheduler
+from grader.tests.fake_backend import NeverBusyBackend
+from labs.course import frozen
+from labs.course.lab import all_labs, lab_of
+from labs.course.merged_source import whole
+from labs.course.starter import starter_of, to_write
+from labs.course.syllabus import Syllabus, chosen
+from tests.support import write_files
+from tests.verdicts.workbench import THOROUGH
+
+pytestmark = pytest.mark.xdist_group("mistake-costs")
+
+QUICK = "Quorum.* *.GetReturns* *.GetSelects* *.Retries* *.PutReaches* Real*.OnlyThe*"
+LAB = chosen(lab_of("lab2"), Syllabus("core", ("A", "B")))
+if not THOROUGH:
+    selected = (
+        t for t in LAB.tests if any(fnmatchcase(t.name, p) for p in QUICK.split())
+    )
+    LAB = LAB.with_tests(selected).with_divided_points()
+
+DECISION = "    if (quorum->yes >= quorum->needed)"
+TIE_BREAK = "    return (a.writer > b.writer) - (a.writer < b.writer);"
+EMPTY_COPY = "char *none = NULL; __builtin_memmove(&none, none, (size_t)none);\n"
+# Each mistake is a file, a string in it, and its replacement.
+MISTAKES = {
+    "old-leak": ("ring.c", "    free(ring->members.items);", ""),
+    "old-crash": ("ring.c", "    free(ring);", "free(ring); free(ring);"),
+    "leak": ("quorum.c", "    free(quorum);", "(void)quorum;"),
+    "undefined": ("quorum.c", DECISION, EMPTY_COPY + DECISION),
+    "off-by-one": ("quorum.c", DECISION, DECISION.replace(">=", ">")),
+    "no-tie-break": ("register.c", TIE_BREAK, "return 0;"),
+}
+
+
+def files_with(lab, mistakes):
+    """A mistake is a key of MISTAKES, or the name of a file that is left unwritten."""
+    texts = {name: whole(name) for name in lab.sources if name not in lab.given}
+    for mistake in mistakes:
+        if mistake in texts:
+            texts[mistake] = starter_of(lab, mistake)
+            continue
+        name, old, new = MISTAKES[mistake]
+        assert old in texts[name], mistake
+        texts[name] = texts[name].replace(old, new)
+    return {name: text.encode() for name, text in texts.items()}
+
+
+@pytest.fixture(scope="module")
+def grade(tmp_path_factory):
+    @cache
+    def run(*mistakes, lab=LAB):
+        folder = tmp_path_factory.mktemp("mistakes")
+        write_files(folder / "in/ada", files_with(lab, mistakes))
+        lab = replace(lab, limits=replace(lab.limits, shrink_s=0))
+        options = Options(seed="0x0000000000000001")
+        plan = scheduler.Plan(
+            lab, folder / "in", folder / "out", options, backend=NeverBusyBackend()
+        )
+        result = scheduler.grade(plan, find_submissions(folder / "in").sources).results[
+            "ada"
+        ]
+        assert result.counts and result.build and result.build.status == "ok", result
+        return result
+
+    return run
+
+
+def lost(result, part):
+    return sum(t.max for t in result.tests if t.part == part and not t.passed)
+
+
+def wrong(result):
+    """Returns the deterministic tests that are charged for their own wrong results."""
+    outcomes = (each.with_reference(LAB.files) for each in result.outcomes)
+    return {
+        o.name
+        for o in outcomes
+        if not (o.passed or o.minor or o.name.startswith("Real"))
+    }
+
+
+# A wrong register may or may not fail a test on real processes.
+SIMULATED = LAB.with_tests(
+    t for t in LAB.tests if not t.name.startswith("Real")
+).with_divided_points()
+
+
+def test_minor_errors_together_cost_5_points(grade):
+    result = grade("leak", "undefined")
+    assert result.score == 95 and lost(result, "B") > 50
+    assert any(t.minor and t.name.startswith("Real") for t in result.tests)
+
+
+@pytest.mark.parametrize("mistake", ["off-by-one", "quorum.c"])
+def test_a_file_costs_its_own_tests_and_10_points(grade, mistake):
+    result = grade(mistake, lab=SIMULATED)
+    assert lost(result, "A") > 5 and lost(result, "B") > 10
+    assert result.score == pytest.approx(100 - lost(result, "A") - 10)
+
+
+@pytest.mark.parametrize(
+    "old, own", [("old-leak", "off-by-one"), ("old-crash", "no-tie-break")]
+)
+def test_an_earlier_file_costs_nothing(grade, old, own):
+    result = grade(old, own, lab=SIMULATED)
+    assert result.score == grade(own, lab=SIMULATED).score <= 90
+    assert [need.file for need in result.needs if need.log] == ["ring.c"]
+
+
+PAIRS = [("leak", "no-tie-break"), ("quorum.c", "no-tie-break")]
+if THOROUGH:
+    PAIRS += combinations(("undefined", "off-by-one", "no-tie-break", "register.c"), 2)
+
+
+@pytest.mark.parametrize("pair", PAIRS, ids="+".join)
+def test_a_second_mistake_hides_nothing_and_never_raises_the_score(grade, pair):
+    both = grade(*pair, lab=SIMULATED)
+    for single in (grade(mistake, lab=SIMULATED) for mistake in pair):
+        assert both.score <= single.score and wrong(both) >= wrong(single)
+
+
+@pytest.mark.parametrize(
+    "lab", all_labs()[1:] if THOROUGH else [SIMULATED], ids=lambda lab: lab.id
+)
+def test_reference_code_earns_nothing_for_unwritten_parts(grade, lab):
+    """One file is solved, because the unmodified starter is never rerun."""
+    solved, *unwritten = lab.files
+    worth = sum(lab.points_of(part=p.id) for p in lab.parts if solved in p.files)
+    assert grade(*unwritten, lab=lab).score == worth
+
+
+@pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
+def test_a_part_lists_every_file_with_its_code(lab):
+    for part in lab.parts:
+        written = {name for name in lab.files if part.id in to_write(lab, name)}
+        assert written <= set(part.files or lab.files), part.name
+
+
+def test_an_existing_class_keeps_its_grades_until_it_opts_in(tmp_path):
+    course, download = tmp_path / "course", tmp_path / "in"
+    write_files(download / "ada", files_with(lab_of("lab1"), ["old-leak"]))
+
+    def score(*command):
+        assert main([*command, "--lab=lab1", f"--course={course}", "--no-report"]) == 0
+        return json.loads((course / "grades/lab1/results/ada.json").read_text())[
+            "score"
+        ]
+
+    assert main(["init", str(course), "--course=six-weeks"]) == 0
+    record = editions.freeze(lab_of("lab1"), Syllabus("core", ("A", "C")), 6)
+    write_files(course / "grades/lab1", {frozen.NAME: frozen.to_toml(record).encode()})
+    assert score("grade", str(download), "--force") == 21.86
+    assert score("regrade", "--update", "points") == 95
