@@ -48,6 +48,20 @@ GRADED_PROPERTY(
         CheckShares(t, twin, n);
 }
 
+// The arc of a single token is the whole circle, although it starts and ends at
+// the same position.
+GRADED_PROPERTY(Shares, AreOneWhenEveryNodeIsAReplica, 15,
+                "If n equals the number of members, every member stores the "
+                "whole circle, even in a ring with a single token.")
+{
+    Twin twin(t, ChooseAnyConfig(t));
+
+    if (!IsStrategyImplemented(twin))
+        return;
+    JoinSome(t, twin, /*min=*/1, /*max=*/4, /*max_weight=*/2);
+    CheckShares(t, twin, twin.model.Size());
+}
+
 std::vector<double> ChooseLoads(Trial &t)
 {
     std::vector<double> loads(t.Between(1, 12));

@@ -10,7 +10,7 @@ from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import load
 
 LAB = lab_of("lab1")
-SHARES = "Shares.ComputesFractionStoredPerNode"
+SHARES = "Shares.AreOneWhenEveryNodeIsAReplica"
 
 
 def build(edits: list[dict[str, str]], folder: Path) -> Path:
