@@ -13,6 +13,7 @@ NAME.tests, next to the judge. The actions are:
   lucky FILE      fails if FILE does not exist, and creates FILE
   shrinks         fails with a message that says whether the failure was shrunk
   hang SECONDS    sleeps, then reports a hang
+  time            fails as if the submission's time limit had expired
   slow SECONDS    sleeps, then passes
   infra           reports a fault of the kit
   ended           reports that a host was killed externally
@@ -93,6 +94,8 @@ def main():
                 emit(out, test, "infra-error", "infra", "a host was killed", "external")
             elif action == "infra":
                 emit(out, test, "infra-error", "infra", "no socket", "kit")
+            elif action == "time":
+                emit(out, test, "failed", "time", "not finished")
             elif action == "minor":
                 emit(out, test, "failed", "leak", "a block was not freed", minor=True)
             elif action == "shrinks":

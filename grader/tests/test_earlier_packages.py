@@ -307,6 +307,20 @@ def test_edition_5_stays_5_even_if_the_tests_are_the_same(lab: Lab) -> None:
     assert editions.freeze(lab, Syllabus(), 5).edition == 5
 
 
+@pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
+def test_edition_6_keeps_its_points(lab: Lab) -> None:
+    """The checksums were computed by version 2.3.0, for the core and full tracks."""
+    checksums = {
+        "lab1": ["524d3303", "ba4ffcb3"],
+        "lab2": ["faf03855", "01a94d4c"],
+        "lab3": ["afa278e6", "22daab59"],
+        "lab4": ["1109b48f", "285d66f8"],
+        "lab5": ["4690caf1", "83ef963f"],
+    }
+    found = [editions.freeze(lab, Syllabus(track), 6).checksum for track in TRACKS]
+    assert found == checksums.get(lab.id, found)
+
+
 def test_every_current_starter_is_listed() -> None:
     """A later lab recognizes a starter of an earlier lab only by its hash. Otherwise it
     would be built with the stubs instead of the reference solution."""

@@ -93,6 +93,7 @@ COSTS = {
     "a masked leak": (4 + 10 + 5, dict(a=A_BREAKS_B, b="B.2 minor")),
     "a helper in another file": (14, dict(a=A_BREAKS_B, b="requires old.c")),
     "no replacement links": (44, dict(a=A_BREAKS_B, b="requires a.c")),
+    "a file that hangs": (14, dict(a="A.1 hang 0; B.2 hang 0; B.3 time; C.2 time")),
     "a test on real processes": (0, dict(old="RealC.1 fail")),
 }
 
@@ -134,7 +135,7 @@ def test_a_lucky_rerun_earns_nothing_and_blames_no_file(course, grade):
 
 
 def test_tests_that_a_slow_file_kept_from_running_are_rerun(grade):
-    result = grade({"total_s": 6}, old="A.2 hang 0; B.1 slow 1000")
+    result = grade(old="A.2 hang 0; B.1 hang 0; B.2 time; C.2 time")
     assert (result.score, replaced(result)) == (100, ["old.c"])
 
 

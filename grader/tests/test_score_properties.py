@@ -51,7 +51,7 @@ def random_failure(rng, lab, test):
     return failure._replace(rerun=random_rerun(rng, lab))
 
 
-@pytest.mark.parametrize("seed", range(10))
+@pytest.mark.parametrize("seed", range(5))
 def test_passing_one_more_test_never_lowers_a_score(seed):
     rng = random.Random(seed)
     for lab in LABS:

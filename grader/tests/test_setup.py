@@ -46,6 +46,7 @@ def set_up(folder: Path, package: Path, **tools: str) -> Path:
         (folder / "tools" / name).write_text(text)
         (folder / "tools" / name).chmod(0o755)
     script = (source / "setup.sh").read_text().replace("/autograder", str(folder))
+    script = script.replace("/usr/local/bin", str(folder / "tools"))
     process = subprocess.run(
         ["sh", "-c", script],
         env={"PATH": f"{folder}/tools:/usr/bin:/bin"},
@@ -68,6 +69,14 @@ def test_the_package_has_no_unneeded_secrets(tmp_path: Path, lab: Lab) -> None:
     assert all(table.startswith(f"labs/{lab.slug}/") for table in tables)
     stems = {Path(n).stem.split("_")[0] for n in names if n.startswith("solution/")}
     assert stems == {Path(name).stem for name in lab.sources}
+
+
+def test_an_image_with_gcc_11_gets_gcc_12(tmp_path: Path) -> None:
+    package = packaged(tmp_path, all_labs()[:1], fake_build(tmp_path / "b", SUCCEEDS))
+    tools = {"apt-get": MAKE, "apt-cache": '#!/bin/sh\necho "Package: $2"\n'}
+    source = set_up(tmp_path, package, make=MAKE, gcc="#!/bin/sh\necho 11\n", **tools)
+    assert " gcc-12\n" in (source / "make.log").read_text()
+    assert (tmp_path / "tools/gcc").readlink() == Path("/usr/bin/gcc-12")
 
 
 def test_a_package_from_arm_works_on_x86(

@@ -58,6 +58,7 @@ in decreasing order of precedence:
     shop           students write the shop
     disks          the class has the sales day of edition 5 or later, which loses disks
     averaged       the shop's tests average several seeds, as in edition 6 or later
+    carried        grading carries errors forward, as in edition 7 or later
     self           the text is for a self-study folder
     common         the text is the guide that all labs share, outside any package
 
@@ -386,7 +387,7 @@ INLINE = re.compile(
 CONDITIONAL = re.compile(f"{BLOCK.pattern}|{INLINE.pattern}", re.DOTALL | re.M)
 CONDITION_NAME = re.compile(
     r"[A-Z]\w*|lab\d+|puzzle_\w+"
-    r"|core|full|provided|nodes|written|shop|disks|averaged|self|common"
+    r"|core|full|provided|nodes|written|shop|disks|averaged|carried|self|common"
 )
 
 
@@ -402,6 +403,8 @@ def true_names(lab: Lab) -> set[str]:
         names |= {"shop", "disks"} if lab.edition >= 5 else {"shop"}
         if lab.edition >= 6:
             names.add("averaged")
+    if lab.has_rule("carry_forward"):
+        names.add("carried")
     if lab.self_study:
         names.add("self")
     if lab.origin is not None and has_provided_code(lab):

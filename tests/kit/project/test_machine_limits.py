@@ -1,0 +1,62 @@
+"""Tests how the kit adapts to a machine's limits and to an old compiler."""
+
+import os
+import shutil
+
+import pytest
+
+from labs.course.merged_source import whole
+from tests.support import ROOT, run, write_files
+from tests.verdicts.workbench import KIT
+
+SCRIPTS = ROOT / "labs/framework/scripts"
+LIMIT = "Max processes             64                   {}                  processes"
+CGROUP, GB = "sys/fs/cgroup", 1 << 30
+THREADS = {f"proc/7/task/{number}/stat": "" for number in range(250)}
+MACHINES = {
+    "nothing is known": (32, {}),
+    "no limit": (
+        32,
+        {"proc/self/limits": LIMIT.format("unlimited"), f"{CGROUP}/a/pids.max": "max"},
+    ),
+    "little memory": (4, {"proc/meminfo": "MemAvailable:    4000000 kB"}),
+    "few processes": (1, {"proc/self/limits": LIMIT.format(100)}),
+    "processes in use": (3, {"proc/self/limits": LIMIT.format(1024), **THREADS}),
+    "container": (2, {f"{CGROUP}/memory.max": 2 * GB}),
+    "cgroup v1": (3, {f"{CGROUP}/memory/job/memory.limit_in_bytes": 3 * GB}),
+    "user slice": (2, {f"{CGROUP}/a/pids.max": 700, f"{CGROUP}/a/pids.current": 150}),
+}
+
+
+@pytest.mark.parametrize("machine", MACHINES)
+def test_the_default_jobs_fit_a_machine_with_32_cores(tmp_path, machine):
+    jobs, files = MACHINES[machine]
+    if files:
+        files = {"proc/self/cgroup": "4:memory:/job\n0::/a/b", **files}
+    write_files(tmp_path, {name: f"{text}\n".encode() for name, text in files.items()})
+    environment = os.environ | {"OMP_NUM_THREADS": "32"}  # nproc obeys this variable
+    assert (
+        run("sh", SCRIPTS / "default-jobs.sh", tmp_path, env=environment) == f"{jobs}\n"
+    )
+
+
+def test_a_judge_that_cannot_be_executed_gets_one_message(tmp_path):
+    (tmp_path / "judge").touch()
+    output = run(
+        "sh", SCRIPTS / "run-judges.sh", "A.B", tmp_path / "judge", "--", status=3
+    )
+    assert output.startswith("Programs cannot run") and output.count("\n") == 1
+
+
+@pytest.mark.parametrize("edition, warns", [("", True), ("5", False)])
+def test_gcc_11_warns_if_the_class_checks_uninitialised_variables(
+    tmp_path, edition, warns
+):
+    gcc = '#!/bin/sh\n[ "$1" != -dumpversion ] || exec echo 11\n'
+    gcc += f'exec {shutil.which("gcc")} "$@"\n'
+    write_files(tmp_path, {"gcc": gcc.encode(), "ring.c": whole("ring.c").encode()})
+    (tmp_path / "gcc").chmod(0o755)
+    environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "EDITION": edition}
+    command = ["sh", KIT / "build-host.sh", KIT, tmp_path / "out", "lab1"]
+    output = run(*command, tmp_path / "ring.c", env=os.environ | environment)
+    assert ("gcc 11 may miss uninitialised variables" in output) == warns
