@@ -199,7 +199,8 @@ GRADED_PROPERTY(MovedKeys, CountsNewReplicas, 25,
         return;
     JoinSome(t, before, n, /*max=*/6, /*max_weight=*/1);
     JoinSome(t, after, n, /*max=*/6, /*max_weight=*/1);
-    const std::vector<Position> keys = ChoosePositions(t, /*count=*/12);
+    const std::vector<Position> keys = AvoidWrap(
+        before.model, AvoidWrap(after.model, ChoosePositions(t, /*count=*/12)));
     std::vector<Nodes> lists[2];
     for (const Position &key : keys) {
         lists[0].push_back(before.model.Walk(key, n));

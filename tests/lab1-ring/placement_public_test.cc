@@ -149,8 +149,10 @@ GRADED_PROPERTY(PreferenceList, ListsDistinctNodesClockwise, 30,
 
     JoinSome(t, twin, /*min=*/1, t.Choose(4) < 3 ? 8 : 70, /*max_weight=*/1);
     const size_t n = t.Between(1, twin.model.Size());
-    twin.CompareWalksExactly(ChoosePositions(t, /*count=*/12), n);
-    twin.CompareWalksExactly({ChoosePosition(t)}, twin.model.Size());
+    twin.CompareWalksExactly(
+        AvoidWrap(twin.model, ChoosePositions(t, /*count=*/12)), n);
+    twin.CompareWalksExactly(AvoidWrap(twin.model, {ChoosePosition(t)}),
+                             twin.model.Size());
 }
 
 GRADED_TEST(PreferenceList, BreaksTiesByNodeId,
@@ -237,10 +239,10 @@ GRADED_TEST(Successors, ReturnsEmptyListPastLastNode,
 
 // If one function skips a token that another does not, they disagree about a
 // key's replicas.
-GRADED_PROPERTY(
-    Placement, StartsAtATokenOnThePosition, 15,
-    "If a position equals a token, its walk starts at that token. This holds "
-    "for ring_lookup, ring_preference_list and ring_successors.")
+GRADED_PROPERTY(Placement, StartsAtATokenOnThePosition, 15,
+                "If a position equals a token, its walk starts at that token. "
+                "Past the largest token, it starts at the smallest. This holds "
+                "for ring_lookup, ring_preference_list and ring_successors.")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
     Nodes seen;
@@ -252,6 +254,7 @@ GRADED_PROPERTY(
         ChooseBoundaries(t, twin.model, /*count=*/4);
     for (const auto &[at, node] : twin.model.Tokens())
         positions.push_back(at);
+    positions.push_back({UINT64_MAX, UINT64_MAX});
     twin.CompareWalksExactly(positions, n);
     for (const Position &at : positions) {
         const Nodes expected = twin.model.Walk(at, n);
@@ -294,7 +297,8 @@ void CheckChurn(Trial &t, bool join)
     const size_t n = AvoidFullList(twin.model, t.Between(1, twin.model.Size()));
     if (n == 0)
         return;
-    const std::vector<Position> keys = ChoosePositions(t, /*count=*/16);
+    const std::vector<Position> keys =
+        AvoidWrap(twin.model, ChoosePositions(t, /*count=*/16));
     // A leave is the inverse of a join, but it exercises different code.
     if (!join)
         twin.Join(node, /*weight=*/1);

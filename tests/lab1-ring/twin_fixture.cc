@@ -42,6 +42,20 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,
     }
 }
 
+std::vector<Position> AvoidWrap(const RingModel &model,
+                                std::vector<Position> positions)
+{
+    if (!HasRule(EditionRule::IsolatedBoundaries) ||
+        model.Config().strategy != RING_TOKENS || model.Size() == 0)
+        return positions;
+    const Position largest = model.Tokens().back().first;
+
+    for (Position &at : positions)
+        if (largest < at)
+            at = {0, 0};
+    return positions;
+}
+
 Position AvoidTokens(const RingModel &model, Position at)
 {
     if (!HasRule(EditionRule::IsolatedBoundaries))
@@ -58,6 +72,9 @@ Position AvoidTokens(const RingModel &model, Position at)
 
     while (std::any_of(tokens.begin(), tokens.end(), is_close))
         at.hi = is_after ? at.hi + 1 : at.hi - 1;
+    at = AvoidWrap(model, {at})[0];
+    while (std::any_of(tokens.begin(), tokens.end(), is_close))
+        at.hi++;
     return at;
 }
 

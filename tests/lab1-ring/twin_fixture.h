@@ -18,10 +18,13 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,
                  uint64_t slack = 0);
 
 // A mistake at a boundary should fail only the tests about that boundary. The
-// other tests pass their inputs through these two functions.
+// other tests pass their inputs through these functions.
 
+// Replaces the positions past the largest token with 0, which has the same walk.
+std::vector<Position> AvoidWrap(const RingModel &model,
+                                std::vector<Position> positions);
 // Moves a position slightly if it is on a token, differs from one only in `lo`,
-// or is the last position of a partition.
+// or is the last position of a partition. Also applies AvoidWrap.
 Position AvoidTokens(const RingModel &model, Position at);
 // Limits the length of a list so that it omits at least one member. The result
 // may be 0.

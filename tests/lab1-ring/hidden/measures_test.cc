@@ -84,7 +84,7 @@ GRADED_PROPERTY(
     const bool large = t.Choose(6) == 5;
     Twin before(t, large ? Tokens(1) : ChooseAnyConfig(t)),
         after(t, large ? Tokens(1) : ChooseAnyConfig(t));
-    const std::vector<Position> keys = ChoosePositions(t, /*count=*/8);
+    std::vector<Position> keys = ChoosePositions(t, /*count=*/8);
     struct ring_moved expected = {0, 0}, seen;
 
     if (!IsStrategyImplemented(before) || !IsStrategyImplemented(after))
@@ -102,6 +102,7 @@ GRADED_PROPERTY(
     n = AvoidFullList(before.model, AvoidFullList(after.model, n));
     if (n == 0)
         return;
+    keys = AvoidWrap(before.model, AvoidWrap(after.model, keys));
     t.ExpectCode(DYN_OK, before.ring.Moved(after.ring, n, keys, &seen),
                  "ring_moved");
     const auto owners = [](Twin &twin) {

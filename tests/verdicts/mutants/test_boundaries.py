@@ -38,6 +38,8 @@ def cost(name: str, syllabus: Syllabus) -> float:
         ("lab1-join-at-refuses-repeats", SHORT, 15),
         ("lab1-compare-hi-only", SHORT, 15),
         ("lab1-list-rejects-all-members", SHORT, 18),
+        # The metrics and the real cluster cannot avoid the end of the circle.
+        ("lab1-lookup-no-wrap", SHORT, 28),
     ],
 )
 def test_a_boundary_costs_little(name: str, syllabus: Syllabus, max_cost: int) -> None:
