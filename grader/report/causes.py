@@ -1,8 +1,7 @@
 """Attributes a student's lost points to their causes, so that one bug is shown once.
 
 The displayed costs add up to the maximum minus the score. Only text that visibility.py
-has approved is used. The cost of a public cause is computed as if all hidden tests had
-passed, so it does not reveal which rules they broke.
+has approved is used. No cost reveals which rule a particular hidden test broke.
 """
 
 from __future__ import annotations
@@ -244,8 +243,11 @@ def _test_causes(entry: Entry, failures: Sequence[Failure]) -> Iterator[Cause]:
     yield from (_charged(cause, extra_cost(cause.failures), entry) for cause in capped)
     public = [_charged(cause, extra_cost(cause.failures), entry) for cause in public]
     points = extra_cost(hidden)
+    merged = _with_hidden(public, hidden)
     if isclose(points, _worth(hidden), abs_tol=1e-6):
-        yield from _with_hidden(public, hidden)
+        yield from merged
+    elif len(merged) == len(public) == 1:
+        yield _charged(merged[0], (public[0].points or 0) + points, entry)
     else:  # a cost per hint would reveal which tests a monitor stopped
         yield from public
         title = f"{counted(len(hidden), 'hidden test')} failed."

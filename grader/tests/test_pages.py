@@ -87,6 +87,15 @@ def test_a_broken_rule_is_one_cause_with_its_real_cost(course: Course) -> None:
     assert titles(page) == ["Broken rule: a get writes back 10 points"]
 
 
+def test_a_single_cause_includes_the_hidden_tests_of_its_part(course: Course) -> None:
+    result = graded(course.lab, {PUBLIC[0]: "x", HIDDEN[0]: "x"})
+    public, hidden = (test for test in result.tests if not test.passed)
+    public.rule = hidden.cause = "a get writes back"
+    page = student_page(row(course.lab, result))
+    assert titles(page) == ["Broken rule: a get writes back 10 points"]
+    assert "Hint: Try other orders." in page
+
+
 def test_other_failures_in_the_part_of_a_broken_rule_are_merged() -> None:
     lab = lab_of("lab2")
     same, other = lab.of("public", "B")[:4], lab.of("public", "A")[0]

@@ -511,6 +511,8 @@ def fill_common(labs: Sequence[Lab], path: Path) -> str:
     placeholder, and its examples come from the first lab."""
     names = {"common", "nodes", "written", "full", *ascii_uppercase}
     names |= {lab.id for lab in labs}
+    if all(lab.has_rule("carry_forward") for lab in labs):
+        names.add("carried")
     if labs[0].self_study:
         names.add("self")
     text = select(read(path), names).replace("<!-- lab -->", "labN")

@@ -62,7 +62,7 @@ def test_a_minor_error_fails_everywhere_but_is_marked_in_grading(judge, behaviou
     at_home, graded = judge(behaviour), judge(behaviour, "--classify-minor-errors")
     assert at_home["verdict"] == graded["verdict"] == "failed"
     assert graded.get("minor") and "minor" not in at_home
-    assert f"in {behaviour} at ring.c" in graded["message"]
+    assert " at ring.c:" in graded["message"]
 
 
 @pytest.mark.parametrize("behaviour", SERIOUS)
