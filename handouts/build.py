@@ -48,7 +48,7 @@ from handouts.tools.directives import expand, expand_common_guide, expand_guide,
 from handouts.tools.errors import HandoutError
 from labs.course import course_file, frozen, syllabus
 from labs.course.errors import UserError
-from labs.course.lab import Lab, all_labs, find_lab, load_lab
+from labs.course.lab import EDITION, Lab, all_labs, find_lab, load_lab
 from labs.course.merged_source import EDITION_COMMENT
 
 HANDOUTS = Path(__file__).resolve().parent
@@ -102,7 +102,11 @@ def build_website(built: Sequence[Lab], out: Path, folder: Path | None) -> None:
     """Updates the pages that the released labs share. `folder` is the course folder."""
     course = course_file.load(folder / course_file.NAME) if folder else None
     released = website.released_labs(out, course)
-    guide = to_html(expand_common_guide(ROOT, released), out / GUIDE)
+    labs = [
+        replace(lab, edition=website.as_assigned(lab, out, course).edition)
+        for lab in released
+    ]
+    guide = to_html(expand_common_guide(ROOT, labs), out / GUIDE)
     for lab in built:
         check_links(lab, out / f"{lab.id}.html", guide)
     website.write(out, released, built, course)
@@ -115,15 +119,16 @@ def self_study_labs() -> list[Lab]:
 
 
 @cache
-def common_guide(self_study: bool) -> str:
+def common_guide(self_study: bool, edition: int) -> str:
     """Returns the HTML of the guide for a folder with several labs."""
-    text = expand_common_guide(ROOT, self_study_labs() if self_study else ())
+    labs = self_study_labs() if self_study else all_labs()
+    text = expand_common_guide(ROOT, [replace(lab, edition=edition) for lab in labs])
     with tempfile.TemporaryDirectory() as folder:
         page = to_html(text, Path(folder, GUIDE)).read_text("utf-8")
     return navigation.with_links(page, home_page.NAME) if self_study else page
 
 
-def documents_for_all_labs(self_study: bool) -> dict[str, bytes]:
+def documents_for_all_labs(self_study: bool, edition: int) -> dict[str, bytes]:
     """Returns the course-wide documents, which replace the lab-specific versions when
     several labs share a folder."""
     labs = self_study_labs() if self_study else all_labs()
@@ -131,7 +136,7 @@ def documents_for_all_labs(self_study: bool) -> dict[str, bytes]:
     texts = {
         "README.md": directives.fill_common(labs, HANDOUTS / "student-README.md"),
         scenarios: directives.fill_common(labs, ROOT / scenarios),
-        f"handouts/{GUIDE}": common_guide(self_study),
+        f"handouts/{GUIDE}": common_guide(self_study, edition),
     }
     return {f"labs/all-labs/{name}.in": text.encode() for name, text in texts.items()}
 
@@ -154,7 +159,7 @@ def tour_page() -> str:
 def self_study_pages(lab: Lab, handout: Path) -> dict[str, str]:
     """Returns a lab's pages for a self-study folder, which always has all labs."""
     next_lab = navigation.lab_after(lab, self_study_labs())
-    pages = {home_page.NAME: self_study_home(), GUIDE: common_guide(True)}
+    pages = {home_page.NAME: self_study_home(), GUIDE: common_guide(True, EDITION)}
     pages[tour.PAGE] = tour_page()
     pages |= home_page.examples(self_study_home())
     with tempfile.TemporaryDirectory() as folder:
@@ -179,7 +184,9 @@ def package_documents(lab: Lab, page: Path) -> dict[str, bytes]:
     pages = {name: text.encode() for name, text in texts.items()}
     pages |= reference_of(lab).files()
     packaged = {f"handouts/{name}": data for name, data in pages.items()}
-    return packaged | documents_for_all_labs(self_study=lab.self_study)
+    return packaged | documents_for_all_labs(
+        self_study=lab.self_study, edition=lab.edition
+    )
 
 
 def to_html(
