@@ -13,6 +13,7 @@ from pathlib import Path
 
 from labs.course.attacks import FOLDER, Attack
 from labs.course.lab import ROOT, lab_of
+from labs.course.merged_source import EDITION_COMMENT
 
 PARTS = {"attacks": ROOT / FOLDER, "starter": ROOT / "starter"}
 INCLUDE = re.compile(r'^#include "(attacks|starter)/([\w.-]+)"$', re.MULTILINE)
@@ -41,4 +42,4 @@ def compose(attack: Attack, out: Path) -> None:
             text = composed(replaced[name].read_text("utf-8"))
         else:
             text = (PARTS["starter"] / name).read_text("utf-8")
-        (out / name).write_text(text, "utf-8")
+        (out / name).write_text(text + EDITION_COMMENT, "utf-8")
