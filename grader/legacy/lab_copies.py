@@ -23,8 +23,16 @@ def completed(lab: Lab) -> Lab:
         parts = {part.id: part for part in lab.parts if not part.optional}
         lab = lab.with_tests(test for test in lab.tests if test.part in parts)
         lab = replace(lab, parts=tuple(parts.values())).with_divided_points()
+    # Before edition 7, parts did not list their files. The kit's lists apply unless the
+    # instructor has moved tests between parts.
+    files = {part.id: part.files for part in kit.parts}
+    if any(kit.by_name.get(test.name, test).part != test.part for test in lab.tests):
+        files = {}
     return replace(
         lab,
+        parts=tuple(
+            replace(p, files=p.files or files.get(p.id, ())) for p in lab.parts
+        ),
         files=tuple(name for name in lab.files if name not in given),
         needs=(*lab.needs, *given),
         given=(*lab.given, *given),

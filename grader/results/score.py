@@ -259,7 +259,8 @@ def _cost(failed: Sequence[Outcome], maximum: float, harm_minimum: float = 0) ->
     costs = []
     for files, remaining in _replacements(failed):
         caps = total(_rounded_up(CAUSE_SHARE * maximum) for _ in files)
-        # A broken rule is often what causes the harm, so it counts towards the minimum.
+        # A rule violation is often the root cause of a safety failure, so its cost
+        # counts towards the minimum penalty.
         worth = _test_cost(
             [f for f in remaining if f.harm or f.cause or f.rule], maximum
         )

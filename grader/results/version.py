@@ -126,7 +126,7 @@ def lab_version(lab: Lab, options: Options) -> str:
     files = _judges(lab, options.judges)
     files += [
         (f"reference/{name}", reference_object(options.reference, name))
-        for name in lab.for_earlier_package().needs
+        for name in lab.replaceable_files
     ]
     files += [
         (f"kit/{path.relative_to(kit)}", path)

@@ -15,12 +15,15 @@ from collections.abc import Callable, Mapping, Sequence
 from grader.results.score import MINOR_SHARE
 from grader.results.statuses import Kind
 from grader.run.judge_process import TestOutcome
-from grader.run.reruns import Files, Predicate, Reruns
-from labs.course.lab import SUITES, Part, Test
+from grader.run.reruns import Files, Reruns
+from labs.course.lab import Part, Test
 
 # A test on real processes can pass by luck, so it must give the same results this many
 # more times before it implicates a file.
 CONFIRMATIONS = 3
+# The maximum number of a part's hung tests that are rerun to discover a faulty file.
+# Once a file is known to be faulty, all of them are rerun.
+HANG_SAMPLES = 6
 
 
 def _is_correct(outcome: TestOutcome) -> bool:
@@ -51,7 +54,8 @@ class Search:
         self.earlier, self.own = earlier, own
         self.faulty_earlier = Files()
         self.outcomes = dict(failures)  # with `faulty_earlier` replaced
-        # Maps a test to faulty files of other parts, and its outcome without them.
+        # Maps each test to the faulty files of other parts, and to the test's outcome
+        # when the reference replaces those files.
         self.blamed: dict[Test, tuple[Files, TestOutcome]] = {}
         self.causes: set[Files] = set()  # the sets of faulty files found so far
 
@@ -143,15 +147,17 @@ class Search:
         candidates = self.reruns.replaceable(others | self.earlier, base) - base
 
         def differs(test: Test, outcome: TestOutcome) -> bool:
-            is_evidence = _is_correct(outcome) or not _is_real(test)
-            return is_evidence and key(outcome) != key(self._latest(test)[1])
+            return key(outcome) != key(self._latest(test)[1])
 
-        def has_effect(files: Files) -> bool:
-            outcome = self._rerun([test], base | files).get(test)
+        def matches(outcome: TestOutcome | None) -> bool:
             return outcome is not None and key(outcome) == key(best[test])
 
+        def has_effect(files: Files) -> bool:
+            return matches(self._rerun([test], base | files).get(test))
+
+        tests = self._sampled(tests)
         while candidates:
-            best = self._rerun(tests, base | candidates, until=differs)
+            best = self.reruns.outcomes(tests, base | candidates, until=differs)
             changed = [t for t in best if differs(t, best[t])]
             if not changed:
                 break
@@ -161,8 +167,12 @@ class Search:
                 files = Files()
             else:
                 files = _minimal(self._by_suspicion(candidates), has_effect)
+            if self.reruns.timed_out:
+                break  # `files` may include correct ones
             outcome = self._rerun([test], base | files)[test]
-            if not (files and _is_real(test)) or self._confirm(test, base, files, key):
+            if not (files and _is_real(test)) or self._confirm(
+                test, base, files, matches
+            ):
                 return test, files, outcome
             tests = [each for each in tests if each != test]
         return None
@@ -172,16 +182,13 @@ class Search:
         test: Test,
         base: Files,
         files: Files,
-        key: Callable[[TestOutcome], object],
+        matches: Callable[[TestOutcome | None], bool],
     ) -> bool:
-        for _ in range(CONFIRMATIONS):
-            before = self.reruns.repeat(test, base)
-            after = self.reruns.repeat(test, base | files)
-            if not (before and after and _is_correct(after)) or key(before) == key(
-                after
-            ):
-                return False
-        return True
+        return all(
+            not matches(self.reruns.repeat(test, base))
+            and matches(self.reruns.repeat(test, base | files))
+            for _ in range(CONFIRMATIONS)
+        )
 
     def _by_suspicion(self, files: Files) -> list[str]:
         """Puts files that fail their own tests first, then those of earlier labs."""
@@ -189,23 +196,14 @@ class Search:
         order = dict.fromkeys([*failing, *self.lab.needs, *self.lab.files])
         return [name for name in order if name in files]
 
-    def _rerun(
-        self, tests: Sequence[Test], files: Files, until: Predicate = lambda *_: False
-    ) -> dict[Test, TestOutcome]:
-        """Reruns tests until one satisfies `until`. Hangs are expensive, so a suite's
-        tests that timed out before are skipped once one of them hangs again."""
-        files |= self.faulty_earlier
-        slow = [t for t in tests if self.outcomes[t].kind in (Kind.HANG, Kind.TIME)]
-        found = self.reruns.outcomes([t for t in tests if t not in slow], files, until)
-        for suite in SUITES:
-            if not any(until(*each) for each in found.items()):
-                found |= self.reruns.outcomes(
-                    [test for test in slow if test.suite == suite],
-                    files,
-                    lambda test, outcome: outcome.kind == Kind.HANG
-                    or until(test, outcome),
-                )
-        return found
+    def _rerun(self, tests: Sequence[Test], files: Files) -> dict[Test, TestOutcome]:
+        return self.reruns.outcomes(tests, files | self.faulty_earlier)
+
+    def _sampled(self, tests: Sequence[Test]) -> list[Test]:
+        """Omits all but a few evenly spaced hung tests, because hangs are expensive."""
+        hung = [test for test in tests if self._latest(test)[1].kind == Kind.HANG]
+        kept = hung[:: 1 + len(hung) // HANG_SAMPLES]
+        return [test for test in tests if test not in hung or test in kept]
 
 
 def _minimal(names: Sequence[str], suffices: Callable[[Files], bool]) -> Files:

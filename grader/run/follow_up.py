@@ -18,6 +18,7 @@ from grader.run.time_budget import Budget
 from labs.course.lab import Lab, Test
 
 _ERRORS = (RerunError, GraderError, OSError)
+UNFINISHED = "\nThe reruns timed out, so another file may have caused this failure."
 
 
 def _failures(run: SubmissionRun, result: Result) -> dict[Test, TestOutcome]:
@@ -60,6 +61,8 @@ def carry_errors_forward(run: SubmissionRun, result: Result) -> None:
             files, new = search.blamed[test]
             details = new.passed, new.harm, new.cause, new.rule, new.minor
             stored.rerun = Rerun(tuple(sorted(files)), *details)
+        elif search.reruns.timed_out and not stored.passed:
+            stored.message += UNFINISHED
         result.add(stored, lab)
     fixed = [test for test, outcome in search.outcomes.items() if outcome.passed]
     result.needs = [
@@ -71,9 +74,11 @@ def carry_errors_forward(run: SubmissionRun, result: Result) -> None:
 
 
 def _replaced_need(file: str, lab: Lab, fixed: list[Test]) -> Need:
-    why = f"some tests fail {'only' if fixed else 'differently'} with your version"
+    """The text must not reveal whether any hidden test failed."""
+    why = "your version changes the results of some tests"
     advice = f"To check {file}, run the tests of the lab in which you wrote it."
     if public := [test.name for test in fixed if test.suite == "public"]:
+        why = "some tests fail only with your version"
         advice = f"To see a failure, run: make test-{lab.id} T={public[0]}"
     return Need(file, "reference", why, advice)
 

@@ -53,7 +53,7 @@ def check_names(labs: Sequence[Lab], names: Sequence[str]) -> None:
 
 
 def check(lab: Lab, reference: Path) -> None:
-    for name in lab.for_earlier_package().needs:
+    for name in lab.replaceable_files:
         built = reference_object(reference, name)
         if not built.is_file():
             raise GraderError(f"{built} is missing; build it with 'make reference'")

@@ -77,8 +77,8 @@ class Reruns:
         self.timed_out = False
 
     def replaceable(self, files: Files, base: Files) -> Files:
-        """Returns `base` plus as many of the files as can be replaced. One file may
-        call a helper that only the student's version of another file defines."""
+        """Returns `base` plus as many of the files as can be replaced. Linking fails if
+        a file calls a helper that only the student's version of another defines."""
         if self.timed_out or self.hosts.get(base | files):
             return base | files
         for name in sorted(files):

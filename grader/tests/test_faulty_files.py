@@ -11,6 +11,7 @@ from itertools import combinations
 
 import pytest
 
+from grader.legacy.lab_copies import completed
 from grader.report.pages.student_page import student_page
 from grader.results.reader import load_lazily
 from grader.results.statuses import BuildStatus, Status
@@ -18,7 +19,7 @@ from grader.run.build import Built
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_outputs import row
 from grader.tests.test_pages import titles
-from labs.course.lab import Part, Test
+from labs.course.lab import Part, Test, lab_of
 
 POINTS = {"A.1": 4, "A.2": 16, "B.1": 2, "B.2": 18, "B.3": 20}
 POINTS |= {"C.1": 3, "C.2": 17, "C.3": 14, "RealC.1": 6}
@@ -94,6 +95,9 @@ COSTS = {
     "a helper in another file": (14, dict(a=A_BREAKS_B, b="requires old.c")),
     "no replacement links": (44, dict(a=A_BREAKS_B, b="requires a.c")),
     "a file that hangs": (14, dict(a="A.1 hang 0; B.2 hang 0; B.3 time; C.2 time")),
+    "hangs in two files": (13, dict(a="C.2 hang 0; C.3 hang 0", c="C.1 hang 0")),
+    "hangs in two labs": (3, dict(old="C.2 hang 0; C.3 hang 0", c="C.1 hang 0")),
+    "masked harm on real processes": (10, dict(old="RealC.1 fail", c="RealC.1 harm x")),
     "a test on real processes": (0, dict(old="RealC.1 fail")),
 }
 
@@ -137,6 +141,19 @@ def test_a_lucky_rerun_earns_nothing_and_blames_no_file(course, grade):
 def test_tests_that_a_slow_file_kept_from_running_are_rerun(grade):
     result = grade(old="A.2 hang 0; B.1 hang 0; B.2 time; C.2 time")
     assert (result.score, replaced(result)) == (100, ["old.c"])
+
+
+def test_a_search_that_times_out_blames_no_file_and_says_so(grade):
+    result = grade(a="B.2 time")
+    assert (result.score, replaced(result)) == (82, [])
+    assert "The reruns timed out" in result.test("B.2").message
+
+
+def test_an_old_copy_of_a_lab_gets_the_files_of_its_parts(tmp_path):
+    kit = lab_of("lab2")
+    parts = tuple(replace(part, files=()) for part in kit.parts)
+    copy = completed(replace(kit, path=tmp_path / "lab.toml", parts=parts))
+    assert copy.parts[1].files == ("register.c",)
 
 
 def test_a_correct_submission_needs_no_rerun(course, grade):

@@ -87,7 +87,7 @@ def lost(result, part):
 
 
 def wrong(result):
-    """Returns the deterministic tests that are charged for their own wrong results."""
+    """Returns the deterministic tests that fail because of their own part's code."""
     outcomes = (each.with_reference(LAB.files) for each in result.outcomes)
     return {
         o.name

@@ -29,8 +29,9 @@ limit_jobs_by_file() {
 exec 2>/dev/null # any of these files may be missing
 limit_jobs "$(sed -n 's/^MemAvailable: *\([0-9]*\).*/\1/p' "$root/proc/meminfo")" $((JOB_MB << 10))
 
-# The judge and the grader raise the soft limit to the hard one. It covers all of the
-# user's threads, which are worth counting only if the limit is low.
+# Use the hard process limit, because the judge and the grader raise the soft limit to match.
+# All of the user's threads count towards it. Counting them is slow, so skip that if the
+# limit is high.
 hard=$(sed -n 's/^Max processes *[^ ]* *\([0-9]*\).*/\1/p' "$root/proc/self/limits")
 if [ -n "$hard" ] && [ "$hard" -lt $((jobs * JOB_TASKS + 4096)) ]; then
     limit_jobs "$hard" $JOB_TASKS "$(find "$root"/proc/[0-9]*/task -mindepth 1 -maxdepth 1 -user "$(id -u)" | wc -l)"

@@ -1,6 +1,6 @@
 """Compares all standard cases of the x86 and Arm judges.
 
-The class journey compares only the two judges that it cross-compiles anyway.
+test_class_journey.py compares only the two judges that it already cross-compiles.
 """
 
 import shutil

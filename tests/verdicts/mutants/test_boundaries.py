@@ -38,7 +38,7 @@ def cost(name: str, syllabus: Syllabus) -> float:
         ("lab1-join-at-refuses-repeats", SHORT, 15),
         ("lab1-compare-hi-only", SHORT, 15),
         ("lab1-list-rejects-all-members", SHORT, 18),
-        # The metrics and the real cluster cannot avoid the end of the circle.
+        # The tests of the metrics and the real cluster always exercise wraparound.
         ("lab1-lookup-no-wrap", SHORT, 28),
     ],
 )

@@ -1,5 +1,5 @@
-"""Checks that skipping the idea that a part teaches costs about half of that part, or
-20 points if that is less, in the six-week course.
+"""Checks the penalty for not implementing a part's main idea. In the six-week course,
+it should be about half of the part's points or 20 points, whichever is less.
 
 By default, only a few of the part's tests run, which gives a lower bound on the cost.
 With THOROUGH=1, all of the part's tests run, and further mutants are checked.

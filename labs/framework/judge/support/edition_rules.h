@@ -1,7 +1,7 @@
 // edition_rules.h: the judge's rules that differ between editions.
 //
-// A class keeps the cases and limits that it was handed. Code asks for a rule
-// by name, so that only this table has edition numbers.
+// Test cases and limits stay fixed once an edition is released. Rules are
+// looked up by name, so that tests need no edition numbers.
 #pragma once
 
 #include "judge/support/lab_file.h"
