@@ -151,7 +151,8 @@ def _public_groups(failures: Sequence[Failure], lab: Lab) -> list[Cause]:
             note = (
                 f"Fix {files} first, because the reports below may show that mistake."
             )
-            groups.append(Cause(title, _worth(tests), tests, note))
+            rules = dict.fromkeys(_title(each) for each in tests if each.test.rule)
+            groups.append(Cause("\n".join([title, *rules]), _worth(tests), tests, note))
     return groups
 
 

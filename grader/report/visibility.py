@@ -144,7 +144,8 @@ def _shown_tests(entry: Entry, result: Result) -> list[ShownTest]:
             message = redact(cut(visible(message)))
         hidden = test.suite == "hidden"
         todo = not hidden and stored is not None and stored.unimplemented
-        rule = "" if hidden or stored is None else stored.cause or stored.rule
+        own = stored.rerun or stored if stored else None  # without other files' bugs
+        rule = "" if hidden or own is None else own.cause or own.rule
         fields = name, label, test.part, hidden, status, points, worth, message, todo
         shown.append(
             _with_cause(ShownTest(*fields, rule and redact(visible(rule))), stored)

@@ -12,12 +12,12 @@ from itertools import combinations
 import pytest
 
 from grader.legacy.lab_copies import completed
+from grader.report.class_results import row
 from grader.report.pages.student_page import student_page
 from grader.results.reader import load_lazily
 from grader.results.statuses import BuildStatus, Status
 from grader.run.build import Built
 from grader.tests.fake_backend import FakeBackend
-from grader.tests.test_outputs import row
 from grader.tests.test_pages import titles
 from labs.course.lab import Part, Test, lab_of
 
@@ -35,7 +35,7 @@ class JoinsScripts(FakeBackend):
         order = sorted(names, key=lambda n: (not n.startswith("old"), n), reverse=True)
         lines = b"\n".join(files[name] for name in order).splitlines()
         # As in the real judge, a minor error does not hide another failure.
-        script = b"\n".join(sorted(lines, key=lambda line: b"minor" not in line))
+        script = b"\n".join(sorted(lines, key=lambda line: not line.endswith(b"minor")))
         if relink_by is not None:
             (kit.parent / "relinked").touch()
             if (kit.parent / "kill").exists():
@@ -183,15 +183,15 @@ def test_parallel_and_partial_runs_give_the_same_score(grade):
 
 
 def test_the_report_and_the_history_have_each_cost(course, grade):
-    result = grade(a=A_BREAKS_B, b="B.1 fail", c="C.2 minor")
+    result = grade(a=A_BREAKS_B, b="B.2 rule x", c="C.2 minor")
     lazy = load_lazily(course.out / "results/ada.json")
     assert lazy is not None
     student = row(course.lab, lazy)
     assert titles(student_page(student)) == [
+        "Part B fails even with the reference version of a.c. Broken rule: x 18 points",
         "Tests of other parts failed because of a.c. 10 points",
         "Memory leaks or undefined behaviour 5 points",
         "was 3, not 4 4 points",
-        "Part B fails even with the reference version of a.c. 2 points",
     ]
     assert (
         student.entries[0].earlier_breakdown(result.summary()).deduction

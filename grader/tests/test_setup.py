@@ -13,7 +13,9 @@ import pytest
 
 from grader.cli import autograder, installed, main
 from grader.tests.conftest import HERE, traversable_folder
+from grader.tests.test_mistake_costs import files_with
 from labs.course.lab import ROOT, SUITES, Lab, all_labs, lab_of
+from tests.support import PYTHON, run, write_files
 
 # Stubs for apt-get, which needs the network, and for make, which takes a while.
 SUCCEEDS = "#!/bin/sh\nexit 0\n"
@@ -141,6 +143,18 @@ def test_setup_uses_the_prebuilt_judges(image: Path) -> None:
     assert not (source / "labs/judges").exists() and not (source / "solution").exists()
     for private in (source, source / "build/judge"):
         assert private.stat().st_mode & 0o077 == 0
+
+
+def test_the_autograder_carries_errors_forward(image: Path) -> None:
+    lab = lab_of("lab2")
+    write_files(image / "submission", files_with(lab, ["quorum.c", "old-leak"]))
+    script = (image / "source/run_autograder").read_text()
+    script = script.replace("/autograder", str(image))
+    run("sh", "-c", script.replace("/usr/bin/python3", PYTHON))
+    shutil.rmtree(image / "submission")
+    results = json.loads((image / "results/results.json").read_text())
+    assert results["score"] == 100 - lab.points_of(part="A") - 10
+    assert "because of quorum.c" in results["output"]
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="requires root to switch users")

@@ -20,7 +20,7 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,
 // A mistake at a boundary should fail only the tests about that boundary. The
 // other tests pass their inputs through these functions.
 
-// Replaces the positions past the largest token with 0, which has the same walk.
+// Replaces positions past the largest token with 0, which has the same walk.
 std::vector<Position> AvoidWrap(const RingModel &model,
                                 std::vector<Position> positions);
 // Moves a position slightly if it is on a token, differs from one only in `lo`,
@@ -47,7 +47,7 @@ class Twin
     // Compares the first n nodes (n >= 1) of each position's walk with the
     // model. Also checks ring_lookup for each position.
     void CompareWalksExactly(const std::vector<Position> &positions, size_t n);
-    // Like CompareWalksExactly, but applies AvoidTokens and AvoidFullList first.
+    // Like CompareWalksExactly, after applying AvoidTokens and AvoidFullList.
     void CompareWalks(const std::vector<Position> &positions, size_t n);
 
     StudentRing ring;
@@ -79,7 +79,9 @@ std::vector<Position> ChooseBoundaries(Trial &t, const RingModel &model,
 // max_weight.
 void JoinSome(Trial &t, Twin &twin, size_t min, size_t max,
               uint32_t max_weight);
-// Whether explicit tokens may have the position of another token or of the start of a partition. Most tests avoid such ties, so that a mistake with ties costs only a few points.
+// Whether explicit tokens may have the position of another token or of the
+// start of a partition. Most tests avoid such ties, so that a mistake with ties
+// costs only a few points.
 enum class Ties { Avoid, Favour };
 // Chooses up to four tokens for ring_join_at, most of them at boundaries.
 std::vector<Position> ChooseTokens(Trial &t, const RingModel &model, Ties ties);
