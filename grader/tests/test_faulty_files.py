@@ -35,7 +35,8 @@ class JoinsScripts(FakeBackend):
         order = sorted(names, key=lambda n: (not n.startswith("old"), n), reverse=True)
         lines = b"\n".join(files[name] for name in order).splitlines()
         # As in the real judge, a minor error does not hide another failure.
-        script = b"\n".join(sorted(lines, key=lambda line: not line.endswith(b"minor")))
+        lines.sort(key=lambda line: b"minor" not in line)
+        script = b"\n".join(lines)
         if relink_by is not None:
             (kit.parent / "relinked").touch()
             if (kit.parent / "kill").exists():
