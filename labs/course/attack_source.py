@@ -39,7 +39,7 @@ def compose(attack: Attack, out: Path) -> None:
     replaced = replaced_files(attack)
     for name in lab_of(attack.lab).files:
         if name in replaced:
-            text = composed(replaced[name].read_text("utf-8"))
+            text = composed(replaced[name].read_text("utf-8")) + EDITION_COMMENT
         else:
             text = (PARTS["starter"] / name).read_text("utf-8")
-        (out / name).write_text(text + EDITION_COMMENT, "utf-8")
+        (out / name).write_text(text, "utf-8")
