@@ -143,7 +143,9 @@ def test_reference_code_earns_nothing_for_unwritten_parts(grade, lab):
     """One file is solved, because the unmodified starter is never rerun."""
     solved, *unwritten = lab.files
     worth = sum(lab.points_of(part=p.id) for p in lab.parts if solved in p.files)
-    assert grade(*unwritten, lab=lab).score == worth
+    # Lab 4's strict store needs only the student's detector and coordinator.
+    worth += sum(t.points for t in lab.tests if t.name.startswith("StrictStore."))
+    assert grade(*unwritten, lab=lab).score == pytest.approx(worth)
 
 
 @pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
