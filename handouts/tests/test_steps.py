@@ -42,6 +42,13 @@ def test_the_steps_cover_the_tests_of_the_path(lab: Lab) -> None:
     )
 
 
+@pytest.mark.parametrize("lab", [*LABS, *all_labs()], ids=lambda x: x.id + x.track)
+def test_every_step_has_a_folded_hint(lab: Lab) -> None:
+    hint = re.compile(r"<details><summary>Hints</summary>\s+- ")
+    found = directives.steps_of(lab)
+    assert [step.anchor for step in found if not hint.search(step.text)] == []
+
+
 @each_lab
 def test_a_check_runs_no_test_of_a_later_step(lab: Lab) -> None:
     """T= also matches the tests of other parts, and the former names of tests."""
