@@ -191,7 +191,6 @@ struct merkle_subtree *merkle_find_subtree(const struct merkle *tree,
                                            struct merkle_items *items)
 {
     struct merkle_subtree *found = tree->root;
-    struct merkle_item *list[MERKLE_LEAF_MAX];
 
     for (uint32_t depth = 0; depth < node->depth; depth++) {
         if (found == NULL || found->count <= MERKLE_LEAF_MAX)
@@ -200,9 +199,7 @@ struct merkle_subtree *merkle_find_subtree(const struct merkle *tree,
     }
     if (found != NULL && found->count > MERKLE_LEAF_MAX)
         return found;
-    items->count = merkle_list_items(found, list);
-    for (size_t i = 0; i < items->count; i++)
-        items->item[i] = list[i];
+    items->count = merkle_list_items(found, items->item);
     merkle_keep_below(items, node);
     return NULL;
 }

@@ -48,7 +48,7 @@ struct merkle {
 
 /* A list of at most MERKLE_LEAF_MAX items, sorted by position. */
 struct merkle_items {
-    const struct merkle_item *item[MERKLE_LEAF_MAX];
+    struct merkle_item *item[MERKLE_LEAF_MAX];
     size_t count;
 };
 
@@ -96,7 +96,8 @@ int merkle_split_leaf(struct merkle_subtree *leaf, uint32_t depth);
 /* ---- Lists of items ---- */
 
 /* Writes all items of a subtree to `list`, sorted by position, and returns
- * their number. The subtree still owns the items. It may be NULL. */
+ * their number. The subtree still owns the items. It may be NULL. If it has at
+ * most MERKLE_LEAF_MAX keys, `list` can be the array in a merkle_items. */
 size_t merkle_list_items(const struct merkle_subtree *tree,
                          struct merkle_item **list);
 
