@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 
 from handouts import build
-from handouts.tools import package
+from handouts.tools import git_repository, package
 from labs.course.errors import UserError
 from labs.course.file_url import file_url
 from labs.course.jobs import default_jobs
@@ -110,6 +110,7 @@ def main(arguments: list[str]) -> int:
             (folder / ".python").write_text(f"{sys.executable}\n", "utf-8")
         labs = build.self_study_labs()
         fill(folder, labs)
+        git_repository.create(folder)
         if given.compile:
             compile_tests(folder, labs[0].id)
     except KeyboardInterrupt:

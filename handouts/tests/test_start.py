@@ -43,9 +43,9 @@ def clone(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     path = original.with_name("my labs")
     with shortcuts():
         assert start.main([f"--folder={original}"]) == 0
-    git(original, "init")
-    git(original, "add", "-A")
-    git(original, "commit", "-m", "Start")
+    assert git(original, "status", "--porcelain", "--ignored", ":!.python") == (
+        "!! build/\n"
+    )
     git(original, "clone", ".", path)
     shutil.rmtree(original)
     make(path, "help")
