@@ -21,10 +21,11 @@ LABS = build.self_study_labs()
 HEADERS = headers.find(ROOT, LABS)
 FUNCTIONS = {name for header in HEADERS.values() for name in header.functions}
 # The reference solution calls these functions only to handle invalid input and failed
-# allocations, or in optional parts.
+# allocations, in optional parts, or for flow control in anti-entropy.
 NOT_NEEDED = """ring_config_is_valid ring_member_index ring_list_across_places
     vclock_truncate siblings_open siblings_close siblings_swap dvv_open dvv_close
-    dvv_swap cart_reserve merkle_is_key merkle_is_node""".split()
+    dvv_swap cart_reserve merkle_is_key merkle_is_node sync_next_range
+    sync_keys_add sync_keys_remove sync_keys_clear""".split()
 each_lab = pytest.mark.parametrize("lab", LABS, ids=lambda lab: lab.id)
 
 

@@ -40,12 +40,6 @@ int sync_find_or_add_range(struct sync_ranges *ranges, struct slice name,
 struct merkle *sync_tree_of(const struct sync_ranges *ranges,
                             struct slice name);
 
-/* Returns the first range after `after` that `owner` owns, or NULL if there is
- * none. If `after` is NULL, the search starts at the first range. */
-const struct sync_range *sync_next_range(const struct sync_ranges *ranges,
-                                         node_id owner,
-                                         const struct sync_range *after);
-
 /* ---- Range names ---- */
 
 /* Sets *name to the name of the range that contains `key`, whether or not it is
@@ -63,6 +57,9 @@ node_id sync_owner_at(struct slice name, size_t index);
 /* Returns true if `node` is one of the owners in `name`. */
 bool sync_has_owner(struct slice name, node_id node);
 
+/* Returns true if two slices hold the same bytes. */
+bool sync_equal(struct slice a, struct slice b);
+
 /* ---- Paths ---- */
 
 /* Encodes a subtree's path for a "tree?" or "tree" message. `buffer` receives
@@ -72,7 +69,16 @@ struct slice sync_write_path(const struct merkle_node *node, uint8_t *buffer);
 /* Decodes a path into *node. Returns false if the path is invalid. */
 bool sync_read_path(struct slice path, struct merkle_node *node);
 
-/* ---- Lists of keys ---- */
+/* ---- Flow control ----
+ *
+ * The handout's design does not need these helpers. Use them if you want to
+ * limit the requests in flight, by comparing one subtree at a time. */
+
+/* Returns the first range after `after` that `owner` owns, or NULL if there is
+ * none. If `after` is NULL, the search starts at the first range. */
+const struct sync_range *sync_next_range(const struct sync_ranges *ranges,
+                                         node_id owner,
+                                         const struct sync_range *after);
 
 enum { SYNC_KEYS_MAX = 2 * MERKLE_LEAF_MAX }; /* as in a merkle_difference */
 
@@ -90,8 +96,5 @@ void sync_keys_remove(struct sync_keys *keys, size_t index);
 
 /* Frees all keys, which leaves the list empty. */
 void sync_keys_clear(struct sync_keys *keys);
-
-/* Returns true if two slices hold the same bytes. */
-bool sync_equal(struct slice a, struct slice b);
 
 #endif

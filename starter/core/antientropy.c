@@ -12,7 +12,7 @@
 
 struct antientropy {
     struct antientropy_config config;
-    // Add fields for one tree per range and for the comparison in progress.
+    // Add fields for one tree per range and for a round counter.
 };
 
 int antientropy_open(struct antientropy **antientropy,

@@ -25,6 +25,7 @@ from labs.course.mutant_edits import compile_library_file
 from tests.verdicts.event_count import count_events
 
 SOLUTIONS = ROOT / "tests" / "solutions"
+PROVIDED = ROOT / "solution" / "provided"  # the core track's helpers
 KIT = ROOT / "build" / "kit"
 JUDGES = ROOT / "build" / "judge"
 HOSTS = ROOT / "build" / "hosts" / "solution"  # built by `make ready`
@@ -163,11 +164,13 @@ def run_build_script(
     files: Iterable[Path],
     out: Path,
     kit: Path = KIT,
+    provided: Path | None = None,
 ) -> tuple[int, str]:
     """Runs build-host.sh and returns its exit status and output."""
     process = subprocess.run(
         ["sh", kit / "build-host.sh", kit, out, lab.id, *files],
         cwd=ROOT,
+        env=os.environ | ({"PROVIDED": str(provided)} if provided else {}),
         capture_output=True,
         text=True,
         errors="replace",
@@ -210,7 +213,7 @@ def build(lab: Lab, folder: Path, out: Path) -> tuple[int, str]:
         linked = f"{path.stem}.o"
         shutil.copy2(reference / linked, out / linked)
     library = [compile_library_file(KIT, path, out) for path in folder.glob("lib/*.c")]
-    return run_build_script(lab, sources(lab, folder) + library, out)
+    return run_build_script(lab, sources(lab, folder) + library, out, provided=PROVIDED)
 
 
 def link_explorer(lab: Lab, out: Path) -> Path:

@@ -11,10 +11,12 @@ from tests.kit.real_store import NODE
 from tests.kit.runtime import test_safe_disks, test_standalone
 from tests.kit.runtime.faulty_cluster import FaultyCluster
 from tests.kit.runtime.random_history import run_history
+from tests.kit.runtime.refill import refill
 from tests.support import ROOT, make, wait_until
 
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
-KEYS = [f"k{i}" for i in range(10_000 if os.environ.get("THOROUGH") == "1" else 700)]
+THOROUGH = os.environ.get("THOROUGH") == "1"
+KEYS = [f"k{i}" for i in range(10_000 if THOROUGH else 700)]
 cluster = test_standalone.cluster  # a fixture
 pytestmark = pytest.mark.xdist_group("classmates")
 
@@ -41,6 +43,10 @@ def nodes(tmp_path_factory):
         "deep": (
             "antientropy.c",
             (ALTERNATIVES / "lab4-deep/antientropy.c").read_text(),
+        ),
+        "stateless": (
+            "antientropy.c",
+            (ALTERNATIVES / "lab4-stateless/antientropy.c").read_text(),
         ),
         "idle": ("antientropy.c", sync.replace(idle, "if (true)")),
         "wrong-ring": ("ring.c", ring.replace(start, late)),
@@ -93,6 +99,14 @@ def test_no_key_is_lost_when_each_disk_is_replaced(cluster, nodes, authors, fall
         wait_until(lambda: is_safe(cluster, name))
         assert held(cluster, name) == len(KEYS)
         assert cluster.client(name).info()["fallback_repair"] == fallback
+
+
+@pytest.mark.parametrize("author", ["stateless", "reference"])
+def test_a_cluster_keeps_serving_while_it_refills_a_node(tmp_path, nodes, author):
+    """The handout's anti-entropy has no flow control, so it could starve clients.
+    Run pytest with -s to see the measurements."""
+    count, sync_ms = (20_000, 1000) if THOROUGH else (500, 200)
+    print(author, refill(tmp_path, nodes[author], count, f"sync-ms {sync_ms}"))
 
 
 def test_the_fallback_does_not_hide_a_bug_in_identical_nodes(cluster, nodes):

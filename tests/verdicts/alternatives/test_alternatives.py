@@ -29,9 +29,11 @@ FOLDERS = sorted(path for path in ALTERNATIVES.glob("lab*-*") if path.is_dir())
 EDITS = sorted(ALTERNATIVES.glob("lab*-*.toml"))
 WITH_NODES = ("lab2", "lab3")
 # To save time, `make test-all` runs only the first alternative of each lab and skips
-# lab 4's hidden suite. It also runs lab4-opaque, which alone sends "sync" messages.
+# lab 4's hidden suite. It also runs lab4-opaque, which alone sends "sync" messages,
+# and lab4-stateless, which is the design that the handout teaches.
+ALWAYS = [ALTERNATIVES / "lab4-opaque", ALTERNATIVES / "lab4-stateless"]
 FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values()
-CHOSEN = FOLDERS if THOROUGH else [*FIRST, ALTERNATIVES / "lab4-opaque"]
+CHOSEN = FOLDERS if THOROUGH else [*FIRST, *ALWAYS]
 CASES = [
     pytest.param(lab_of(folder.name), folder, suite, id=f"{folder.name}-{suite}")
     for folder in CHOSEN
