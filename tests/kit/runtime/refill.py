@@ -81,4 +81,5 @@ def refill(folder: Path, command: Sequence[Path], count: int, *settings: str) ->
         shutil.rmtree(folder / "data" / NAMES[-1])
         Node(stack, file, NAMES[-1], "--disk=2", command=command)
         assert all(each.info().get("fallback_repair") != "on" for each in clients)
-        return _serve_until_restored(clients, keys)
+        result = _serve_until_restored(clients, keys)
+    return result
