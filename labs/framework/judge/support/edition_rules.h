@@ -15,6 +15,8 @@ enum class EditionRule : uint64_t {
     CarryForward = 7,
     // In lab 1, only the tests about a boundary use inputs on that boundary.
     IsolatedBoundaries = 7,
+    // In lab 2, the basic tests of a put do not require a durable counter.
+    PutsBeforeRecovery = 7,
 };
 
 inline bool HasRule(EditionRule rule)

@@ -1,0 +1,247 @@
+// register_steps_public_test.cc: short tests of the get, the put and retries.
+// They pass before the write-back and crash recovery have been implemented.
+#include "consistency/node_record.h"
+#include "lab2-quorum/register_fixture.h"
+
+#include <set>
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part B ----
+
+// Too short for a retry, which the first steps do not have.
+constexpr uint64_t kBeforeRetryMs = 40;
+
+// A node's version and value.
+struct Copy {
+    version stamp = {};
+    std::string value = {};
+};
+
+// Pairs of a lower and a higher version, starting with the simplest.
+constexpr std::pair<version, version> kOrderedVersions[] = {
+    {{1, 1}, {2, 1}},
+    {{1, 1}, {1, 2}},
+    {{1, 3}, {2, 1}},
+    {{1, 1}, {1, UINT32_MAX}},
+    {{1, 1}, {(1ull << 63) + 9, 1}}};
+
+std::string VersionText(version stamp)
+{
+    return Shown({stamp.counter, stamp.writer});
+}
+
+// Runs an operation while only R replicas are reachable, which requires W <= R.
+// The replica with index `holder` has the copy `special`, and the others have
+// `common`. Returns the last "store" that the node sent.
+OwnedMessage RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
+                             bool is_put, size_t holder, const Copy &special,
+                             const Copy &common)
+{
+    const std::vector<node_id> replicas = IdsOf(ReplicasOf(setup, "x"));
+    const std::set<node_id> reachable(replicas.begin(),
+                                      replicas.begin() + setup.r);
+    ScriptedOperation op(node, is_put);
+    OwnedMessage stored;
+
+    op.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
+        const Copy &copy = to == replicas[holder] ? special : common;
+
+        if (request.kind == MESSAGE_STORE)
+            stored = request;
+        if (reachable.count(to) > 0)
+            op.Deliver(to, ReplyTo(request, copy.stamp, copy.value));
+    });
+    op.ExpectResult(t, DYN_OK,
+                    "an operation succeeds if " + std::to_string(setup.r) +
+                        " replicas reply, with R = " + std::to_string(setup.r) +
+                        " and W = " + std::to_string(setup.w));
+    return stored;
+}
+
+// Checks that an operation does not succeed while only `needed` - 1 replicas
+// reply to its requests of one kind. Those replies are duplicated, and a node
+// that is not a replica sends one too.
+void ExpectWaitsFor(Trial &t, const Setup &setup, message_kind kind,
+                    uint32_t needed, bool at_replica)
+{
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const node_id stranger = IdOf(OthersThan(setup, replicas)[1]);
+    const NodeSetup config =
+        at_replica ? NodeOf(setup, IdOf(replicas[0])) : NonReplicaOf(setup);
+    SingleNode node(t, config);
+    ScriptedOperation op(&node, /*is_put=*/kind != MESSAGE_READ);
+    std::set<node_id> voters;
+    std::optional<OwnedMessage> vote;
+
+    if (at_replica)
+        voters.insert(config.self);
+    op.Run(kBeforeRetryMs, [&](node_id to, const OwnedMessage &request) {
+        if (to == config.self)
+            return; // SingleNode has already delivered it
+        if (request.kind != kind)
+            return op.Deliver(to, ReplyTo(request));
+        vote = ReplyTo(request);
+        if (voters.size() + 1 < needed)
+            voters.insert(to);
+        for (int copy = 0; copy < 2 && voters.count(to) && !op.result; copy++)
+            op.Deliver(to, *vote);
+    });
+    if (vote && !op.result)
+        op.Deliver(stranger, *vote);
+    t.Guards(op.result == DYN_OK ? Harm::Unsafe : Harm::None);
+    t.Expect(
+        !op.result,
+        std::string("the node waits until ") +
+            (kind == MESSAGE_STORE ? "W = " : "R = ") + std::to_string(needed) +
+            " distinct replicas have replied to " + Quoted(message_label(kind)),
+        "it returned " + CodeName(op.result.value_or(DYN_OK)) +
+            " when at most " + std::to_string(needed - 1) + " had replied");
+    t.Expect(vote.has_value(),
+             "the node sends " + Quoted(message_label(kind)) +
+                 " to the key's replicas",
+             "it sent none to another node");
+    node.Close();
+}
+
+// Runs that check for several quorum sizes, all with R + W = N + 1.
+void ExpectWaitsForQuorum(Trial &t, message_kind kind)
+{
+    for (const bool at_replica : {false, true})
+        for (const uint32_t needed : {2, 3}) {
+            const uint32_t r = kind == MESSAGE_STORE ? 4 - needed : needed;
+
+            ExpectWaitsFor(t, RegisterOf(/*nodes=*/5, /*n=*/3, r, /*w=*/4 - r),
+                           kind, needed, at_replica);
+        }
+}
+
+// Catches a get that waits for W replies or for a majority, or that counts
+// messages instead of replicas.
+GRADED_TEST(Register, GetWaitsForReadQuorum,
+            "A get returns only after R distinct replicas have replied.")
+{
+    ExpectWaitsForQuorum(t, MESSAGE_READ);
+}
+
+// Checks the result of a get that finds `newest` on one replica and `older` on
+// the others.
+void ExpectGetReturns(Trial &t, const Setup &setup, size_t holder,
+                      const Copy &newest, const Copy &older)
+{
+    SingleNode node(t, NonReplicaOf(setup));
+    const bool is_written = newest.stamp.counter > 0;
+
+    RunOnReadQuorum(t, &node, setup, /*is_put=*/false, holder, newest, older);
+    const size_t count = node.RepliedCount();
+    t.Guards(is_written ? Harm::Unsafe : Harm::None);
+    t.Expect(count == (is_written ? 1 : 0) &&
+                 node.RepliedValue() == newest.value,
+             is_written ? "the get returns " + Quoted(newest.value) +
+                              ", whose version " + VersionText(newest.stamp) +
+                              " is higher than " + VersionText(older.stamp)
+                        : "the get returns no values, because the key was "
+                          "never written",
+             "it returned " + (count == 1 ? Quoted(node.RepliedValue())
+                                          : std::to_string(count) + " values"));
+    t.Guards(Harm::None);
+    node.Close();
+}
+
+// Catches a get that returns the first or the last reply, keeps a pointer into
+// a message, or confuses an empty value with a missing one.
+GRADED_TEST(Register, GetReturnsNewestReply,
+            "A get returns the value with the highest version among its R "
+            "replies, or no values if the key was never written.")
+{
+    for (const uint32_t r : {2, 3}) {
+        const Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, r, /*w=*/4 - r);
+
+        for (const auto &[low, high] : kOrderedVersions)
+            for (size_t holder = 0; holder < r; holder++)
+                ExpectGetReturns(t, setup, holder, {high, "new"}, {low, "old"});
+        ExpectGetReturns(t, setup, /*holder=*/0, {}, {});
+        ExpectGetReturns(t, setup, /*holder=*/0, {{1, 1}, ""}, {});
+    }
+}
+
+// Catches a put that waits for R acknowledgements, or that counts a late reply
+// from its first phase as an acknowledgement.
+GRADED_TEST(Register, PutWaitsForBothQuorums,
+            "A put succeeds only after R distinct replicas have reported their "
+            "versions, and W have stored the value.")
+{
+    ExpectWaitsForQuorum(t, MESSAGE_STORE);
+    ExpectWaitsForQuorum(t, MESSAGE_ASK_VERSION);
+}
+
+// Catches a put that overlooks one of its replies, or waits for all N replicas.
+GRADED_TEST(Register, PutSupersedesEveryReply,
+            "A put's version is higher than those in all of its R replies.")
+{
+    for (const uint32_t r : {2, 3})
+        for (size_t holder = 0; holder < r; holder++) {
+            const Setup setup =
+                RegisterOf(/*nodes=*/4, /*n=*/3, r, /*w=*/4 - r);
+            const version high = {9, IdOf(ReplicasOf(setup, "x")[0])};
+            SingleNode node(t, NonReplicaOf(setup));
+            const version chosen =
+                RunOnReadQuorum(t, &node, setup,
+                                /*is_put=*/true, holder, {high, "old"}, {})
+                    .version;
+
+            t.Guards(Harm::LostWrite);
+            t.Expect(std::tie(chosen.counter, chosen.writer) >
+                         std::tie(high.counter, high.writer),
+                     "the put's version is higher than " + VersionText(high) +
+                         ", which one replica reported",
+                     "the put succeeded with version " + VersionText(chosen));
+            t.Guards(Harm::None);
+            node.Close();
+        }
+}
+
+// Loses all requests of one kind for a few retry intervals, while the first
+// replica stays down.
+void ExpectRetries(Trial &t, message_kind lost)
+{
+    const Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    const node_id down = IdOf(ReplicasOf(setup, "x")[0]);
+    const uint64_t outage_ms = 2 * setup.retry_ms + kSlackMs;
+    SingleNode node(t, NonReplicaOf(setup));
+    ScriptedOperation op(&node, /*is_put=*/lost != MESSAGE_READ);
+    std::set<std::string> versions;
+
+    op.Run(BudgetMs(setup, outage_ms), [&](node_id to,
+                                           const OwnedMessage &request) {
+        if (request.kind == MESSAGE_STORE)
+            versions.insert(VersionText(request.version));
+        if (to != down && (request.kind != lost || op.age_ms >= outage_ms))
+            op.Deliver(to, ReplyTo(request));
+    });
+    op.ExpectResult(t, DYN_OK,
+                    "the node resends " + Quoted(message_label(lost)) +
+                        " until enough replicas have replied");
+    t.Guards(Harm::Unsafe);
+    t.Expect(versions.size() <= 1, "a retry repeats the put's version",
+             "the put used " + std::to_string(versions.size()) + " versions");
+    t.Guards(Harm::None);
+    node.Close();
+}
+
+// Catches a node that retries only once, only in the first phase or only one
+// replica, or that starts the put over.
+GRADED_TEST(Register, RetriesEachPhase,
+            "A node resends the current phase's request until a quorum has "
+            "replied.")
+{
+    for (const message_kind lost :
+         {MESSAGE_READ, MESSAGE_ASK_VERSION, MESSAGE_STORE})
+        ExpectRetries(t, lost);
+}
+
+} // namespace
+} // namespace judge
