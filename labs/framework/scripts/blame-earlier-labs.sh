@@ -25,7 +25,7 @@ passes_without() {
     fi
     shift
     for test in $failed; do
-        "$@" --host="$host" --gtest_filter="$test" --steps="$mixed/failures" --shrink-s=0 --quiet || return
+        "$@" --host="$host" --gtest_filter="$test" --steps="$mixed/failures" --verdicts-only --quiet || return
     done
 } >/dev/null 2>&1
 

@@ -12,9 +12,9 @@ shift 2
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "${0%/*}/student-files.sh"
 
-# Nobody reads the failure reports without CHECK, so do not spend time on shrinking.
+# Nobody reads the failure reports without CHECK, so do not spend time on them.
 # The separate folder preserves the failures that the student is debugging.
-flags='--shrink-s=0 --steps=build/progress-failures'
+flags='--verdicts-only --steps=build/progress-failures'
 [ -z "$check" ] || flags=
 
 # Runs the lab's tests, and prints a dot for each test and each compiled unit.

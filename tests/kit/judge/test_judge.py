@@ -274,21 +274,14 @@ def test_an_unimplemented_helper_is_listed_instead_of_its_caller(
     assert todos(run) == {"change": 1}
 
 
-def test_an_earlier_failure_comes_first(
-    starter: Path, tmp_path: Path, results: Path
+@pytest.mark.parametrize("first", [POSITION, JOIN])
+def test_next_names_the_printed_failure_rather_than_a_stub(
+    starter: Path, tmp_path: Path, results: Path, first: str
 ) -> None:
-    both = f"{POSITION}:{JOIN}"
-    lab = in_order(tmp_path / "lab.toml", POSITION)
-    earlier = bad_ring.judge(starter, both, lab=lab, results=results)
-    assert earlier.stdout.splitlines()[-2:] == [
-        f"Next: {POSITION}, which fails",
-        "      then ring_join in ring.c; 1 test depends on it",
-    ]
-    lab = in_order(tmp_path / "lab.toml", JOIN)
-    later = bad_ring.judge(starter, both, lab=lab, results=results)
-    assert later.stdout.splitlines()[-1] == (
-        "Next: ring_join in ring.c; 1 test depends on it. Then fix the failure above."
-    )
+    lab = in_order(tmp_path / "lab.toml", first)
+    run = bad_ring.judge(starter, f"{POSITION}:{JOIN}", lab=lab, results=results)
+    assert run.stdout.splitlines()[-2] == f"Next: {POSITION}, which fails"
+    assert todos(run) == {"ring_join": 1}
 
 
 def test_a_failing_run_ends_with_the_command_to_run_next(

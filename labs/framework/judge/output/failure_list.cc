@@ -33,16 +33,27 @@ int FailureRank(const Verdict &v)
 
 } // namespace
 
-std::string FailureList::Add(const Verdict &verdict)
+void FailureList::Add(const Verdict &verdict)
 {
-    std::string first;
-
-    for (const Verdict &earlier : failures_)
-        if (first.empty() && HaveSameCause(earlier, verdict))
-            first = earlier.test;
-    causes_ += first.empty();
     failures_.push_back(verdict);
-    return first;
+}
+
+bool FailureList::Replace(const Verdict &verdict)
+{
+    for (Verdict &failure : failures_)
+        if (failure.test == verdict.test) {
+            failure = verdict;
+            return true;
+        }
+    return false;
+}
+
+std::string FailureList::FirstAlike(const Verdict &failure) const
+{
+    for (const Verdict &earlier : failures_)
+        if (HaveSameCause(earlier, failure))
+            return earlier.test == failure.test ? "" : earlier.test;
+    return "";
 }
 
 int FailureList::CountAlike(const Verdict &failure) const
@@ -54,43 +65,22 @@ int FailureList::CountAlike(const Verdict &failure) const
     return count;
 }
 
-const Verdict *FailureList::Best() const
+const Verdict *
+FailureList::Best(const std::function<bool(const Verdict &)> &is_eligible) const
 {
-    const auto key = [this](const Verdict &v) {
-        const int rank = FailureRank(v);
+    const auto key = [](const Verdict &v) {
+        const GradedTest &test = GradedAs(v.test);
 
-        // A test that fails only because of a monitor was not written to catch
-        // this bug, so prefer other tests.
-        return std::tuple(rank, rank == 0 ? -CountAlike(v) : 0, v.random_run,
-                          v.passes_without_monitors, GradedAs(v.test).place);
+        return std::tuple(v.status == Status::InfraError, test.Stage(),
+                          FailureRank(v), v.random_run, test.place);
     };
     const Verdict *best = nullptr;
 
     for (const Verdict &failure : failures_)
-        if (best == nullptr || key(failure) < key(*best))
-            best = &failure;
-    // Among the directed tests that violate the same rule, prefer the shortest
-    // run, which is easiest to follow.
-    for (const Verdict &failure : failures_)
-        if (failure.stopped_by_monitor && HaveSameCause(failure, *best) &&
-            !failure.random_run &&
-            failure.passes_without_monitors == best->passes_without_monitors &&
-            failure.events < best->events)
+        if (is_eligible(failure) &&
+            (best == nullptr || key(failure) < key(*best)))
             best = &failure;
     return best;
-}
-
-std::string FailureList::DescribeOthers() const
-{
-    const int alike = CountAlike(*Best());
-    std::string text;
-
-    if (alike > 0)
-        text = "and " + std::to_string(alike) + " more like it";
-    if (causes_ > 1)
-        text += (alike > 0 ? "; " : "") + std::to_string(causes_ - 1) +
-                (causes_ == 2 ? " other cause above" : " other causes above");
-    return text;
 }
 
 std::string Gist(const Verdict &verdict)

@@ -1,8 +1,9 @@
-// failure_list.h: groups failed tests by cause, and selects the one to show.
+// failure_list.h: groups similar failures, and selects the one to show.
 #pragma once
 
 #include "judge/output/verdict.h"
 
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -12,25 +13,31 @@ namespace judge
 class FailureList
 {
   public:
-    // Returns the first test that failed for the same reason, or "" if this
-    // failure has a new cause.
-    std::string Add(const Verdict &verdict);
+    void Add(const Verdict &verdict);
+    // Replaces the verdict of a listed test. Returns false for any other test.
+    bool Replace(const Verdict &verdict);
 
-    // Returns the most informative failure, or null if there is none: the most
-    // frequent memory error, then a crash or hang, then a directed test, then a
-    // random run. Ties are broken by the suggested order of work.
-    const Verdict *Best() const;
-
-    // Returns a note such as "and 36 more like it; 2 other causes above" about
-    // the failures besides Best(), or "" if there are none.
-    std::string DescribeOthers() const;
-
-  private:
-    // Returns the number of other failures with the same cause.
+    // Returns the first test that failed in the same way, or "" if no test did
+    // so before this one.
+    std::string FirstAlike(const Verdict &failure) const;
+    // Returns the number of other tests that failed in the same way. Tests that
+    // failed differently may still have the same cause.
     int CountAlike(const Verdict &failure) const;
 
+    // Returns the most informative of the eligible failures in the earliest
+    // step or part, or null if there is none: a memory error, then a crash or
+    // hang, then a directed test, then a random run. Ties are broken by the
+    // suggested order of work.
+    const Verdict *
+    Best(const std::function<bool(const Verdict &)> &is_eligible) const;
+
+    const std::vector<Verdict> &All() const
+    {
+        return failures_;
+    }
+
+  private:
     std::vector<Verdict> failures_;
-    size_t causes_ = 0;
 };
 
 // Returns the first field of a failure's summary as a single line.

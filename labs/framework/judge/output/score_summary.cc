@@ -29,11 +29,12 @@ void ScoreSummary::Add(const Verdict &verdict, const GradedTest &test)
     if (verdict.skipped)
         return;
     parts_[test.part].ran++;
+    parts_[test.part].stubs += verdict.unimplemented.has_value();
     parts_[test.part].passed += verdict.status == Status::Passed;
     if (verdict.status == Status::Failed && test.points > 0) {
         unsafe_ |= verdict.harm != Harm::None;
         has_minor_error_ |= verdict.stopped_by_minor_error;
-        monitor_failures_ += verdict.passes_without_monitors;
+        monitor_failures_ += verdict.stopped_by_monitor;
     }
 }
 
@@ -94,7 +95,7 @@ void ScoreSummary::PrintGradingRules() const
     std::printf(".\n");
 }
 
-void ScoreSummary::Print() const
+void ScoreSummary::Print(bool with_side_trips) const
 {
     bool is_whole_lab = true;
 
@@ -105,9 +106,14 @@ void ScoreSummary::Print() const
     std::printf("\n");
     // A whole run also lists parts without tests, such as graded puzzles, so
     // that the points add up to the lab's total.
-    for (const Part &part : TheLab().parts)
-        if (is_whole_lab || CountsOf(part).selected > 0)
+    for (const Part &part : TheLab().parts) {
+        const Counts counts = CountsOf(part);
+
+        if (part.is_side_trip && counts.stubs == counts.ran && !with_side_trips)
+            continue;
+        if (is_whole_lab || counts.selected > 0)
             PrintPart(part);
+    }
     if (!TheLab().self_study)
         PrintGradingRules();
 }

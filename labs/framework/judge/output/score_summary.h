@@ -21,12 +21,13 @@ class ScoreSummary
 
     // Prints how many tests of each part pass. In a class, also prints what the
     // part is worth, and the rules of grader/results/score.py that apply. It
-    // prints no score, which depends on tests that did not run.
-    void Print() const;
+    // prints no score, which depends on tests that did not run. Side trips in
+    // which every test reached a stub are listed only if `with_side_trips`.
+    void Print(bool with_side_trips) const;
 
   private:
     struct Counts {
-        int passed = 0, ran = 0, selected = 0;
+        int passed = 0, stubs = 0, ran = 0, selected = 0;
     };
 
     // Returns the counts of a part, which are 0 if none of its tests ran.
@@ -39,7 +40,7 @@ class ScoreSummary
     std::map<std::string, Counts> parts_;
     std::set<std::string> suites_; // "public" or "hidden"
     bool unsafe_ = false, has_minor_error_ = false;
-    int monitor_failures_ = 0; // failed tests that pass without monitors
+    int monitor_failures_ = 0; // tests that a monitor stopped
 };
 
 } // namespace judge

@@ -177,16 +177,23 @@ Place FirstStubCalledBy(const Place &function)
 }
 
 // Returns the first unfinished function in the source file of the part being
-// tested. Other files are ignored because, in self-study mode, they still
-// contain unrelated stubs for optional parts.
+// tested, or else of the closest required part before it. Other files are
+// ignored because, in self-study mode, they still contain unrelated stubs for
+// optional parts.
 const Function *UnfinishedInPartOf(const std::string &test)
 {
-    for (const Part &part : TheLab().parts) {
-        if (!TheLab().self_study || part.id != GradedAs(test).part)
+    const std::vector<Part> &parts = TheLab().parts;
+    bool reached = false;
+
+    for (auto part = parts.rbegin(); part != parts.rend(); ++part) {
+        const bool is_own = part->id == GradedAs(test).part;
+
+        reached |= is_own;
+        if (!TheLab().self_study || !reached || (part->is_side_trip && !is_own))
             continue;
         for (const Function &function : TheCode().functions)
             if (function.mentions_todo && !function.place.function.empty() &&
-                function.place.file == part.name + ".c")
+                function.place.file == part->name + ".c")
                 return &function;
     }
     return nullptr;

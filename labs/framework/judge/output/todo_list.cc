@@ -1,5 +1,6 @@
 #include "judge/output/todo_list.h"
 
+#include "judge/support/columns.h"
 #include "judge/support/options.h"
 
 #include <algorithm>
@@ -10,20 +11,18 @@ namespace judge
 // Takes the place of a function's name; see FindStarterShop.
 constexpr char kImproveStarter[] = "improve the starter";
 
-// Formats the Next: line, with a link to the test's step in the handout. The
+// Formats the Next: line, with a link to a step of the handout. The
 // detail is omitted if the link would not fit otherwise.
 static std::string NextLine(const std::string &task, const std::string &detail,
-                            const std::string &test)
+                            const std::string &step)
 {
-    constexpr size_t kMaxColumns = 100;
-    const std::string &step = GradedAs(test).step;
     const std::string start = "Next: " + task;
 
     if (step.empty())
         return start + detail + "\n";
     const std::string link =
         " (handouts/" + TheLab().id + ".html#" + step + ")";
-    const bool fits = (start + detail + link).size() <= kMaxColumns;
+    const bool fits = (start + detail + link).size() <= kColumns;
 
     return start + (fits ? detail : "") + link + "\n";
 }
@@ -60,12 +59,12 @@ std::vector<TodoList::Function> TodoList::InOrder() const
     return order;
 }
 
-std::string TodoList::List() const
+std::string TodoList::List(bool with_side_trips) const
 {
     std::string text;
 
     for (const Function &function : InOrder())
-        if (function.shown)
+        if (function.shown && (with_side_trips || !function.is_side_trip))
             text += "  todo  " + function.name +
                     (function.file.empty() ? "" : " (" + function.file + ")") +
                     ": " +
@@ -76,24 +75,23 @@ std::string TodoList::List() const
     return text;
 }
 
-std::string TodoList::Next(const Verdict *failure) const
+std::string NextForFailure(const Verdict &failure)
+{
+    if (failure.status == Status::InfraError)
+        return "Next: " + failure.test +
+               ", which could not run; see its message above\n";
+    return NextLine(failure.test, ", which fails",
+                    StepToReread(failure.test, failure.cause));
+}
+
+std::string TodoList::Next() const
 {
     const std::vector<Function> order = InOrder();
-    std::string fix;
 
-    if (failure != nullptr) {
-        fix = failure->status == Status::InfraError
-                  ? "Next: " + failure->test +
-                        ", which could not run; see its message above\n"
-                  : NextLine(failure->test, ", which fails", failure->test);
-        if (order.empty() || order[0].is_side_trip)
-            return fix + (failure->again.empty()
-                              ? ""
-                              : "      " + failure->again + "\n");
-    }
     if (order.empty())
         return "";
     const Function &first = order[0];
+    const std::string &step = GradedAs(first.test).step;
     const std::string &source = TheOptions().source;
     const std::string stub =
         first.name + (first.file.empty() ? "" : " in " + first.file);
@@ -101,15 +99,10 @@ std::string TodoList::Next(const Verdict *failure) const
         "; " + std::to_string(first.tests) +
         (first.tests == 1 ? " test depends on it" : " tests depend on it");
 
-    if (failure != nullptr && GradedAs(failure->test).place < first.place)
-        return fix + "      then " + stub + count + "\n";
-    if (failure != nullptr)
-        return NextLine(stub, count + ". Then fix the failure above.",
-                        first.test);
     if (first.name == kImproveStarter)
-        return NextLine(stub, count, first.test) + "      make shop" +
+        return NextLine(stub, count, step) + "      make shop" +
                (source == "starter" ? "" : " SRC=" + source) + "\n";
-    return NextLine(stub, count, first.test);
+    return NextLine(stub, count, step);
 }
 
 } // namespace judge

@@ -22,13 +22,11 @@ class TodoList
     // Returns one line per function, in the suggested order of work, such as "
     // todo  ring_open (ring.c): 12 tests". If only one test depends on the
     // function, the line names that test.
-    std::string List() const;
+    std::string List(bool with_side_trips) const;
 
     // Returns a line such as "Next: ring_open in ring.c; 12 tests depend on
-    // it". `failure`, which may be null, is named first if it precedes that
-    // function in the suggested order of work, or if the function is part of a
-    // side trip. A second line may follow. Returns "" if nothing remains to do.
-    std::string Next(const Verdict *failure) const;
+    // it", possibly followed by a command. Returns "" if no stub was reached.
+    std::string Next() const;
 
   private:
     struct Function {
@@ -45,5 +43,8 @@ class TodoList
 
     std::map<std::string, Function> functions_; // keyed by name and file
 };
+
+// Returns the Next: line that names a failed test and links to its step.
+std::string NextForFailure(const Verdict &failure);
 
 } // namespace judge

@@ -26,6 +26,7 @@ std::string SerializeVerdict(const Verdict &v)
                              {"minor", v.stopped_by_minor_error},
                              {"only_minor", v.passes_without_minor_errors},
                              {"shrinkable", v.shrinkable},
+                             {"deferred", v.report_deferred},
                              {"drawn_cases", v.drawn_cases},
                              {"stopped", v.stopped_by_monitor}};
 
@@ -60,6 +61,7 @@ Verdict DeserializeVerdict(const std::string &line)
     v.stopped_by_minor_error = fields.at("minor");
     v.passes_without_minor_errors = fields.at("only_minor");
     v.shrinkable = fields.at("shrinkable");
+    v.report_deferred = fields.at("deferred");
     v.seed = fields.at("seed");
     v.ms = fields.at("ms");
     v.events = fields.at("events");

@@ -60,6 +60,8 @@ struct Verdict {
     // See judge/calls/minor_errors.h. Only grading sets the second field.
     bool stopped_by_minor_error = false, passes_without_minor_errors = false;
     bool shrinkable = false; // shrinking was skipped because of --shrink-s=0
+    // The failure has only a minimal report so far; see Reporting::Deferred.
+    bool report_deferred = false;
     // Set if the test failed because it reached a stub.
     std::optional<Place> unimplemented;
     uint64_t seed = 0;
@@ -75,7 +77,7 @@ struct Verdict {
     // True if the failing run was very long, injected random faults or ran in
     // real time. Such runs are harder to debug than directed tests.
     bool random_run = false;
-    // The test did not run, because another one hung. Only `test` is valid.
+    // The test did not run, because the run stopped. Only `test` is valid.
     bool skipped = false;
 
     bool Hung() const

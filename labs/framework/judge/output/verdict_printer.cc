@@ -3,12 +3,14 @@
 #include "judge/output/compiler_warnings.h"
 #include "judge/output/failure_list.h"
 #include "judge/output/score_summary.h"
+#include "judge/output/step_progress.h"
 #include "judge/output/todo_list.h"
 #include "judge/support/columns.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
 
+#include <algorithm>
 #include <cerrno>
 #include <cinttypes>
 #include <cstdio>
@@ -34,6 +36,7 @@ bool ran_short_path = false;
 TodoList todo_list;
 int reports = 0; // failure reports so far
 FailureList failure_list;
+StepProgress step_progress;
 int skipped_tests = 0;
 bool is_brief = false, run_stopped = false;
 std::string run_folder; // empty unless run-judges.sh started this judge
@@ -137,9 +140,10 @@ void PrintVerdict(const Verdict &v, const std::string &earlier)
 bool IsNoteworthy(const Verdict &v, const std::string &earlier)
 {
     if (!v.Succeeded())
-        return earlier.empty();
-    return TheOptions().changes || !v.remark.empty() || !v.awaited.empty() ||
-           !v.measures.empty();
+        return earlier.empty() && !StopsAtFirstFailingStep();
+    // In self-study, a test can only await a side trip.
+    return TheOptions().changes || !v.remark.empty() || !v.measures.empty() ||
+           (!v.awaited.empty() && !TheLab().self_study);
 }
 
 // Returns false if standard output cannot be written.
@@ -201,17 +205,63 @@ bool WriteResult(const Verdict &v)
     return true;
 }
 
-void PrintCounts()
+// Returns whether a test failed in a step that the student has not written yet.
+bool IsPremature(const Verdict &v)
 {
-    std::printf(searches > 0 ? "\n%d found, %d not found"
-                             : "%d passed, %d failed",
-                passed, failed + infra_errors - todos);
-    if (todos > 0)
-        std::printf(", %d not written yet", todos);
+    return v.status == Status::Failed && !v.Hung() &&
+           step_progress.IsUnwritten(GradedAs(v.test));
+}
+
+// Returns the failure that the Next: line names, or null. Its report is always
+// one of those that the run prints.
+const Verdict *FailureToFix()
+{
+    return failure_list.Best([](const Verdict &v) {
+        return is_brief ? !IsPremature(v) : failure_list.FirstAlike(v).empty();
+    });
+}
+
+bool HasStoppedAtStep()
+{
+    return skipped_tests > 0 && StopsAtFirstFailingStep();
+}
+
+std::string Counts()
+{
+    const std::vector<Verdict> &failures = failure_list.All();
+    long unwritten = todos;
+
+    if (StopsAtFirstFailingStep())
+        unwritten +=
+            std::count_if(failures.begin(), failures.end(), IsPremature);
+    const std::string good = std::to_string(passed),
+                      bad = std::to_string(failed + infra_errors - unwritten);
+    std::string text = searches > 0
+                           ? "\n" + good + " found, " + bad + " not found"
+                           : good + " passed, " + bad + " failed";
+
+    if (unwritten > 0)
+        text += ", " + std::to_string(unwritten) + " not written yet";
     if (skipped_tests > 0)
-        std::printf(", %d not run because a call did not return",
-                    skipped_tests);
-    std::printf("\n");
+        text += ", " + std::to_string(skipped_tests) +
+                " not run because a call did not return";
+    return text;
+}
+
+// Returns the line that says how far the student has come.
+std::string ProgressLine()
+{
+    const std::string &source = TheOptions().source;
+    std::string text =
+        StopsAtFirstFailingStep() ? step_progress.Describe() : "";
+
+    if (!text.empty())
+        text += " ";
+    if (!HasStoppedAtStep())
+        return text + Counts() + "\n";
+    return text + "To run all tests: make test-" + TheLab().id + " 'T=*'" +
+           (source.empty() || source == "starter" ? "" : " SRC=" + source) +
+           "\n";
 }
 
 // Unwritten side trips do not fail a run, unless it has no other tests.
@@ -228,15 +278,16 @@ void PrintLastScreen(const Verdict &v)
     // reserved for the output of make, blame-earlier-labs.sh or watch.sh.
     constexpr size_t kRows = 20;
     const std::string body = v.summary.empty() ? v.message : v.summary;
-    const std::string others = failure_list.DescribeOthers();
+    const int alike = failure_list.CountAlike(v);
+    const std::string others =
+        alike == 0 ? "" : " (and " + std::to_string(alike) + " more like it)";
+    const std::string next = NextForFailure(v);
     const WarningSummary all = SummarizeWarnings(TheOptions().host);
-    std::string warnings = all.lines, next = todo_list.Next(&v), gap = "\n";
+    std::string warnings = all.lines, gap = "\n";
     const auto overflows = [&] {
         return ScreenRows(body + gap + warnings + next) > kRows;
     };
 
-    if (overflows())
-        next = FitToLine(next.substr(0, next.find('\n')));
     if (overflows() && !warnings.empty()) {
         std::fputs(warnings.c_str(), stdout);
         warnings = FitToLine(all.one_line);
@@ -246,19 +297,23 @@ void PrintLastScreen(const Verdict &v)
     std::printf("\n");
     PrintMark(v);
     const std::string heading =
-        FitToLine(v.test + (others.empty() ? "" : " (" + others + ")"),
-                  kColumns - kMarkColumns);
+        FitToLine(v.test + others, kColumns - kMarkColumns);
     std::fputs((heading + body + gap + warnings).c_str(), stdout);
-    PrintCounts();
-    std::fputs(next.c_str(), stdout);
+    std::fputs((ProgressLine() + next).c_str(), stdout);
 }
 
-void PrintSummary()
+// Prints the unwritten functions and the table of parts.
+void PrintOverview()
 {
-    const Verdict *failure = failure_list.Best();
+    // Unattempted side trips are listed only once the required parts pass.
+    const bool with_side_trips =
+        !is_brief || !ran_short_path || PassesShortPath();
 
-    std::fputs(todo_list.List().c_str(), stdout);
-    if (reports > MaxFullReports() || failed - todos > reports + searches)
+    std::fputs(todo_list.List(with_side_trips).c_str(), stdout);
+    if (HasStoppedAtStep())
+        return;
+    if (!StopsAtFirstFailingStep() &&
+        (reports > MaxFullReports() || failed - todos > reports + searches))
         std::printf("\n  To see the full report for any test, run: make "
                     "test-%s T=Suite.Test\n",
                     TheLab().id.c_str());
@@ -266,15 +321,27 @@ void PrintSummary()
         std::printf("  To run the skipped tests anyway, select them with PART= "
                     "or T=.\n");
     if (searches == 0)
-        score_summary.Print();
+        score_summary.Print(with_side_trips);
+}
+
+void PrintSummary()
+{
+    const Verdict *failure = FailureToFix();
+
+    PrintOverview();
     if (is_brief && failure != nullptr) {
         PrintLastScreen(*failure);
         return;
     }
     std::fputs(SummarizeWarnings(TheOptions().host).lines.c_str(), stdout);
-    PrintCounts();
-    if (!PassesShortPath())
-        std::fputs(todo_list.Next(failure).c_str(), stdout);
+    std::fputs(ProgressLine().c_str(), stdout);
+    if (failure != nullptr) {
+        std::fputs(NextForFailure(*failure).c_str(), stdout);
+        if (!failure->again.empty())
+            std::printf("      %s\n", failure->again.c_str());
+    } else if (!PassesShortPath()) {
+        std::fputs(todo_list.Next().c_str(), stdout);
+    }
     if (TheOptions().only_case && failed + infra_errors + searches == 0)
         std::printf("Next: omit CASE= to run the test's other cases\n");
 }
@@ -286,6 +353,7 @@ std::string CountVerdict(const Verdict &v, bool shown)
     const GradedTest &test = GradedAs(v.test);
 
     score_summary.Add(v, test);
+    step_progress.Add(v);
     if (v.skipped) {
         skipped_tests++;
         return "";
@@ -295,14 +363,15 @@ std::string CountVerdict(const Verdict &v, bool shown)
                                       : failed)++;
     searches += v.search;
     ran_short_path |= !test.is_side_trip;
-    run_stopped |= v.Hung() && StopsAtFirstHang();
+    run_stopped |= v.Hung() && IsReadByPerson();
     if (v.unimplemented) {
         todos++;
         side_trip_todos += test.is_side_trip;
         todo_list.Add(v, test, shown);
     } else if (!v.Succeeded() && v.status != Status::NotFound &&
                !TheOptions().quiet) {
-        return failure_list.Add(v);
+        failure_list.Add(v);
+        return failure_list.FirstAlike(v);
     }
     return "";
 }
@@ -326,15 +395,59 @@ void CountEarlierJudges()
     std::ifstream file(run_folder + "/verdicts");
     bool shown = false;
 
-    for (std::string line; file >> shown && std::getline(file, line);)
-        CountVerdict(DeserializeVerdict(line), shown);
+    for (std::string line; file >> shown && std::getline(file, line);) {
+        const Verdict verdict = DeserializeVerdict(line);
+
+        // A failure appears a second time once its report is complete.
+        if (!failure_list.Replace(verdict))
+            CountVerdict(verdict, shown);
+    }
 }
 
 } // namespace
 
-bool StopsAtFirstHang()
+bool IsReadByPerson()
 {
     return !TheOptions().quiet && TheOptions().results.empty();
+}
+
+bool StopsAtFirstFailingStep()
+{
+    return is_brief && on_terminal && IsReadByPerson() &&
+           !TheLab().steps.empty();
+}
+
+bool IsBlocked(const std::string &next)
+{
+    const Verdict *failure = FailureToFix();
+
+    if (!StopsAtFirstFailingStep() || failure == nullptr)
+        return false;
+    const GradedTest &test = GradedAs(failure->test);
+    // The step's remaining tests may still reveal that it is unwritten.
+    const bool is_undecided = step_progress.FollowsStub(test) &&
+                              GradedAs(next).Stage() == test.Stage();
+
+    return !test.is_side_trip && !is_undecided;
+}
+
+bool PrintsReportOf(const Verdict &v)
+{
+    return !is_brief && !v.unimplemented && failure_list.FirstAlike(v).empty();
+}
+
+void CompleteLastReport(void (*complete)(Verdict *))
+{
+    const Verdict *failure = FailureToFix();
+
+    if (failure == nullptr || !failure->report_deferred)
+        return;
+    Verdict completed = *failure;
+
+    complete(&completed);
+    failure_list.Replace(completed);
+    if (!run_folder.empty() && !SaveForNextJudge(completed, /*shown=*/true))
+        Infra("cannot save the report of " + completed.test);
 }
 
 bool IsRunStopped()

@@ -3,8 +3,8 @@
 //
 // scripts/run-judges.sh controls the output with two environment variables:
 //
-// - If JUDGE_BRIEF is not empty, each cause of failure gets one line, and the
-//   run ends with the summary of one failure. Otherwise every test gets a line.
+// - If JUDGE_BRIEF is not empty, similar failures share one line, and the run
+//   ends with the summary of one failure. Otherwise every test gets a line.
 // - JUDGE_RUN names a folder that is shared by the judges of one run. Each
 //   judge adds to the file `verdicts`, and writes the closing text for all
 //   verdicts so far to `summary` instead of printing it. The file `stopped`
@@ -25,9 +25,19 @@ void OpenReport();
 // true. Returns false if the output or the results cannot be written.
 [[nodiscard]] bool Record(const Verdict &verdict, bool shown);
 
-// Returns whether this run ends at its first hang. Runs whose results are read
-// by a program, such as the grader, need a verdict for every test.
-bool StopsAtFirstHang();
+// Returns whether Record would print this verdict's report.
+bool PrintsReportOf(const Verdict &verdict);
+// If the run will end with a failure whose report was deferred, passes that
+// verdict to `complete`.
+void CompleteLastReport(void (*complete)(Verdict *));
+
+// Returns false if a program, such as the grader, needs a verdict and a report
+// for every test. Any other run ends at its first hang.
+bool IsReadByPerson();
+// Returns true for a brief run on a terminal, if the lab lists its steps.
+bool StopsAtFirstFailingStep();
+// Returns whether a recorded failure ends the run before the test `next`.
+bool IsBlocked(const std::string &next);
 // Returns whether a hang has ended the run, possibly in an earlier judge.
 bool IsRunStopped();
 

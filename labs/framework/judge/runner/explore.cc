@@ -224,7 +224,7 @@ std::optional<ExplorerFailure> ReadFound(const std::string &line)
 
 std::optional<ExplorerFailure>
 RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
-            const std::function<bool(uint64_t)> &hangs)
+            bool shrinks, const std::function<bool(uint64_t)> &hangs)
 {
     const Options &options = TheOptions();
     std::vector<std::string> arguments = {options.direct,
@@ -247,6 +247,8 @@ RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
 
     if (options.direct.empty() || pipe2(ends, O_CLOEXEC) != 0)
         return std::nullopt;
+    if (!shrinks)
+        arguments.push_back("--verdicts-only");
     for (std::string &word : arguments)
         argv.push_back(word.data());
     argv.push_back(nullptr);
@@ -336,7 +338,7 @@ void ExploreInProcess(TrialBody body, Cases *cases)
         const auto deadline = std::chrono::steady_clock::now() +
                               std::chrono::seconds(kShrinkSeconds);
         const std::vector<uint64_t> best = Shrink(
-            taken, kShrinkAttempts, &steps,
+            taken, TheOptions().verdicts_only ? 0 : kShrinkAttempts, &steps,
             [&](std::vector<uint64_t> &candidate) {
                 if (std::chrono::steady_clock::now() > deadline)
                     return false;

@@ -33,7 +33,7 @@ struct ExplorerFailure {
 // infinite loop to time out twice.
 std::optional<ExplorerFailure>
 RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
-            const std::function<bool(uint64_t)> &hangs);
+            bool shrinks, const std::function<bool(uint64_t)> &hangs);
 
 // Runs `cases` in the explorer process, and reports to the judge on descriptor
 // 3.

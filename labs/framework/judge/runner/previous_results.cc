@@ -49,6 +49,16 @@ std::map<std::string, LastResult> &LastResults()
     return results;
 }
 
+void SaveLastResults()
+{
+    // Write errors are ignored, because losing this file only makes the next
+    // run less convenient.
+    std::ofstream file(LastRunPath());
+    for (const auto &[test, last] : LastResults())
+        file << test << " " << kResultNames[static_cast<int>(last.result)]
+             << " " << last.ms << "\n";
+}
+
 } // namespace
 
 bool LastRun::Failed(const std::string &test)
@@ -75,13 +85,16 @@ bool LastRun::Update(const Verdict &verdict)
                    : verdict.unimplemented          ? Result::Todo
                                                     : Result::Failed;
     entry.ms = verdict.ms;
-    // Write errors are ignored, because losing this file only makes the next
-    // run less convenient.
-    std::ofstream file(LastRunPath());
-    for (const auto &[test, last] : LastResults())
-        file << test << " " << kResultNames[static_cast<int>(last.result)]
-             << " " << last.ms << "\n";
+    SaveLastResults();
     return entry.result != before;
+}
+
+void LastRun::ForgetFailure(const std::string &test)
+{
+    if (!Failed(test))
+        return;
+    LastResults().erase(test);
+    SaveLastResults();
 }
 
 } // namespace judge

@@ -22,6 +22,10 @@ class LastRun
     // Saves a verdict. Returns true if the result differs from the previous
     // one.
     static bool Update(const Verdict &verdict);
+
+    // Discards the saved failure of a test that did not run, so that scripts do
+    // not mistake it for a failure of this run.
+    static void ForgetFailure(const std::string &test);
 };
 
 } // namespace judge

@@ -62,8 +62,9 @@ int failures_shrunk = 0; // number of failures shrunk so far
 class Runner
 {
   public:
-    Runner(const TrialInfo &info, TrialBody body)
-        : info_(info), body_(body),
+    Runner(const TrialInfo &info, TrialBody body,
+           Reporting reporting = Reporting::Full)
+        : info_(info), body_(body), reporting_(reporting),
           name_(std::string(info.suite) + "." + info.name)
     {
         UseSeed(info.race ? RaceSeed() : TheOptions().seed);
@@ -118,7 +119,8 @@ class Runner
             }
             if (info_.explored > 0 && verdict.status == Status::Passed)
                 CheckDeterminism(only.value_or(0), &verdict);
-            if (!only && verdict.stopped_by_monitor && !info_.search_anchor)
+            if (!only && verdict.stopped_by_monitor && !info_.search_anchor &&
+                !TheOptions().results.empty())
                 verdict.passes_without_monitors = PassesWithoutMonitors();
         } catch (const InfraError &error) {
             verdict.SetInfraError(
@@ -142,7 +144,7 @@ class Runner
         }
         if (info_.search_anchor != nullptr)
             FinishSearch(&verdict);
-        if (verdict.status == Status::Passed)
+        if (verdict.status == Status::Passed || verdict.report_deferred)
             FailureFiles(name_).RemoveAll();
         return Timed(std::move(verdict), start);
     }
@@ -451,9 +453,11 @@ class Runner
             hung = outcome.violation && IsEndless(outcome.violation->kind);
             return hung;
         };
+        const bool shrinks =
+            reporting_ == Reporting::Full && !TheOptions().verdicts_only;
         const auto found =
             RunExplorer(name_, only.value_or(0),
-                        only ? 1 : uint64_t(info_.explored), hangs);
+                        only ? 1 : uint64_t(info_.explored), shrinks, hangs);
 
         if (!found)
             return false;
@@ -592,6 +596,9 @@ class Runner
             shown.violation->is_summary || shown.events > kLongRunEvents;
         const bool is_endless = IsEndless(kind);
         if (!is_endless && !info_.real && !shown.violation->is_summary) {
+            verdict->report_deferred = reporting_ == Reporting::Deferred;
+            if (verdict->report_deferred)
+                return;
             verdict->shrinkable = info_.cases > 0 && TheOptions().shrink_s == 0;
             shown = ShrinkAndConfirm(number, std::move(shown), &shrink_steps);
         }
@@ -678,7 +685,7 @@ class Runner
             const Outcome outcome =
                 Attempt(Choices(candidate.choices), HostChoice::Reuse);
 
-            hung = StopsAtFirstHang() && outcome.violation &&
+            hung = IsReadByPerson() && outcome.violation &&
                    IsEndless(outcome.violation->kind);
             candidate = {outcome.taken, outcome.step_starts};
             return outcome.violation && outcome.violation->kind == kind &&
@@ -717,6 +724,7 @@ class Runner
 
     const TrialInfo info_;
     const TrialBody body_;
+    const Reporting reporting_;
     const std::string name_;
     uint64_t seed_ = 0; // of the cases that are running
     std::optional<FailureReport> report_;
@@ -730,16 +738,17 @@ class Runner
 
 } // namespace
 
-Verdict RunGradedTest(const TrialInfo &info, TrialBody body)
+Verdict RunGradedTest(const TrialInfo &info, TrialBody body,
+                      Reporting reporting)
 {
     ignore_minor_errors = false;
-    Verdict strict = Runner(info, body).Run();
+    Verdict strict = Runner(info, body, reporting).Run();
     if (!TheOptions().classify_minor_errors ||
         strict.status != Status::Failed || !strict.stopped_by_minor_error)
         return strict;
     // Repeat all cases, so that a minor error cannot hide a wrong result.
     ignore_minor_errors = true;
-    Verdict lenient = Runner(info, body).Run();
+    Verdict lenient = Runner(info, body, reporting).Run();
     lenient.ms += strict.ms;
     strict.ms = lenient.ms;
     strict.passes_without_minor_errors = lenient.Succeeded();

@@ -7,7 +7,15 @@
 namespace judge
 {
 
-Verdict RunGradedTest(const TrialInfo &info, TrialBody body);
+enum class Reporting {
+    Full,
+    // Failures are neither shrunk nor replayed. To show one, run its test again.
+    // Failures that are never shrunk, such as hangs, still get a full report.
+    Deferred,
+};
+
+Verdict RunGradedTest(const TrialInfo &info, TrialBody body,
+                      Reporting reporting = Reporting::Full);
 
 // Runs the test's cases in this process, which must be an explorer (explore.h).
 void RunAsExplorer(const TrialInfo &info, TrialBody body);
@@ -16,7 +24,7 @@ void RunAsExplorer(const TrialInfo &info, TrialBody body);
 // kills all child processes and exits with status 3.
 void RecordOrExit(const Verdict &verdict, bool shown = true);
 
-// Records that a test did not run, because another test hung.
+// Records that a test did not run, because the run has stopped.
 void RecordSkipped(const TrialInfo &info);
 
 } // namespace judge

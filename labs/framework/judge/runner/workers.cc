@@ -80,7 +80,7 @@ using Taken = std::atomic<bool>;
 
 // Sorts the tests into the suggested order of work from lab.toml. The student
 // is probably working on the first test that failed last time, so that test
-// moves ahead of the slow tests that passed.
+// moves ahead of the slow tests that passed, unless the run goes step by step.
 void SortPlan()
 {
     std::stable_sort(
@@ -92,14 +92,15 @@ void SortPlan()
     };
     const auto current = std::find_if(plan.begin(), plan.end(), failed);
 
-    if (current != plan.end())
+    if (current != plan.end() && !StopsAtFirstFailingStep())
         std::stable_partition(plan.begin(), current + 1, [&](const Planned &p) {
             return !p.IsSlow() || failed(p);
         });
 }
 
 // Returns the order in which a worker tries to claim tests. One worker sets
-// `longest_first`, so that the longest test does not start last.
+// `longest_first`, so that the longest test does not start last. If the run
+// goes step by step, this reorders only the tests within each step.
 std::vector<size_t> Order(bool longest_first)
 {
     std::vector<size_t> order(plan.size());
@@ -109,7 +110,31 @@ std::vector<size_t> Order(bool longest_first)
         std::stable_sort(order.begin(), order.end(), [](size_t a, size_t b) {
             return plan[a].IsSlow() && plan[a].LastMs() > plan[b].LastMs();
         });
+    if (StopsAtFirstFailingStep())
+        std::stable_sort(order.begin(), order.end(), [](size_t a, size_t b) {
+            return GradedAs(plan[a].Name()).Stage() <
+                   GradedAs(plan[b].Name()).Stage();
+        });
     return order;
+}
+
+// Runs a failed test again in this process, and fills in its deferred report.
+// If the failure does not recur, the minimal report remains.
+void CompleteReport(Verdict *verdict)
+{
+    for (const Planned &test : plan) {
+        if (!verdict->report_deferred || test.Name() != verdict->test)
+            continue;
+        const Verdict again = RunGradedTest(test.info, test.body);
+
+        StopAllProcesses(); // a restarted worker must not inherit any hosts
+        verdict->report_deferred = false;
+        if (again.status == Status::Failed) {
+            verdict->message = again.message;
+            verdict->summary = again.summary;
+            verdict->again = again.again;
+        }
+    }
 }
 
 // For each test, sends a line with its index, and later a line with its
@@ -117,15 +142,21 @@ std::vector<size_t> Order(bool longest_first)
 [[noreturn]] void RunWorker(Taken *taken, const std::vector<size_t> &order,
                             int verdicts)
 {
+    // One mistake can fail dozens of tests, but few reports are printed.
+    const Reporting reporting = IsReadByPerson() && plan.size() > 1
+                                    ? Reporting::Deferred
+                                    : Reporting::Full;
+
     PinToOneCore();
     for (const size_t at : order) {
         if (taken[at].exchange(true))
             continue;
         SendToMainProcess(verdicts, std::to_string(at) + "\n");
-        const Verdict verdict = RunGradedTest(plan[at].info, plan[at].body);
+        const Verdict verdict =
+            RunGradedTest(plan[at].info, plan[at].body, reporting);
 
         SendToMainProcess(verdicts, SerializeVerdict(verdict));
-        if (verdict.Hung() && StopsAtFirstHang())
+        if (verdict.Hung() && IsReadByPerson())
             break;
     }
     StopAllProcesses();
@@ -160,28 +191,28 @@ class Printer
     void Take(size_t at, const Verdict &verdict)
     {
         waiting_.emplace(at, verdict);
-        stopped_ |= verdict.Hung() && StopsAtFirstHang();
-        while (waiting_.count(printed_) > 0)
+        hung_ |= verdict.Hung() && IsReadByPerson();
+        while (!blocked_ && waiting_.count(printed_) > 0)
             PrintFirst();
         ShowProgress(printed_ + waiting_.size(), plan.size());
     }
 
-    // Returns whether a hang has ended the run. The hung test's verdict may not
-    // have been printed yet.
+    // Returns whether a hang or a failing step has ended the run. The hung
+    // test's verdict may not have been printed yet.
     bool Stopped() const
     {
-        return stopped_;
+        return hung_ || blocked_;
     }
 
-    // Prints the verdicts that are still queued behind unfinished tests. If a
-    // hang ended the run, the unfinished tests are recorded as skipped.
+    // Prints the verdicts that are still queued behind unfinished tests. If the
+    // run has stopped, the remaining tests are recorded as skipped.
     void Finish()
     {
         while (printed_ < plan.size())
-            if (waiting_.count(printed_) > 0)
+            if (!blocked_ && waiting_.count(printed_) > 0)
                 PrintFirst();
-            else if (stopped_)
-                RecordSkipped(plan[printed_++].info);
+            else if (Stopped())
+                SkipFirst();
             else
                 printed_++; // a worker died, which fails the run
     }
@@ -189,16 +220,25 @@ class Printer
   private:
     void PrintFirst()
     {
-        const Verdict &verdict = waiting_.begin()->second;
+        Verdict &verdict = waiting_.begin()->second;
         const bool is_new = LastRun::Update(verdict);
         const bool fails = !verdict.Succeeded() && !verdict.unimplemented;
 
+        if (PrintsReportOf(verdict))
+            CompleteReport(&verdict);
         RecordOrExit(verdict, is_new || fails || !TheOptions().changes);
         waiting_.erase(waiting_.begin());
         printed_++;
+        blocked_ = printed_ < plan.size() && IsBlocked(plan[printed_].Name());
     }
 
-    bool stopped_ = IsRunStopped();
+    void SkipFirst()
+    {
+        LastRun::ForgetFailure(plan[printed_].Name());
+        RecordSkipped(plan[printed_++].info);
+    }
+
+    bool hung_ = IsRunStopped(), blocked_ = false;
     size_t printed_ = 0;
     std::map<size_t, Verdict> waiting_; // keyed by position in the plan
 };
@@ -304,6 +344,8 @@ int RunInWorkers(size_t count)
         ReapWorker(&worker, &printer);
     }
     printer.Finish();
+    PinToOneCore();
+    CompleteLastReport(CompleteReport);
     return worst;
 }
 

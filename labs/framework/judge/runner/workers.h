@@ -5,8 +5,11 @@
 // prints the verdicts in the suggested order of work, so that the most basic
 // failure comes first.
 //
-// If a hang ends the run (StopsAtFirstHang), all workers are killed, because
-// the other tests could take just as long. The grader does not use workers.
+// Workers do not shrink failures. The main process runs a test again if its
+// report is to be printed.
+//
+// If a hang or a failing step ends the run, all workers are killed. The grader
+// does not use workers.
 #pragma once
 
 #include "judge/api/graded_test.h"

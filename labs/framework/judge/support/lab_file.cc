@@ -80,6 +80,23 @@ void MarkSideTrips(const toml::array &names, LabFile *lab)
         }
 }
 
+// Reads the [[step]] tables, and gives each test its step's number.
+void ReadSteps(const toml::array &tables, const std::string &path, LabFile *lab)
+{
+    for (const toml::node &node : tables) {
+        const toml::table &table = *node.as_table();
+        HandoutStep step = {RequiredString(table, "anchor", path), {}};
+
+        if (const toml::array *rules = table["rules"].as_array())
+            for (const toml::node &rule : *rules)
+                step.rules.push_back(rule.value_or(""));
+        lab->steps.push_back(step);
+        for (auto &[name, test] : lab->tests)
+            if (test.step == step.anchor)
+                test.step_number = lab->steps.size();
+    }
+}
+
 // Rounds the parts' points exactly as labs/course/points.py does.
 void RoundPoints(LabFile *lab)
 {
@@ -168,7 +185,7 @@ LabFile LoadLab(const std::string &path)
     limit("hang_s", &lab.limits.hang_s);
     limit("heap_mb", &lab.limits.heap_mb);
     limit("output_kb", &lab.limits.output_kb);
-    for (const char *key : {"part", "test"})
+    for (const char *key : {"part", "test", "step"})
         if (root.contains(key) && !root[key].is_array_of_tables())
             throw std::runtime_error(path + ": '" + key +
                                      "' must be an array of tables; use [[" +
@@ -229,6 +246,8 @@ LabFile LoadLab(const std::string &path)
     for (size_t i = 0; i < part_points.size(); i++)
         DividePoints(part_points[i], tests_by_part[i]);
     RoundPoints(&lab);
+    if (const toml::array *tables = root["step"].as_array())
+        ReadSteps(*tables, path, &lab);
     if (const toml::array *names = root["side_trips"].as_array())
         MarkSideTrips(*names, &lab);
     return lab;
@@ -251,6 +270,22 @@ const GradedTest &GradedAs(const std::string &test)
     const auto found = the_lab.tests.find(test);
 
     return found == the_lab.tests.end() ? none : found->second;
+}
+
+std::string StepToReread(const std::string &test, const std::string &rule)
+{
+    const GradedTest &failed = GradedAs(test);
+
+    // In another part, a different file is likely to be at fault.
+    for (const auto &[name, other] : the_lab.tests) {
+        if (other.part != failed.part || other.step_number == 0)
+            continue;
+        const auto &rules = the_lab.steps[other.step_number - 1].rules;
+
+        if (std::count(rules.begin(), rules.end(), rule) > 0)
+            return other.step;
+    }
+    return failed.step;
 }
 
 std::vector<std::string> NamesOfTest(const std::string &test)

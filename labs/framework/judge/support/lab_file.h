@@ -30,8 +30,22 @@ struct GradedTest {
     // test. Sorting by this pair gives the suggested order of work.
     std::pair<size_t, size_t> place;
     bool is_side_trip = false;
-    // The handout anchor for this test's step. Set only in packaged labs.
+    // The anchor and number of this test's step in the handout, or "" and 0.
+    // Only packaged labs list their steps.
     std::string step = {};
+    size_t step_number = 0;
+
+    // Returns a sort key that is shared by the tests of one step, or of one
+    // part that has no steps.
+    std::pair<size_t, size_t> Stage() const
+    {
+        return {place.first, step_number};
+    }
+};
+
+struct HandoutStep {
+    std::string anchor;
+    std::vector<std::string> rules; // the monitors' rules that it teaches
 };
 
 struct LabFile {
@@ -39,6 +53,7 @@ struct LabFile {
     HostLimits limits;
     std::vector<Part> parts;
     std::map<std::string, GradedTest> tests; // keyed by "Suite.Name"
+    std::vector<HandoutStep> steps;
     // Maps the former names of tests to their replacements; see history.toml.
     std::map<std::string, std::string> renamed;
     // True if a course has selected only some of the lab's tests.
@@ -63,6 +78,10 @@ const LabFile &TheLab();
 // Returns the test's entry in TheLab(). A test that is not listed is worth no
 // points and sorts last.
 const GradedTest &GradedAs(const std::string &test);
+
+// Returns the anchor of the step that teaches a monitor's `rule`. If no step in
+// the test's part lists it, returns the test's own step, which may be "".
+std::string StepToReread(const std::string &test, const std::string &rule);
 
 // Returns a test's name followed by its former names, ending with the oldest.
 std::vector<std::string> NamesOfTest(const std::string &test);

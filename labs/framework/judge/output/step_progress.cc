@@ -1,0 +1,77 @@
+#include "judge/output/step_progress.h"
+
+#include <algorithm>
+
+namespace judge
+{
+
+// Formats ascending numbers, as in "1 to 4, 6 and 7".
+static std::string FormatRanges(const std::vector<size_t> &numbers)
+{
+    std::string text;
+
+    for (size_t first = 0, last; first < numbers.size(); first = last + 1) {
+        last = first;
+        while (last + 1 < numbers.size() &&
+               numbers[last + 1] == numbers[last] + 1)
+            last++;
+        if (last == first + 1) // a range has at least three numbers
+            last = first;
+        if (first > 0)
+            text += last + 1 == numbers.size() ? " and " : ", ";
+        text += std::to_string(numbers[first]);
+        if (last > first)
+            text += " to " + std::to_string(numbers[last]);
+    }
+    return text;
+}
+
+void StepProgress::Add(const Verdict &verdict)
+{
+    const GradedTest &test = GradedAs(verdict.test);
+
+    if (test.step_number == 0)
+        return;
+    bool &passes = passes_.emplace(test.step_number, true).first->second;
+
+    passes &= !verdict.skipped && verdict.Succeeded();
+    if (verdict.unimplemented)
+        stub_tests_.push_back(test);
+}
+
+bool StepProgress::FollowsStub(const GradedTest &test) const
+{
+    return std::any_of(
+        stub_tests_.begin(), stub_tests_.end(), [&](const GradedTest &other) {
+            return other.part == test.part && other.place < test.place;
+        });
+}
+
+bool StepProgress::IsUnwritten(const GradedTest &test) const
+{
+    return FollowsStub(test) &&
+           std::any_of(stub_tests_.begin(), stub_tests_.end(),
+                       [&](const GradedTest &other) {
+                           return other.step_number == test.step_number;
+                       });
+}
+
+std::string StepProgress::Describe() const
+{
+    const std::string total = std::to_string(TheLab().steps.size());
+    std::vector<size_t> passed;
+
+    if (passes_.empty())
+        return "";
+    for (const auto &[number, passes] : passes_)
+        if (passes)
+            passed.push_back(number);
+    if (passed.empty())
+        return "Step " + std::to_string(passes_.begin()->first) + " of " +
+               total + " does not pass yet.";
+    if (passed.size() == 1)
+        return "Step " + FormatRanges(passed) + " of " + total + " passes.";
+    return "Steps " + FormatRanges(passed) + " of " + total + " pass.";
+}
+
+} // namespace judge
