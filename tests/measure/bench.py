@@ -1,8 +1,7 @@
 """Measures the latency of the edit-test cycle and of grading.
 
-Reports the time from saving a file to the test results, the time from saving a bug to
-the first failure report, the time that the explorer needs to find that bug, and the
-time to grade a submission.
+Reports the time from saving a file to the verdict, for correct code and for a bug, the
+time that the explorer needs to find that bug, and the time to grade a submission.
 
     python3 -m tests.measure.bench [--lab lab1] [--runs 11] [--submissions 50]
 
@@ -15,7 +14,6 @@ import argparse
 import json
 import os
 import shutil
-import signal
 import statistics
 import subprocess
 import sys
@@ -24,9 +22,11 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
+from handouts.tools import package
 from labs.course.lab import all_labs, lab_of
 from labs.course.merged_source import whole
 from tests.support import PYTHON, ROOT
+from tests.terminal import run_at_terminal
 from tests.verdicts.mutants import mutant as mutants
 
 WORK = ROOT / "build/bench"
@@ -50,10 +50,13 @@ def source_of(lab: str, name: str, edits: dict[str, str]) -> Path:
 
 
 def public_suite_command(lab: str, source: Path) -> list[str]:
-    """Returns the command that builds `source` and runs the public suite on it."""
-    return ["make", "-s", f"test-{lab}", f"SRC={source.relative_to(ROOT)}"] + [
-        "suites=public"
-    ]
+    """Returns the command that builds `source` and runs the public suite on it. It uses
+    a package's lab.toml, because only that one lists the handout's steps."""
+    (source / "lab.toml").write_bytes(package.public_lab_toml(lab_of(lab)))
+    (source / "history.toml").write_bytes(package.public_history_toml(lab_of(lab)))
+    folder = source.relative_to(ROOT)
+    settings = ["suites=public", f"more_judge_flags=--lab={folder}/lab.toml"]
+    return ["make", "-s", f"test-{lab}", f"SRC={folder}", *settings]
 
 
 def save_edit(lab: str, source: Path, run: int) -> None:
@@ -63,53 +66,22 @@ def save_edit(lab: str, source: Path, run: int) -> None:
     path.write_text(f"{text}\n/* saved {run} */\n")
 
 
-def save_to_verdict(lab: str, runs: int) -> list[float]:
-    """Returns, for each run, the seconds from saving a file to the end of the public
-    suite."""
-    source = source_of(lab, f"{lab}-save", {})
+def save_to_verdict(
+    lab: str, source: Path, runs: int, *, passes: bool, terminal: bool = True
+) -> list[float]:
+    """Returns, for each run, the seconds from saving a file until make exits."""
+    command = public_suite_command(lab, source)
+    if not terminal:
+        command = ["bash", "-o", "pipefail", "-c", '"$@" 2>&1 | cat', "bash", *command]
     times = []
     for run in range(runs + 1):
         save_edit(lab, source, run)
         start = time.monotonic()
-        result = subprocess.run(
-            public_suite_command(lab, source),
-            cwd=ROOT,
-            capture_output=True,
-            text=True,
-            check=False,
-        )
+        status, output = run_at_terminal(*command, cwd=ROOT)
         times.append(time.monotonic() - start)
-        if result.returncode != 0:  # unexpected, so show the output
-            sys.exit(
-                f"{result.stdout[-4000:]}{result.stderr[-4000:]}{lab}: run {run} failed"
-            )
+        if not (status == 0 if passes else "  FAIL  " in output):
+            sys.exit(f"{output[-4000:]}{lab}: run {run} had an unexpected result")
     return times[1:]  # the first run may include building a judge
-
-
-def save_to_failure(lab: str, source: Path, runs: int) -> list[float]:
-    """Returns, for each run, the seconds from saving a buggy file to the first line
-    that reports a failure."""
-    times = []
-    for run in range(runs + 1):
-        save_edit(lab, source, run)
-        start = time.monotonic()
-        with subprocess.Popen(
-            public_suite_command(lab, source),
-            cwd=ROOT,
-            stdout=subprocess.PIPE,
-            stderr=subprocess.DEVNULL,  # hides the message that make prints when killed
-            text=True,
-            start_new_session=True,
-        ) as judge:
-            assert judge.stdout is not None
-            for line in judge.stdout:
-                if line.startswith("  FAIL"):
-                    times.append(time.monotonic() - start)
-                    break
-            # Kill the whole process group, because leftover processes would slow down
-            # the next run.
-            os.killpg(judge.pid, signal.SIGKILL)
-    return times[1:]
 
 
 def time_to_find(lab: str, source: Path, test: str, runs: int) -> list[float]:
@@ -175,14 +147,18 @@ def main() -> int:
     parser.add_argument("--submissions", type=int, help="lab1: 50, others: 5")
     options = parser.parse_args()
     lab = options.lab
-    times = save_to_verdict(lab, options.runs)
-    print(f"save to results, public suite: {summarize(times)}", flush=True)
+    source = source_of(lab, f"{lab}-save", {})
+    times = save_to_verdict(lab, source, options.runs, passes=True)
+    print(f"save to verdict, correct code: {summarize(times)}", flush=True)
     proof = lab_of(lab).proof
     if proof.mistake:
         mistake = mutants.load(proof.mistake)
         source = source_of(lab, f"{lab}-mistake", mutants.edited(mistake))
-        times = save_to_failure(lab, source, options.runs)
-        print(f"save to first failure report: {summarize(times)}", flush=True)
+        for terminal, where in (True, "at a terminal"), (False, "in a script"):
+            times = save_to_verdict(
+                lab, source, options.runs, passes=False, terminal=terminal
+            )
+            print(f"save to verdict, one bug, {where}: {summarize(times)}", flush=True)
         for test in proof.explored:
             times = time_to_find(lab, source, test, options.runs)
             print(f"explorer finds the bug with {test}: {summarize(times)}", flush=True)
