@@ -5,11 +5,10 @@ from __future__ import annotations
 import argparse
 import sys
 import tempfile
-from itertools import groupby
 from pathlib import Path
 
 from handouts import build
-from handouts.tools import directives, reading, steps
+from handouts.tools import checkpoints, directives, reading, steps
 from labs.course import starter, syllabus
 from labs.course.errors import UserError
 from labs.course.lab import Lab, all_labs, lab_of
@@ -75,11 +74,14 @@ def reading_table(labs: list[Lab], with_pages: bool) -> str:
 def step_sizes(lab: Lab) -> list[tuple[steps.Step, int, int]]:
     """Returns (step, number of words to read, number of lines to write) tuples."""
     sizes = []
-    for _, group in groupby(directives.steps_of(lab), lambda step: step.part):
-        of_part = list(group)
-        for step, lines in zip(of_part, steps.lines(lab, of_part)):
-            words = reading.words_in_markdown(directives.for_counting(lab, step.text))
-            sizes.append((step, words, lines))
+    found = checkpoints.of_steps(lab, directives.steps_of(lab))
+    finished = {each.file: starter.code_lines(each.after) for each in found}
+    for each in found:
+        words = reading.words_in_markdown(directives.for_counting(lab, each.step.text))
+        # Lines that a later step removes again are not counted.
+        kept = starter.code_lines(each.after) & finished[each.file]
+        lines = sum((kept - starter.code_lines(each.before)).values())
+        sizes.append((each.step, words, lines))
     return sizes
 
 

@@ -1,6 +1,6 @@
 """Tests the handouts' steps, quoted contracts and side trips.
 
-tests/verdicts/mutants/test_handout_steps.py runs each step's tests.
+tests/kit/journeys/test_checkpoints.py runs each step's tests.
 """
 
 from __future__ import annotations
@@ -12,7 +12,7 @@ from fnmatch import fnmatchcase
 import pytest
 
 from handouts import build, effort
-from handouts.tools import directives, headers, quotes, side_trips, steps
+from handouts.tools import checkpoints, directives, headers, quotes, side_trips, steps
 from handouts.tools.errors import HandoutError
 from labs.course import course_file, short_path, starter
 from labs.course.lab import ROOT, Lab, all_labs, lab_of
@@ -51,14 +51,25 @@ def test_every_step_has_a_folded_hint(lab: Lab) -> None:
 
 
 @each_lab
-def test_a_check_runs_no_test_of_a_later_step(lab: Lab) -> None:
-    """T= also matches the tests of other parts, and the former names of tests."""
-    later = set(lab.by_name)
+def test_a_step_names_only_existing_tests_and_rules(lab: Lab) -> None:
+    sources = ROOT.glob("labs/framework/simulator/monitors/*.cc")
+    monitors = re.sub(r'"\s+"|\\', "", "".join(path.read_text() for path in sources))
     for step in directives.steps_of(lab):
-        later -= set(step.tests)
-        for pattern in re.findall(r"<!-- check: (.*) -->", step.text)[0].split():
-            names = (n for n in (*lab.by_name, *lab.renamed) if fnmatchcase(n, pattern))
-            assert not later & set(map(lab.current_name, names)), pattern
+        for pattern in set(step.patterns) - {step.part.id}:
+            assert any(fnmatchcase(name, pattern) for name in step.tests), pattern
+        assert [rule for rule in step.rules if f'"{rule}"' not in monitors] == []
+
+
+@each_lab
+def test_only_self_learners_get_the_code_of_each_step(lab: Lab) -> None:
+    sections = re.split(r"(?m)^## Step \d+", directives.expand(lab))[1:]
+    in_class = directives.expand(replace(lab, self_study=False))
+    found = checkpoints.of_steps(lab, directives.steps_of(lab))
+    for section, each in zip(sections, found, strict=True):
+        shown = re.findall(r"(?s)step's code</summary>.*?```c\n(.*?)```", section)[0]
+        before, after = map(starter.code_lines, (each.before, each.after))
+        assert set(after - before) <= set(starter.code_lines(shown)) <= set(after)
+        assert not [line for line in after - before if line[40:] and line in in_class]
 
 
 @each_lab

@@ -5,10 +5,9 @@ A directive is an HTML comment that is replaced by text generated from another s
     <!-- contract: ring.h#Placement -->  a sentence with a link to a header or a section
     <!-- quote: env.h env_send -->       contracts from a header; see quotes.py
     <!-- write: ring.h ring_join -->     the same, for functions that students write
-    <!-- check: Ring.* Table.* -->       the tests that pass after a step
+    <!-- check: Ring.* Table.* -->       a command; the tests that belong to this step
     <!-- check: A -->                    the same for the last step of part A
-    <!-- code: serve -->                 nothing; the reference's private functions that
-                                         `make effort` counts towards this step
+    <!-- rule: a node never ... -->      nothing; a monitor's rule that the step teaches
     <!-- side-trip -->                   nothing; self-learners may skip this section
     <!-- points -->                      the table of parts and points
     <!-- points: A -->                   the points for part A, as a whole number
@@ -78,14 +77,22 @@ from functools import cache
 from pathlib import Path
 from string import ascii_uppercase
 
-from handouts.tools import headers, quotes, reading, side_trips, steps, tour
+from handouts.tools import (
+    checkpoints,
+    headers,
+    quotes,
+    reading,
+    side_trips,
+    steps,
+    tour,
+)
 from handouts.tools.errors import HandoutError
 from labs.course import puzzles, questions, short_path
 from labs.course.lab import Lab, all_labs, load_lab
 from labs.course.starter import effort, has_provided_code, to_write
 
 ROOT = Path(__file__).resolve().parents[2]
-DIRECTIVE = re.compile(r"<!--\s*([a-z][a-z-]*)(?::\s*(.*?))?\s*-->")
+DIRECTIVE = re.compile(r"<!--\s*([a-z][a-z-]*)(?::\s*(.*?))?\s*-->", re.DOTALL)
 PAPER = "https://www.allthingsdistributed.com/files/amazon-dynamo-sosp2007.pdf"
 
 
@@ -345,7 +352,8 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
     "quote": quotes.quote,
     "write": quotes.write,
     "check": steps.check,
-    "code": lambda lab, functions: "",
+    "code": lambda lab, functions: "",  # instructors' handouts may still have it
+    "rule": lambda lab, rule: "",
     "points": points,
     "worth": worth,
     "source": source,
@@ -498,7 +506,10 @@ def steps_of(lab: Lab) -> list[steps.Step]:
 
 def expand(lab: Lab) -> str:
     """Returns the handout's expanded Markdown."""
-    return replace_directives(lab, text_of(lab), steps.numbered(source_of(lab)))
+    text = source_of(lab)
+    if lab.self_study and lab.id in short_path.PATH:
+        text = checkpoints.with_folds(lab, text)
+    return replace_directives(lab, text_of(lab), steps.numbered(text))
 
 
 def expand_guide(lab: Lab) -> str:

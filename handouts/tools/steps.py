@@ -1,4 +1,4 @@
-"""Finds the steps in a handout, along with their tests and reference code.
+"""Finds the steps in a handout, along with their tests.
 
 A step is a section of a part, with a heading of the form `## Step: Title {#anchor}`.
 """
@@ -7,21 +7,16 @@ from __future__ import annotations
 
 import itertools
 import re
-from collections.abc import Sequence
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 
 from handouts.tools import headers, quotes
 from handouts.tools.errors import HandoutError
-from labs.course import starter
 from labs.course.lab import Lab, Part
 
 # Matches a top-level section, and captures its anchor.
 SECTION = re.compile(r"(?ms)^# [^\n]*\{#([\w-]+)\}$.*?(?=^# [^\n]*\{#[\w-]+\}$|\Z)")
 STEP = re.compile(r"(?ms)^## Step: ([^\n]*) \{#([\w-]+)\}$.*?(?=^## |\Z)")
-DEFINITION = re.compile(
-    r"(?ms)^(?:(?:struct|enum) (\w+) \{$|\w[^\n(;]*?(\w+)\([^;{]*^\{).*?^\};?"
-)
 
 
 @dataclass(frozen=True)
@@ -32,9 +27,18 @@ class Step:
     text: str  # Markdown, with its directives not yet expanded
     tests: tuple[str, ...]  # excludes the tests from earlier steps
 
+    @property
+    def patterns(self) -> list[str]:
+        return " ".join(_arguments(self.text, "check")).split()
+
+    @property
+    def rules(self) -> tuple[str, ...]:
+        """The monitors' rules that this step teaches."""
+        return tuple(" ".join(rule.split()) for rule in _arguments(self.text, "rule"))
+
 
 def _arguments(text: str, directive: str) -> list[str]:
-    return re.findall(rf"<!-- {directive}: (.*?) -->", text)
+    return re.findall(rf"(?s)<!-- {directive}: (.*?) -->", text)
 
 
 def _matching(lab: Lab, part: Part, pattern: str) -> list[str]:
@@ -64,14 +68,19 @@ def numbered(markdown: str) -> str:
 
 
 def check(lab: Lab, argument: str) -> str:
-    """Ends a step with the command that runs its tests."""
-    if any(part.id == argument for part in lab.parts):
-        tests, option = "All tests of this part", f"PART={lab.part_name(argument)}"
+    """Ends a step with the command that runs its tests. The patterns are not shown,
+    because they may name hidden tests."""
+    patterns = argument.split()
+    parts = [p for p in lab.parts if any(_matching(lab, p, each) for each in patterns)]
+    if not parts:
+        raise HandoutError(f"no test matches <!-- check: {argument} -->")
+    if parts[0].id in patterns:
+        outcome = "All tests of this part should now pass"
     else:
-        tests, option = "These tests", f"'T={':'.join(argument.split())}'"
+        outcome = "This command should now list this step among those that pass"
     return (
-        f"::: check\n**Check.** {tests} should now pass:\n\n"
-        f"```sh\nmake test-{lab.id} {option}\n```\n:::"
+        f"::: check\n**Check.** {outcome}:\n\n"
+        f"```sh\nmake test-{lab.id} PART={parts[0].name}\n```\n:::"
     )
 
 
@@ -83,31 +92,3 @@ def functions(lab: Lab, step: Step) -> list[str]:
         for passage in quotes.selected(*quotes.parse(lab, argument))
         for name in headers.declared_functions(passage.code)
     ]
-
-
-def _definitions(code: str) -> dict[str, str]:
-    found = DEFINITION.finditer(headers.COMMENT.sub("", code))
-    return {each[1] or each[2]: each[0] for each in found}
-
-
-def lines(lab: Lab, steps: Sequence[Step]) -> list[int]:
-    """Returns the number of lines that the reference solution adds to the starter code
-    in each step of one part. A helper counts towards the first step that uses it."""
-    part = steps[0].part.id
-    files = [name for name in lab.files if part in starter.to_write(lab, name)]
-    left = _definitions("".join(starter.to_write(lab, name)[part] for name in files))
-    given = starter.code_lines("".join(starter.starter_of(lab, name) for name in files))
-    own_code = []
-    for step in steps:
-        private = " ".join(_arguments(step.text, "code")).split()
-        for name in sorted(set(private) - left.keys()):
-            raise HandoutError(f"#{step.anchor}: the reference has no function {name}")
-        own_code.append([left.pop(name, "") for name in functions(lab, step) + private])
-    counts = []
-    for code in own_code:
-        for text in code:  # the list grows as helpers are found
-            code += (left.pop(n) for n in re.findall(r"\w+", text) if n in left)
-        written = starter.code_lines("\n".join(code))
-        counts.append(sum((written - given).values()))
-        given -= written
-    return counts

@@ -1,7 +1,7 @@
 """Builds the solution of a student who has finished only some steps of a handout.
 
-In the parts that self-learners must complete, each step has its own handout section.
-The optional parts list their steps in a table instead.
+This covers the steps that have no checkpoint (solution/checkpoints/): those of the full
+track, and those that the optional parts list in a table.
 """
 
 from __future__ import annotations
@@ -17,64 +17,14 @@ from labs.course.lab import ROOT, Lab
 from tests.verdicts.workbench import reference_text
 
 TABLE = re.compile(r"\| tests that should then pass \|\n\|.*\n((?:\|.*\n)+)")
-RETRY = "pending_set_retry(op, env, node->config.retry_ms);"
-DEADLINE = "pending_set_deadline(op, env, node->config.give_up_ms);"
-COPY_RANGE = """struct slice key = {0}, set, name;
-while (message->tree.size > 0 &&
-       coordinator_next(antientropy->config.store, env, key, &key, &set) == DYN_OK)
-    if (sync_range_name(&antientropy->ranges, key, &name) == DYN_OK &&
-        sync_equal(name, message->range))
-        env_send(env, from, &(struct message){.kind = MESSAGE_MERGE,
-            .operation = message->operation, .key = key, .versions = set});
-if (false)"""
-# Maps a step's anchor, or the start of its row, to the edits that remove its feature
-# from the reference solution. The functions that a step names are replaced by stubs.
+# Maps the start of a row to the edits that remove its feature from the reference
+# solution. The functions that a row names are replaced by stubs.
 REMOVALS: dict[tuple[str, str], dict[str, str]] = {
     ("ring.c", "the walk for strategy 2"): {
         "if (ring->config.strategy == RING_TOKENS_PARTITIONS)": "if (false)"
     },
-    ("register.c", "#replica"): {"serve(env, from, message);": ";"},
-    ("register.c", "#get"): {"begin_phase(op, QUERYING, node->config.r)": "DYN_ETODO"},
-    ("register.c", "#put"): {
-        "slice_assign(&op->value, request->value)": "op->kind == REQUEST_PUT ? "
-        "DYN_ETODO : DYN_OK"
-    },
-    ("register.c", "#retries"): {RETRY: "", DEADLINE: ""},
-    ("register.c", "#by-hand"): {"needed > 0 &&": "false &&"},
-    ("register.c", "#recovery"): {
-        "counter_save(env, COUNTER, counter)": "DYN_OK",
-        "node->state->counter = counter;": "",
-    },
     ("masking.c", "`node_open`"): {"return register_open(": "return DYN_ETODO; ("},
-    ("coordinator.c", "#replica"): {"serve_read(node, env, from, message);": ";"},
-    ("coordinator.c", "#get"): {"begin_get(node, env, op);": "DYN_ETODO;"},
-    ("coordinator.c", "#put"): {
-        "begin_put(node, env, op, request->context, request->value)": "DYN_ETODO"
-    },
-    ("coordinator.c", "#retries"): {RETRY: "", DEADLINE: ""},
-    ("coordinator.c", "#repair"): {
-        "    repair(node, env, op);": "pending_close(op, env);"
-    },
-    ("coordinator.c", "#forwarding"): {
-        "begin_seeking(node, env, op, request)": "DYN_ETODO",
-        "on_forward(node, env, from, message);": ";",
-    },
     ("load.c", "the measurements"): {"- answered->due_us": "- answered->sent_us"},
-    ("handoff.c", "#actors"): {"if (counter == 0)": "if (true)"},
-    ("antientropy.c", "#exchange"): {"if (message->tree.size > 0)": COPY_RANGE},
-    ("antientropy.c", "#convergence"): {
-        "any_after = true;": "",
-        "current->retries++;": "return;",
-        "current->active = current->range != NULL;": "current->active = current->range "
-        "&& current->range == sync_next_range(&antientropy->ranges, current->peer, 0);",
-    },
-    ("shop.c", "#failover"): {"ATTEMPTS_MAX = 8": "ATTEMPTS_MAX = 1"},
-    ("shop.c", "#sales-day"): {
-        "HEDGE_COST = 5": "HEDGE_COST = 0",
-        "shop->in_flight[node] < shop->in_flight[best]": "false",
-        "settings->retry_ms = 50;": "",
-        "settings->give_up_ms = SHOP_DEADLINE_MS;": "",
-    },
 }
 
 
@@ -84,11 +34,14 @@ class Row:
     tests: tuple[str, ...]
 
 
-def path(lab: Lab, track: str) -> list[Row]:
-    """Returns the required steps, followed by one task for all optional parts."""
-    course = replace(syllabus.chosen(lab, syllabus.Syllabus(track)), self_study=True)
+def full_track_path(lab: Lab) -> list[Row]:
+    """Returns the steps of the parts in which each step adds public functions, followed
+    by one task for all optional parts."""
+    course = replace(syllabus.chosen(lab, syllabus.Syllabus("full")), self_study=True)
+    found = directives.steps_of(course)
+    protocols = {step.part for step in found if not steps.functions(course, step)}
     rows = []
-    for step in directives.steps_of(course):
+    for step in (step for step in found if step.part not in protocols):
         names = (f"`{name}`" for name in steps.functions(course, step))
         rows.append(Row(" ".join([f"#{step.anchor}", *names]), step.tests))
     code = "".join(

@@ -10,8 +10,9 @@ import pytest
 
 from labs.course.lab import ROOT, lab_of
 from tests.verdicts import workbench
-from tests.verdicts.mutants.partial_solution import RETRY, prototypes, with_stub
+from tests.verdicts.mutants.partial_solution import prototypes, with_stub
 
+RETRY = "pending_set_retry(op, env, node->config.retry_ms);"
 SAVE = "counter_save(env, COUNTER, counter)"
 LOAD = "counter_load(env, COUNTER, &node->state->counter)"
 CRASHES = "Register.IsLinearizableWhileNodesCrash"

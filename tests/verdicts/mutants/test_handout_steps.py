@@ -1,6 +1,5 @@
-"""Checks that each handout step's tests pass before the later steps are implemented. A
-required step must also have a test that fails until the step is implemented. Otherwise
-the `Next:` line would skip that step."""
+"""Checks that the tests of a step pass before the later steps are implemented, for the
+steps that have no checkpoint. kit/journeys/test_checkpoints.py covers the others."""
 
 from __future__ import annotations
 
@@ -11,10 +10,9 @@ import pytest
 from labs.course.lab import TRACKS, lab_of
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import LABS, NO_ASSERTIONS
-from tests.verdicts.mutants.partial_solution import path, tables, without
+from tests.verdicts.mutants.partial_solution import full_track_path, tables, without
 
 Step = tuple[str, tuple[str, ...]]  # a lab, and the tasks that are not done yet
-PATHS = {lab: path(lab_of(lab), "core") for lab in LABS}
 
 
 def all_steps() -> dict[Step, set[str]]:
@@ -22,7 +20,7 @@ def all_steps() -> dict[Step, set[str]]:
     steps: dict[Step, set[str]] = {}
     for lab in LABS:
         others = [each for track in TRACKS for each in tables(lab_of(lab), track)]
-        for table in (PATHS[lab], path(lab_of(lab), "full"), *others):
+        for table in (full_track_path(lab_of(lab)), *others):
             for done, row in enumerate(table[:-1], 1):
                 left = tuple(later.task for later in table[done:])
                 steps.setdefault((lab, left), set()).update(row.tests)
@@ -30,31 +28,17 @@ def all_steps() -> dict[Step, set[str]]:
 
 
 STEPS = all_steps()
-# The register and coordinator tests run under monitors, so a new monitor rule can
-# easily make them fail on a partial solution. The quick run therefore covers these
-# steps.
-MONITORED = (
-    "#get",
-    "#put",
-    "#retries",
-    "#by-hand",
-    "#recovery",
-    "#repair",
-    "#forwarding",
-)
-QUICK = [step for step in STEPS if step[1][0] in MONITORED]
 
 
 def test_every_step_has_a_partial_solution() -> None:
     assert {lab for lab, _ in STEPS} == set(LABS)
-    assert {lab for lab, _ in QUICK} == {"lab2", "lab3"}
     for lab, tasks in STEPS:
         assert without(lab_of(lab), tasks)
 
 
 @pytest.mark.parametrize(
     "step",
-    [step for step in STEPS if workbench.THOROUGH or step in QUICK],
+    list(STEPS)[: None if workbench.THOROUGH else 1],
     ids=lambda step: f"{step[0]} before {step[1][0][:30]}",
 )
 def test_a_step_passes_without_the_later_ones(step: Step, tmp_path: Path) -> None:
@@ -67,9 +51,3 @@ def test_a_step_passes_without_the_later_ones(step: Step, tmp_path: Path) -> Non
     assert set(results) == STEPS[step]
     failed = [result for result in results.values() if result.verdict != "passed"]
     assert not failed, "\n".join(f"{each.test}\n{each.message}" for each in failed)
-    for row in PATHS[lab.id]:
-        if row.task == step[1][0] and row.tests:
-            early = (
-                workbench.judge(lab, tmp_path, [t], shrink_s=0)[t] for t in row.tests
-            )
-            assert any(each.verdict != "passed" for each in early), row.task

@@ -1,0 +1,119 @@
+"""Derives each step's checkpoint: the code of a student who has read up to that step.
+
+solution/checkpoints/README.md describes the edits that this module applies.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from itertools import groupby
+from typing import Any
+
+from handouts.tools import c_source, steps
+from handouts.tools.errors import HandoutError
+from handouts.tools.steps import Step
+from labs.course import starter
+from labs.course.lab import Lab, read_toml
+from labs.course.mutant_edits import apply_edit
+
+FOLDER = "solution/checkpoints"
+FOLD = """
+<details><summary>Still stuck? Show this step's code</summary>
+
+This code for `{file}` builds on the code shown for the earlier steps.{removed}
+
+```c
+{code}```
+
+</details>
+
+"""
+
+
+@dataclass(frozen=True)
+class Checkpoint:
+    step: Step
+    file: str  # the only file that the step changes
+    before: str
+    after: str
+
+
+def _undo(
+    text: str, stubs: str, table: Mapping[str, Any], written: list[str], origin: str
+) -> str:
+    """Applies one table of edits, and restores the stubs of the `written` functions."""
+    given = {block.name: block for block in c_source.split(stubs)}
+    for name in sorted(set(table.get("stubs", [])) - given.keys()):
+        raise HandoutError(f"{origin}: the starter does not define {name}")
+    restored = {*written, *table.get("stubs", [])} & given.keys()
+    blocks = [given[b.name] if b.name in restored else b for b in c_source.split(text)]
+    text = c_source.join(c_source.without_unused(blocks, set(given)))
+    for number, edit in enumerate(table.get("edit", []), 1):
+        text = apply_edit(f"{origin}, edit {number}", edit, text, "the checkpoint")
+        text = c_source.join(c_source.without_unused(c_source.split(text), set(given)))
+    return text
+
+
+def _of_part(lab: Lab, of_part: Sequence[Step]) -> list[Checkpoint]:
+    part = of_part[0].part.id
+    (file,) = (name for name in lab.files if part in starter.to_write(lab, name))
+    path = lab.root / FOLDER / f"{file}.toml"
+    tables = read_toml(path) if path.exists() else {}
+    stubs = starter.starter_of(lab, file)
+    finished = tables.get("finished", {})
+    if "source" in finished:
+        text = (lab.root / finished["source"]).read_text("utf-8")
+    else:
+        text = starter.partly_solved(lab, file, {part})
+    texts = [_undo(text, stubs, finished, [], f"{path}: [finished]")]
+    for step in reversed(of_part[1:]):
+        table, origin = tables.get(step.anchor, {}), f"{path}: [{step.anchor}]"
+        texts.append(_undo(texts[-1], stubs, table, steps.functions(lab, step), origin))
+    texts = [stubs, *reversed(texts)]
+    return [
+        Checkpoint(step, file, before, after)
+        for step, before, after in zip(of_part, texts, texts[1:])
+    ]
+
+
+def of_steps(lab: Lab, found: Sequence[Step]) -> list[Checkpoint]:
+    """Returns one checkpoint for each step of a self-study lab."""
+    parts = groupby(found, lambda step: step.part)
+    return [each for _, group in parts for each in _of_part(lab, list(group))]
+
+
+def added_code(checkpoint: Checkpoint) -> str:
+    """Returns the includes and the definitions that a step adds or changes."""
+    old_lines = checkpoint.before.splitlines()
+    includes = "".join(
+        f"{line}\n"
+        for line in checkpoint.after.splitlines()
+        if line.startswith("#include") and line not in old_lines
+    )
+    old = {"", *(block.code for block in c_source.split(checkpoint.before))}
+    changed = [
+        block
+        for block in c_source.split(checkpoint.after)
+        if block.code not in old and not block.code.startswith("#include")
+    ]
+    return f"{includes}\n{c_source.join(changed)}".lstrip()
+
+
+def _fold(checkpoint: Checkpoint) -> str:
+    kept = {block.name for block in c_source.split(checkpoint.after)}
+    old = (block.name for block in c_source.split(checkpoint.before))
+    removed = " and ".join(f"`{name}`" for name in old if name not in kept)
+    return FOLD.format(
+        file=checkpoint.file,
+        removed=f" It replaces {removed}." if removed else "",
+        code=added_code(checkpoint),
+    )
+
+
+def with_folds(lab: Lab, markdown: str) -> str:
+    """Inserts each step's code before its check. This reveals the solution."""
+    for each in of_steps(lab, steps.find(lab, markdown)):
+        text, check = each.step.text, "<!-- check:"
+        markdown = markdown.replace(text, text.replace(check, _fold(each) + check, 1))
+    return markdown

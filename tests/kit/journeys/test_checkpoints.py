@@ -1,0 +1,147 @@
+"""Follows a self-learner through the checkpoint of every step, at a terminal.
+
+The learner types each step's Check command. With THOROUGH=1, the learner tests the
+whole lab instead, and every checkpoint is also graded.
+"""
+
+import json
+import re
+import shlex
+import shutil
+from fnmatch import fnmatchcase
+
+import pytest
+
+from handouts.build import self_study_labs
+from handouts.tools import checkpoints, directives
+from labs.course import course_file
+from labs.course.starter import starter_of
+from tests.kit.journeys.clone import Shell, compiler_cache
+from tests.support import PYTHON, ROOT, run
+from tests.terminal import COLUMNS, ROWS, run_at_terminal
+from tests.verdicts.workbench import THOROUGH
+
+pytestmark = pytest.mark.xdist_group("checkpoints")
+LABS = {lab.id: lab for lab in self_study_labs()}
+
+
+def checkpoints_of(lab):
+    return checkpoints.of_steps(lab, directives.steps_of(lab))
+
+
+@pytest.fixture(scope="module")
+def learner(tmp_path_factory):
+    home = tmp_path_factory.mktemp("checkpoints")
+    shell = Shell(home, ROOT)
+    shell.path = f"{compiler_cache(home / 'cache')}:{shell.path}"
+    shell(f"{PYTHON} -B -m handouts.start --folder=~/my-labs && cd ~/my-labs")
+    yield shell
+    shutil.rmtree(shell.folder)
+
+
+def at_terminal(learner, line):
+    environment = {"HOME": str(learner.home), "PATH": learner.path, "SEED": "0x1"}
+    _, output = run_at_terminal(*shlex.split(line), cwd=learner.folder, env=environment)
+    print(f"$ {line}\n{output}")
+    return output
+
+
+def next_step(output):
+    return re.findall(r"html#([\w-]+)", output[output.rindex("Next: ") :])[0]
+
+
+def write_register(learner, anchor, *edits):
+    """Writes lab 2's checkpoints up to a step, and then applies (old, new) edits."""
+    for each in checkpoints_of(LABS["lab2"]):
+        text = each.after
+        for old, new in edits:
+            text = text.replace(old, new)
+        (learner.folder / "starter" / each.file).write_text(text)
+        if each.step.anchor == anchor:
+            return
+
+
+WAITS_FOR_R = ("op, node->config.w)", "op, node->config.r)")
+
+
+def test_one_mistake_gives_one_failure_and_one_step(learner):
+    write_register(learner, "recovery", WAITS_FOR_R)
+    output = at_terminal(learner, "make test-lab2")
+    (failed,) = re.findall(r"FAIL  (\S+)", output)
+    assert f"Next: {failed}" in output and next_step(output) == "put"
+    assert output.count(f"make test-lab2 T={failed}") == 1 and "side trip" not in output
+    screen = output[output.index("  FAIL") :].splitlines()
+    assert sum(max(1, -(-len(line) // COLUMNS)) for line in screen) <= ROWS
+
+    (command,) = re.findall(r"Steps 1 to 4 of 8 pass. To run all tests: (.*)", output)
+    for full in (at_terminal(learner, command), learner("make test-lab2", status=2)):
+        (counts,) = re.findall(r"(\d+) passed, (\d+) failed, (\d+) not written", full)
+        assert sum(map(int, counts)) == len(LABS["lab2"].tests)
+        assert int(counts[1]) > 1 and next_step(full) == "put"
+    # The run without a terminal has replayed only the failure that it shows.
+    pages = learner.folder.glob("build/hosts/starter/failures/Register*.html")
+    assert [page.stem for page in pages] == [failed]
+
+
+def test_a_later_steps_test_links_to_the_step_of_the_broken_rule(learner):
+    write_register(learner, "recovery", WAITS_FOR_R)
+    output = at_terminal(learner, "make test-lab2 T=RegisterSizes.WaitsFor*")
+    assert set(re.findall(r"lab2.html#([\w-]+)", output)) == {"put"}
+
+
+def test_an_unwritten_step_does_not_block_later_ones(learner):
+    facts = "struct quorum_facts *facts)\n{\n"
+    write_register(learner, "put", WAITS_FOR_R, (facts, f"{facts}return DYN_ETODO;\n"))
+    output = at_terminal(learner, "make test-lab2")
+    assert "todo  quorum_facts" in output and "Steps 2 to 4 of 8 pass." in output
+    assert next_step(output) == "put"
+
+
+def test_the_tests_of_unread_steps_are_not_shown_as_failures(learner):
+    write_register(learner, "get")
+    output = at_terminal(learner, "make test-lab2")
+    assert "FAIL" not in output and " 0 failed" in output and "side trip" not in output
+
+
+@pytest.mark.parametrize("lab", LABS.values(), ids=LABS)
+def test_each_checkpoint_leads_to_the_next_step(learner, lab):
+    for name in lab.files:
+        (learner.folder / "starter" / name).write_text(starter_of(lab, name))
+    results = learner.folder / "build/hosts/starter/failures/last-run"
+    results.unlink(missing_ok=True)
+    found, so_far = checkpoints_of(lab), set()
+    for each, following in zip(found, [*found[1:], None]):
+        (learner.folder / "starter" / each.file).write_text(each.after)
+        part = "" if THOROUGH else f" PART={each.step.part.name}"
+        output = at_terminal(learner, f"make test-{lab.id}{part}")
+        so_far |= set(each.step.tests)
+        assert so_far <= set(re.findall(r"(\S+) passed", results.read_text()))
+        assert "warning" not in output
+        assert following is None or next_step(output) == following.step.anchor
+
+
+@pytest.mark.skipif(not THOROUGH, reason="grades 36 submissions; run by make test-more")
+@pytest.mark.parametrize(
+    "lab", course_file.recommended()["six-weeks"].chosen_labs(), ids=lambda lab: lab.id
+)
+def test_each_checkpoint_scores_more_than_the_one_before(lab, tmp_path):
+    found = checkpoints_of(lab)
+    files = {name: starter_of(lab, name) for name in lab.files}
+    for number, each in enumerate(found):
+        files[each.file] = each.after
+        (tmp_path / f"in/step{number}").mkdir(parents=True)
+        for name, text in files.items():
+            (tmp_path / f"in/step{number}" / name).write_text(text)
+    grader, course = (PYTHON, "-m", "grader"), tmp_path / "course"
+    run(*grader, "init", course, "--course=six-weeks")
+    run(*grader, "grade", f"--lab={lab.id}", f"--course={course}", tmp_path / "in")
+    paths = (next(course.rglob(f"results/step{n}.json")) for n in range(len(found)))
+    results = [json.loads(path.read_text()) for path in paths]
+    scores = [result["score"] for result in results]
+    print(scores)
+    assert scores == sorted(set(scores)) and scores[-1] == 100
+    # If a test already passes before its step, the step must claim it explicitly.
+    for each, earlier in zip(found[1:], results):
+        for test in earlier["tests"]:
+            if test["verdict"] == "passed" and test["name"] in each.step.tests:
+                assert any(fnmatchcase(test["name"], p) for p in each.step.patterns)
