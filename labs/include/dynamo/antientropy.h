@@ -109,8 +109,8 @@ bool antientropy_take(struct antientropy *antientropy, struct env *env,
  * This design is optional. Nodes that use its messages can share a cluster.
  *
  * Keep one Merkle tree per range, with each key's encoded set as the value. In
- * each round, pick the next peer that is not suspected, and compare the ranges
- * that you share, one subtree at a time:
+ * each round, compare each range with its next owner in round-robin order, and
+ * request all subtrees and keys that differ:
  *     "tree?"      Carries the range's name (its owners' IDs in ascending
  *                  order, 4 big-endian bytes each), the subtree's path (one
  *                  byte per hex digit) and your hash of the subtree.
@@ -118,10 +118,11 @@ bool antientropy_take(struct antientropy *antientropy, struct env *env,
  *                  merkle_describe, or zero bytes if the hashes match.
  *     "versions?"  Requests a key that merkle_compare has reported.
  *     "merge"      Sends your merged set back if it differs from the reply.
- * Report requests to the detector (detector_asked). Retransmit unanswered
- * requests in each round, and move on to another peer after ANTIENTROPY_AGAIN
- * retries without a reply. */
+ * Nothing needs to be retransmitted, because a later round finds any difference
+ * that remains. */
 
+/* If your design does retransmit, this is a suitable number of retries before
+ * it moves on to another peer. */
 enum { ANTIENTROPY_AGAIN = 2 };
 
 /* ---- Robustness (full track only) ----
