@@ -299,10 +299,12 @@ void SyncCluster::ExpectOnlyOnOwners(const std::string &key)
 
     for (const auto &[id, node] : nodes_)
         if (std::count(owners.begin(), owners.end(), id) == 0 &&
-            Held(id, key) == merged_[key])
+            Held(id, key) == merged_[key]) {
+            t_.Concerns(key);
             Fail("anti-entropy copies a key only to its owners",
                  NodeName(id) + " holds " + KeyText(key) +
                      ", which it does not own");
+        }
 }
 
 std::optional<node_id> SyncCluster::FindStaleReplica()
@@ -388,6 +390,7 @@ void SyncCluster::ExpectConvergence(
             return;
         }
     }
+    t_.Concerns(*differing_.begin());
     Fail("the owners of each key converge within " + std::to_string(rounds) +
              " rounds " + when,
          DescribeStuckKey(*differing_.begin(), *stale) + ".");

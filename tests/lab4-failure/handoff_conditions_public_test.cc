@@ -289,6 +289,7 @@ void ExpectRetriedDuringStream(Trial &t, HintHolder *holder,
              next < std::min(end, holder->history.size()); next++)
             holder->Acknowledge(holder->history[next]);
     }
+    t.Concerns(hint.second);
     t.Expect(StoredHint(holder->node.Stored(), hint.first, hint.second).empty(),
              "a hint whose \"merge\" was lost is delivered within 10 rounds, "
              "even if each round brings a new hint for node " +
@@ -296,6 +297,7 @@ void ExpectRetriedDuringStream(Trial &t, HintHolder *holder,
              NodeName(holder->setup.self) + " still holds a hint with " +
                  KeyText(hint.second) + " for " + NodeName(hint.first) + ". " +
                  DescribeAttempts(holder->history, /*first=*/0, hint));
+    t.Concerns({});
 }
 
 // The owner `busy` can send but not receive, so it is never suspected. Its

@@ -66,7 +66,7 @@ std::string ShowHint(const HintHolder::Hint &hint)
            TraceBytes(hint.second) + "\"";
 }
 
-// Like ShowHint, but in the format parsed by the failure story builder.
+// Like ShowHint, but without an article.
 std::string HintText(const HintHolder::Hint &hint)
 {
     return "hint with " + KeyText(hint.second) + " for " + NodeName(hint.first);
@@ -160,6 +160,7 @@ void HintHolder::Keep(const Hint &hint, const std::string &set)
     if (hints_.count(HintStoreKey(hint.first, hint.second)) > 0 ||
         hints_.empty())
         t_.Guards(Harm::Unsafe);
+    t_.Concerns(hint.second);
     t_.Fail(
         ShowHint(hint) +
             " is stored under the key that handoff.h specifies, and holds " +
@@ -210,6 +211,7 @@ void HintHolder::Put(const Hint &hint)
     // Lower IDs belong to an earlier disk or generation.
     if (actor < ActorId() && !sent.empty())
         t_.Guards(Harm::Unsafe);
+    t_.Concerns(hint.second);
     t_.Fail("\"stand in\" adds the value \"" + put.value + "\" to " +
                 ShowHint(hint) + ", with the actor ID " +
                 std::to_string(ActorId()) + " (disk " +
@@ -264,6 +266,7 @@ HintHolder::Handoff HintHolder::AwaitHandoff(const Hint &hint)
             if (round > kHandoffRounds)
                 Acknowledge(next);
         }
+    t_.Concerns(hint.second);
     t_.Fail("within 10 rounds, the node sends " + ShowHint(hint) +
                 " to that node, in a \"merge\" whose operation has the highest "
                 "bit set",
@@ -308,6 +311,7 @@ void HintHolder::ExpectDelivered(const Hint &ignored)
                             return Hint(each.first, each.second.key) == stuck;
                         });
 
+        t_.Concerns(stuck.second);
         t_.Fail("an owner that replies immediately gets all of its hints "
                 "within 10 rounds, and the node deletes them",
                 NodeName(setup.self) +
@@ -327,6 +331,7 @@ void HintHolder::ExpectReported(const std::string &key)
     const stores::SetRef reported = Decode(AskVersions(key).versions);
 
     t_.Guards(Harm::Unsafe);
+    t_.Concerns(key);
     for (const node_id owner : SortedOwners(setup, key))
         t_.Expect(Includes(*reported, *Stored({owner, key})),
                   "the \"versions\" reply includes " + ShowHint({owner, key}) +
@@ -335,6 +340,7 @@ void HintHolder::ExpectReported(const std::string &key)
                       HintText({owner, key}) + ", and replied with " +
                       Text(*reported));
     t_.Guards(Harm::None);
+    t_.Concerns({});
 }
 
 void HintHolder::Observe(const SentMessages &sent)
@@ -375,6 +381,7 @@ void HintHolder::CheckForgotten(const Hint &hint, const stores::VersionSet &old)
             counter,
             stores::CounterOf(Stored({owner, hint.second})->clock, ActorId()));
     t_.Guards(Harm::Unsafe);
+    t_.Concerns(hint.second);
     if (!Includes(*Merged(now, delivered), old))
         t_.Fail(ShowHint(hint) + " keeps " + Text(old) +
                     " until that node has acknowledged all of it",
@@ -396,6 +403,7 @@ void HintHolder::CheckForgotten(const Hint &hint, const stores::VersionSet &old)
                     ". The stored generation is still " +
                     std::to_string(StoredGeneration(node.Stored())));
     t_.Guards(Harm::None);
+    t_.Concerns({});
 }
 
 void HintHolder::CheckStore()

@@ -184,7 +184,8 @@ RepairFinding ReplicasAgree(const World &world, const Setup &setup,
                                "versions to the key's owners",
                                NodeName(IdOf(other)) + " still holds " +
                                    KeyText(keys[i]) +
-                                   ", which now belongs to " + Listed(names)),
+                                   ", which now belongs to " + Listed(names),
+                               keys[i]),
                         IdOf(other)};
 
         for (const auto &[owner, set] : sets)
@@ -192,7 +193,7 @@ RepairFinding ReplicasAgree(const World &world, const Setup &setup,
                 const StaleReplica stale =
                     DescribeStaleReplica(keys[i], /*dotted=*/true, sets, owner);
 
-                return {Broken(rule, stale.text), stale.node};
+                return {Broken(rule, stale.text, keys[i]), stale.node};
             }
     }
     return {};
@@ -296,10 +297,12 @@ RepairFinding RemainingHint(node_id holder, const Entries &stored)
     const auto owner =
         static_cast<node_id>(FromBigEndian(store_key.substr(1, 4)));
 
-    return {Broken(rule, NodeName(holder) + " still holds a hint with " +
-                             KeyText(store_key.substr(5)) + " for " +
-                             NodeName(owner) + " (" +
-                             Count(CountHints(stored), "hint") + " left)"),
+    return {Broken(rule,
+                   NodeName(holder) + " still holds a hint with " +
+                       KeyText(store_key.substr(5)) + " for " +
+                       NodeName(owner) + " (" +
+                       Count(CountHints(stored), "hint") + " left)",
+                   store_key.substr(5)),
             owner};
 }
 

@@ -27,9 +27,13 @@ std::string BareKey(const std::string &key)
 
 } // namespace
 
-Finding Broken(const std::string &rule, const std::string &text)
+Finding Broken(const std::string &rule, const std::string &text,
+               const std::optional<std::string> &key)
 {
-    return {Finding::Verdict::Broken, rule, text, {}, {}, ""};
+    Finding finding = {Finding::Verdict::Broken, rule, text, {}, {}, ""};
+
+    finding.key = key;
+    return finding;
 }
 
 Harm HarmOf(const Finding &finding)

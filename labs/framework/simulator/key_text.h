@@ -6,8 +6,7 @@
 namespace judge
 {
 
-// Returns "key NAME", with the name escaped as in a trace. A failure's story
-// focuses on the first key that the violation mentions in this form.
+// Returns "key NAME", with the name escaped as in a trace.
 inline std::string KeyText(std::string_view key)
 {
     return "key " + TraceBytes(key);

@@ -356,6 +356,7 @@ void World::State::Expect(const Finding &finding, std::optional<uint32_t> node)
             recorder->Fail(finding.rule, false);
             recorder->ExpectGuarantees();
         }
+        t.Concerns(finding.key);
         Mark(finding.rule, text, finding.operations, node, finding.missing,
              finding.at);
         Violation violation = t.ViolationOf(finding.rule, text);

@@ -1,5 +1,6 @@
 // world_byzantine.cc: the behaviour of Byzantine nodes.
 #include "simulator/world_state.h"
+#include "trace/format.h"
 
 #include <algorithm>
 #include <cassert>
@@ -16,7 +17,7 @@ void World::State::SetReplicaLie(uint32_t node, ByzantineMode mode)
         return;
     nodes[node].replica_lie = mode;
     nodes[node].first_versions.clear();
-    Log("note", node).Whole("text", is_honest ? "stops lying" : "starts lying");
+    Log("note", node).Whole("text", is_honest ? kStopsLying : kStartsLying);
     // The monitors would blame the node's program for the false replies.
     monitors.clear();
 }

@@ -100,6 +100,8 @@ void World::State::Mark(const std::string &rule, const std::string &text,
     TraceLog::Line line = Log("violation");
     line.Whole("rule", rule).Whole("text", text);
     line.Raw("ops", "[" + list + "]");
+    if (t.ConcernedKey())
+        line.Text("key", *t.ConcernedKey());
     if (missing)
         line.Signed("missing", *missing);
     if (node)

@@ -14,6 +14,23 @@ namespace judge
 
 constexpr size_t kNoEvent = SIZE_MAX;
 
+// How a message relates to an earlier one (message_roles.h).
+struct MessageRelation {
+    enum Kind {
+        kNone,
+        kRetransmission,
+        kNetworkDuplicate,
+        kDuplicateRequest, // the test repeats the request `earlier`
+        kDuplicateReply,   // the test answers the request `earlier` again
+        kReply,            // a late reply to the request `earlier`
+        kReusedNumber,     // has the operation number of the request `earlier`
+    };
+
+    Kind kind = kNone;
+    uint64_t earlier = 0;     // an event number
+    bool spans_crash = false; // the requester has crashed since its request
+};
+
 // The links of one event. Events are identified by their index in
 // Trace::events.
 struct EventLink {
@@ -27,9 +44,9 @@ struct EventLink {
     // indexes than the event.
     std::vector<size_t> causes;
     // For the events of a message (message_roles.h): the background task that
-    // sent it, such as "handoff", and how it relates to an earlier message,
-    // such as "retransmission". Either may be empty.
-    std::string task, relation;
+    // sent it, such as "handoff", if any.
+    std::string task;
+    MessageRelation relation;
     bool is_replayed = false;  // the test has sent this message before
     size_t request = kNoEvent; // for the send of a reply: the request's send
 };

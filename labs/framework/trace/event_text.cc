@@ -179,11 +179,13 @@ std::string DescribeLoss(const std::string &why)
 // Formats an event's task and relation, as in "  [handoff, retransmission]".
 std::string RoleMark(const EventLink &link)
 {
-    if (link.task.empty() && link.relation.empty())
-        return "";
-    const bool has_both = !link.task.empty() && !link.relation.empty();
+    const std::string relation = DescribeRelation(link.relation);
 
-    return "  [" + link.task + (has_both ? ", " : "") + link.relation + "]";
+    if (link.task.empty() && relation.empty())
+        return "";
+    const bool has_both = !link.task.empty() && !relation.empty();
+
+    return "  [" + link.task + (has_both ? ", " : "") + relation + "]";
 }
 
 struct EventFormatter {
@@ -580,6 +582,30 @@ StoreKey ParseStoreKey(const std::string &key,
 std::string DescribeStoreKey(const std::string &key)
 {
     return ParseStoreKey(key).name;
+}
+
+std::string DescribeRelation(const MessageRelation &relation)
+{
+    const std::string earlier = kEventPrefix + std::to_string(relation.earlier);
+    const std::string crash =
+        relation.spans_crash ? ", from before the crash" : "";
+
+    switch (relation.kind) {
+    case MessageRelation::kRetransmission:
+        return "retransmission" + crash;
+    case MessageRelation::kNetworkDuplicate:
+        return "duplicate" + crash;
+    case MessageRelation::kDuplicateRequest:
+        return "duplicate of " + earlier + crash;
+    case MessageRelation::kDuplicateReply:
+        return "duplicate reply to " + earlier + crash;
+    case MessageRelation::kReply:
+        return "reply to " + earlier + crash;
+    case MessageRelation::kReusedNumber:
+        return "same number as " + earlier + crash;
+    default:
+        return "";
+    }
 }
 
 std::optional<std::string> OtherField(const TraceEvent &event,

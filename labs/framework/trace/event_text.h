@@ -35,6 +35,9 @@ struct PayloadText {
 };
 PayloadText DescribePayload(const TraceEvent &send);
 
+// Returns a label such as "duplicate of #12", or "" if there is no relation.
+std::string DescribeRelation(const MessageRelation &relation);
+
 // Returns the purpose of a timer of dynamo/timers.h, such as "retry", or an
 // empty string for a kind that the student has defined.
 std::string TimerName(int64_t kind);

@@ -24,6 +24,10 @@ constexpr char kClientReply[] = "replies with ";
 // The prefix of a note about a crash in the middle of a handler.
 constexpr char kPowerFails[] = "the power fails before ";
 
+// The notes that mark the start and the end of Byzantine behaviour.
+constexpr char kStartsLying[] = "starts lying";
+constexpr char kStopsLying[] = "stops lying";
+
 // The note that the library writes when a timer fires that it did not set.
 constexpr char kForeignTimer[] = "this timer was not set through pending.h";
 

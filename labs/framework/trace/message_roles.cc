@@ -3,7 +3,6 @@
 #include "dynamo/timers.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
-#include "trace/format.h"
 
 #include <set>
 #include <tuple>
@@ -41,9 +40,9 @@ class RoleLinker
     using RequestId = std::tuple<uint64_t, uint64_t, std::optional<uint64_t>,
                                  std::optional<std::string>, std::string>;
 
-    std::string Reference(size_t index) const
+    MessageRelation RelationTo(size_t earlier, MessageRelation::Kind kind) const
     {
-        return kEventPrefix + std::to_string(trace_.events[index].number);
+        return {kind, trace_.events[earlier].number};
     }
 
     bool IsScripted(const TraceEvent &send) const
@@ -100,13 +99,15 @@ class RoleLinker
         if (IsScripted(send)) {
             link.is_replayed = is_identical && !IsQueryLabel(*send.label);
             if (link.is_replayed)
-                link.relation = "duplicate of " + Reference(previous);
+                link.relation =
+                    RelationTo(previous, MessageRelation::kDuplicateRequest);
         } else if (SenderCrashedSince(previous) &&
                    (!is_identical || link.task.empty())) {
-            link.relation = "same number as " + Reference(previous) +
-                            ", from before the crash";
+            link.relation =
+                RelationTo(previous, MessageRelation::kReusedNumber);
+            link.relation.spans_crash = true;
         } else if (is_identical) {
-            link.relation = "retransmission";
+            link.relation = {MessageRelation::kRetransmission};
         }
     }
 
@@ -141,9 +142,10 @@ class RoleLinker
             return;
         link.is_replayed = !answered_.insert(link.request).second;
         if (link.is_replayed)
-            link.relation = "duplicate reply to " + Reference(link.request);
+            link.relation =
+                RelationTo(link.request, MessageRelation::kDuplicateReply);
         else if (trace_.events[index].of)
-            link.relation = "reply to " + Reference(link.request);
+            link.relation = RelationTo(link.request, MessageRelation::kReply);
     }
 
     void LinkDelivery(size_t index)
@@ -153,14 +155,15 @@ class RoleLinker
         const EventLink &send = links_.events[link.send];
 
         link.task = send.task;
-        link.relation = links_.messages.at(*event.m).copy != kNoEvent
-                            ? "duplicate"
-                            : send.relation;
+        link.relation =
+            links_.messages.at(*event.m).copy != kNoEvent
+                ? MessageRelation{MessageRelation::kNetworkDuplicate}
+                : send.relation;
         if (send.request == kNoEvent || !SenderCrashedSince(send.request))
             return;
-        if (link.relation.empty())
-            link.relation = "reply to " + Reference(send.request);
-        link.relation += ", from before the crash";
+        if (link.relation.kind == MessageRelation::kNone)
+            link.relation = RelationTo(send.request, MessageRelation::kReply);
+        link.relation.spans_crash = true;
     }
 
     const Trace &trace_;

@@ -129,7 +129,7 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
         if (event.n && nodes.count(*event.n) > 0 &&
             (kind == "crash" || kind == "wipe" || kind == "fail" ||
              kind == "skew" || (kind == "open" && event.code != 0) ||
-             event.text == "starts lying" || event.text == "stops lying"))
+             event.text == kStartsLying || event.text == kStopsLying))
             faults.insert(i);
         if (scope.is_neutral || (!scope.keys.empty() && !scope.Follows(i)))
             continue;

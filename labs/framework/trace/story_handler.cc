@@ -52,8 +52,7 @@ std::string DeliveryRemark(const StoryScope &scope, size_t recv)
     const TraceEvent &message = *scope.MessageOf(recv);
     const size_t request = RequestAnsweredBy(scope.trace, scope.links, recv);
 
-    if (link.relation.find("before the crash") != std::string::npos &&
-        IsReplyLabel(*message.label))
+    if (link.relation.spans_crash && IsReplyLabel(*message.label))
         return " (a reply to a request from before the crash)";
     if (scope.stray_replies.count(recv) > 0)
         return " (a reply to another operation)";
@@ -63,14 +62,19 @@ std::string DeliveryRemark(const StoryScope &scope, size_t recv)
     if (request != kNoEvent && scope.trace.run.tested &&
         IsSuperseded(scope.trace, request, recv))
         return " (a reply to an older request)";
-    if (link.relation.rfind("duplicate", 0) == 0)
+    switch (link.relation.kind) {
+    case MessageRelation::kNetworkDuplicate:
+    case MessageRelation::kDuplicateRequest:
+    case MessageRelation::kDuplicateReply:
         return " (a duplicate)";
-    // BuildStory later converts the request's event number to a step number.
-    if (link.relation.rfind("reply to", 0) == 0)
-        return " (the " + link.relation + ")";
-    if (link.relation == "retransmission")
+    case MessageRelation::kReply:
+        // BuildStory converts the request's event number to a step number.
+        return " (the " + DescribeRelation(link.relation) + ")";
+    case MessageRelation::kRetransmission:
         return " (a retransmission)";
-    return "";
+    default:
+        return "";
+    }
 }
 
 // Describes the event that triggered a handler.

@@ -25,6 +25,8 @@ StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
     const std::string text = *violation.rule + " " + *violation.text;
 
     shows_versions = !Match(text, "version [(0-9]|<[0-9]+[:/]|actor").empty();
+    // A register's wrong result cannot be explained without the versions.
+    shows_versions |= violation.symptom && trace.run.program == "register";
     shows_numbers =
         !Match(text,
                "(as |with |\\()operation [0-9]|number[^=]|(no|the) counter")
@@ -57,7 +59,7 @@ std::optional<std::string> StoryScope::KeyOf(size_t index) const
 
     if (event.kind == "put" || event.kind == "delete")
         key = StoreKeyOf(index).client_key;
-    else if (event.kind == "send")
+    else if (event.kind == "send" || event.kind == "violation")
         key = event.key;
     else if (const TraceEvent *message = MessageOf(index))
         key = message->key;
@@ -197,6 +199,23 @@ void StoryScope::FindStrayReplies(uint64_t op)
     }
 }
 
+// The fallback for a violation without a `key` field, as in older traces.
+void StoryScope::FindKeyInMessage()
+{
+    const std::string text = Abbreviated(*violation.text) + " ";
+    std::set<std::string> known;
+    std::map<size_t, std::string> mentions; // by position in the text
+
+    for (size_t i = 0; i < end; i++)
+        if (const auto key = KeyOf(i); key && known.insert(*key).second)
+            for (const std::string &name : {"\"" + *key + "\"", *key + " ",
+                                            *key + ",", *key + ".", *key + ":"})
+                mentions[text.find("key " + name)] = *key;
+    mentions.erase(std::string::npos);
+    if (!mentions.empty())
+        keys.insert(mentions.begin()->second);
+}
+
 void StoryScope::FindKeys()
 {
     const auto follow = [&](size_t index) {
@@ -207,20 +226,11 @@ void StoryScope::FindKeys()
     for (const uint64_t op : ops)
         follow(links.operations.at(op).invoke);
     follow(faulty);
-    // For liveness failures, look for the stuck key in the violation message.
-    const std::string text = Abbreviated(*violation.text) + " ";
-    std::set<std::string> known;
-    std::map<size_t, std::string> mentions; // by position in the text
-
-    for (size_t i = 0; keys.empty() && i < end; i++)
-        if (const auto key = KeyOf(i); key && known.insert(*key).second)
-            for (const std::string &name : {"\"" + *key + "\"", *key + " ",
-                                            *key + ",", *key + ".", *key + ":"})
-                mentions[text.find("key " + name)] = *key;
-    mentions.erase(std::string::npos);
-    if (!mentions.empty())
-        keys.insert(mentions.begin()->second);
-    if (!Match(text, "\\bviews?\\b").empty())
+    if (keys.empty() && violation.key)
+        keys.insert(*KeyOf(end));
+    if (keys.empty())
+        FindKeyInMessage();
+    if (!Match(*violation.text, "\\bviews?\\b").empty())
         return; // membership does not depend on any key
     // Otherwise, the test was probably checking the last key that it used.
     for (size_t i = end; keys.empty() && faulty == kNoEvent && i-- > 0;)

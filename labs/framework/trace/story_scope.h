@@ -51,6 +51,7 @@ struct StoryScope {
     void FindCrashDemo();
     void FindStrayReplies(uint64_t op);
     void FindKeys();
+    void FindKeyInMessage();
 
     std::vector<std::vector<size_t>> effects_; // indexed by handler
 };

@@ -32,7 +32,8 @@ bool IsRoutine(const StoryScope &scope, size_t handler)
 
         if (effect.kind == "send"
                 ? !is_check && effect.key &&
-                      (scope.links.events[index].relation != "retransmission" ||
+                      (scope.links.events[index].relation.kind !=
+                           MessageRelation::kRetransmission ||
                        scope.shows_timers)
                 : effect.kind != "timer" && handler > 0 &&
                       !EffectPredicate(scope, index).empty())

@@ -93,6 +93,17 @@ class Trial
         harm_ = harm;
     }
 
+    // Declares the client key that the next failure is about, so that its story
+    // follows that key. Failures that name an operation or an event need not.
+    void Concerns(const std::optional<std::string> &key)
+    {
+        concerned_key_ = key;
+    }
+    const std::optional<std::string> &ConcernedKey() const
+    {
+        return concerned_key_;
+    }
+
     // Whether protocol monitors watch this trial's clusters.
     bool IsMonitored() const
     {
@@ -287,6 +298,7 @@ class Trial
     std::vector<StepStart> step_starts_;
     uint64_t progress_ = 0; // calls and events before the latest choice
     std::optional<Violation> violation_;
+    std::optional<std::string> concerned_key_;
     std::optional<Unimplemented> unimplemented_;
     bool tracing_ = false, hit_ = false, drew_faults_ = false;
     std::string trace_head_, trace_, faults_, refusal_, awaited_;
