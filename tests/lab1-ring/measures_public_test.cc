@@ -1,4 +1,5 @@
 // measures_public_test.cc: public tests of part C (load and churn metrics).
+#include "judge/support/show_number.h"
 #include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
@@ -90,10 +91,10 @@ GRADED_PROPERTY(LoadEfficiency, DividesMeanByMaxLoad, 30,
     const double expected = sum / static_cast<double>(loads.size()) / max_load;
     const double seen = StudentEfficiency(t, loads);
     t.Expect(std::abs(seen - expected) <= 1e-6,
-             std::to_string(expected) + ": the mean is " +
+             ShowNumber(expected) + ": the mean is " +
                  std::to_string(sum / static_cast<double>(loads.size())) +
                  " and the maximum is " + std::to_string(max_load),
-             std::to_string(seen));
+             ShowNumber(seen));
 }
 
 GRADED_PROPERTY(LoadImbalance, CountsNodesBeyondThreshold, 30,
@@ -121,12 +122,12 @@ GRADED_PROPERTY(LoadImbalance, CountsNodesBeyondThreshold, 30,
     const double expected = out / static_cast<double>(loads.size());
     const double seen = StudentImbalance(t, loads, threshold);
     t.Expect(std::abs(seen - expected) <= 1e-6,
-             std::to_string(expected) + ": the mean is " +
-                 std::to_string(mean) + ", and " + std::to_string(out) +
-                 " of " + std::to_string(loads.size()) +
+             ShowNumber(expected) + ": the mean is " + std::to_string(mean) +
+                 ", and " + std::to_string(out) + " of " +
+                 std::to_string(loads.size()) +
                  " loads differ from it by at least " +
                  std::to_string(threshold) + " times the mean",
-             std::to_string(seen));
+             ShowNumber(seen));
 }
 
 GRADED_PROPERTY(Metadata, CountsTokensOrPartitions, 20,

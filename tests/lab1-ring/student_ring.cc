@@ -5,6 +5,7 @@
 #include "judge/calls/host_reply.h"
 #include "judge/support/bytes.h"
 #include "judge/support/show_list.h"
+#include "judge/support/show_number.h"
 
 #include <cinttypes>
 #include <cstdio>
@@ -47,14 +48,6 @@ std::string ShowDigits(const std::string &bytes)
     if (bytes.size() > 24)
         return text + "... (" + std::to_string(bytes.size()) + " bytes)";
     return text.empty() ? "(no bytes)" : text;
-}
-
-std::string ShowNumber(double number)
-{
-    char text[40];
-
-    std::snprintf(text, sizeof text, "%.9g", number);
-    return text;
 }
 
 json OpenArguments(int handle, const ring_config &config)

@@ -1,5 +1,6 @@
 // staleness_public_test.cc: public tests of part D. They cover a single put and
 // get, the Monte Carlo simulation, and availability.
+#include "judge/support/show_number.h"
 #include "lab2-quorum/staleness_model.h"
 
 #include <cmath>
@@ -85,7 +86,7 @@ GRADED_PROPERTY(Staleness, OverlappingQuorumsAreNeverStale, /*cases=*/30,
     for (const staleness_outcome &outcome : outcomes)
         fresh_after.push_back(outcome.fresh_after_us);
     const double fresh = StudentFresh(t, fresh_after, /*t_us=*/0);
-    t.Expect(fresh == 1, "exactly 1", std::to_string(fresh));
+    t.Expect(fresh == 1, "exactly 1", ShowNumber(fresh));
 }
 
 // Biased sampling would make every prediction wrong.
@@ -135,8 +136,8 @@ GRADED_PROPERTY(
         const double expected = static_cast<double>(fresh) /
                                 static_cast<double>(fresh_after.size()),
                      seen = StudentFresh(t, fresh_after, at);
-        t.Expect(std::fabs(expected - seen) < 1e-6, std::to_string(expected),
-                 std::to_string(seen));
+        t.Expect(std::fabs(expected - seen) < 1e-6, ShowNumber(expected),
+                 ShowNumber(seen));
     }
     // Pick a fraction strictly between (enough - 1) / count and enough / count,
     // so that exactly `enough` outcomes must be fresh.

@@ -83,7 +83,8 @@ void ExpectOversizedGetFails(Trial &t, const std::string &program)
     t.Expect(
         code == DYN_ERANGE,
         "a get that finds REPLY_VALUES_MAX + 1 versions returns DYN_ERANGE",
-        code ? CodeName(*code) : "no valid reply");
+        code ? CodeName(*code)
+             : "no valid reply from the handler that received these versions");
     t.Guards(Harm::None);
     node.Close();
 }
@@ -96,18 +97,16 @@ void ExpectGetExceedsStoreLimit(Trial &t, const std::string &program)
         StoreOf(program, /*nodes=*/3, /*n=*/2, /*r=*/2, /*w=*/1);
     StudentProgram node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
     const std::string value(STORE_VALUE_MAX / 6, 'v');
-    StudentProgram::Served served;
     node_id actor = 100;
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
-    for (const auto &[to, operation] : node.BeginGets("x", /*count=*/1)) {
+    const auto served = node.GetFromAllReplicas("x", [&] {
         VersionSet set(program);
 
         for (int i = 0; i < 3; i++)
             set.Put({}, actor++, /*time_ms=*/5, value);
-        served = node.Deliver(
-            to, MessageOf(MESSAGE_VERSIONS, operation, "x", set.Bytes()));
-    }
+        return set.Bytes();
+    });
     t.Guards(served.replied == DYN_OK ? Harm::Unsafe : Harm::None);
     t.Expect(served.values.size() == 6,
              "a get returns all 6 values in its replies, even if their merge "

@@ -131,20 +131,18 @@ void ExpectGetReturnsMerge(Trial &t, const std::string &program,
     const auto n = static_cast<uint32_t>(sets.size());
     const Setup setup = StoreOf(program, /*nodes=*/n + 1, n, /*r=*/n, /*w=*/1);
     StudentProgram node(t, NodeOf(setup, RolesOf(setup, key).others[0]));
-    StudentProgram::Served served;
     VersionSet merged(program);
     std::string replies;
     size_t replied = 0;
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
-    for (const auto &[to, operation] : node.BeginGets(key, /*count=*/1)) {
+    const auto served = node.GetFromAllReplicas(key, [&] {
         const VersionSet &set = sets[replied++ % n];
 
-        served = node.Deliver(
-            to, MessageOf(MESSAGE_VERSIONS, operation, key, set.Bytes()));
         merged.Merge(set);
         replies += (replies.empty() ? "" : ", ") + ShowSet(set.Bytes());
-    }
+        return set.Bytes();
+    });
     const std::string get = "a get with the replies " + replies;
     t.Expect(served.replied == DYN_OK, get + " returns DYN_OK",
              served.replied ? CodeName(*served.replied) : "no reply");

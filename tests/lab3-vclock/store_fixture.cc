@@ -178,7 +178,7 @@ static OwnedMessage AskReplica(Trial &t, SingleNode *node, node_id from,
     const std::string rule = "a replica replies to " +
                              Quoted(message_label(request.kind)) + " with " +
                              describe(kind, request);
-    std::string seen = "no reply";
+    std::string seen = "no reply to node " + std::to_string(from);
 
     for (const auto &[to, reply] : node->Tell(from, request)) {
         if (to != from)
@@ -260,13 +260,10 @@ static void ExpectFullGetWorks(Trial &t, const std::string &program)
 {
     const Setup setup = StoreOf(program, /*nodes=*/2, kN1R1W1);
     StudentProgram node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
-    StudentProgram::Served served;
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
-    for (const auto &[to, operation] : node.BeginGets("x", /*count=*/1))
-        served = node.Deliver(
-            to, MessageOf(MESSAGE_VERSIONS, operation, "x",
-                          ManyVersions(program, REPLY_VALUES_MAX)));
+    const auto served = node.GetFromAllReplicas(
+        "x", [&] { return ManyVersions(program, REPLY_VALUES_MAX); });
     node.Close();
     t.Expect(served.replied == DYN_OK &&
                  served.values.size() == REPLY_VALUES_MAX,

@@ -64,7 +64,7 @@ void SyncCluster::Start(node_id node)
     config.members = members_;
     config.self = node;
     config.is_peer = nodes_.size() % 2 == 1;
-    nodes_.try_emplace(node, t_, config);
+    nodes_.try_emplace(node, t_, config, Entries{}, /*is_relayed=*/true);
 }
 
 bool SyncCluster::IsReachable(node_id node) const
@@ -358,7 +358,16 @@ std::string SyncCluster::DescribeStuckKey(const std::string &key, node_id node)
     auto [stale, holder, text] =
         DescribeStaleReplica(key, /*dotted=*/true, sets, node);
 
-    (void)Held(stale, key); // the report shows the most recently active node
+    // The report shows the most recently active node. Choose the one at which
+    // the exchange stopped, which received the last message about the key.
+    node_id shown = stale;
+    if (holder) {
+        const auto &latest = pairs_[std::minmax(stale, *holder)].latest;
+
+        if (latest.count(key) > 0 && latest.at(key).first == stale)
+            shown = *holder;
+    }
+    (void)Held(shown, key);
     if (unrepaired_.count(stale) > 0)
         text += wipes_[stale] == 1
                     ? ", after the first wipe of " + NodeName(stale) + "'s disk"

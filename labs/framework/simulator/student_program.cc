@@ -160,10 +160,17 @@ void StudentProgram::Handle(const std::string &text,
 StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
                                                     int count)
 {
+    Served ignored;
+
+    return BeginGets(key, count, &ignored);
+}
+
+StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
+                                                    int count, Served *served)
+{
     request req = {};
     Questions requests;
     std::vector<Sent> sent;
-    Served served;
     message decoded = {};
 
     req.kind = REQUEST_GET;
@@ -179,11 +186,51 @@ StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
                     "node_request",
                     json::array({now_ms_, received_.Add(++requests_), bytes})),
                 1),
-            &served, &sent);
+            served, &sent);
     for (const Sent &one : sent)
         if (message_decode(&decoded, Slice(one.message)) == DYN_OK)
             requests.insert({one.to, decoded.operation});
     return requests;
+}
+
+StudentProgram::Served
+StudentProgram::GetFromAllReplicas(const std::string &key,
+                                   const std::function<std::string()> &next_set)
+{
+    Served served;
+    size_t answered = 0;
+    const auto expect_waiting = [&] {
+        if (served.replied)
+            t_.Fail("a get waits for the replies of R replicas (N=" +
+                        std::to_string(setup_.n) +
+                        ", R=" + std::to_string(setup_.r) +
+                        ", W=" + std::to_string(setup_.w) + ")",
+                    "the node returned " + CodeText(*served.replied) +
+                        " to the client after " + std::to_string(answered) +
+                        (answered == 1 ? " reply" : " replies"));
+    };
+    // The trace of an earlier node must not be shown as this get's story.
+    t_.KeepRun("", "", 0, t_.NextMoment());
+    const Questions requests = BeginGets(key, /*count=*/1, &served);
+
+    expect_waiting();
+    for (const auto &[to, operation] : requests) {
+        OwnedMessage reply;
+
+        reply.kind = MESSAGE_VERSIONS;
+        reply.operation = operation;
+        reply.key = key;
+        reply.versions = next_set();
+        if (answered >= setup_.r && served.replied)
+            t_.Fail("a get sends one request to each of the key's " +
+                        std::to_string(setup_.n) + " replicas",
+                    "the node sent " + std::to_string(requests.size()) +
+                        " different requests");
+        expect_waiting();
+        served = Deliver(to, reply);
+        answered++;
+    }
+    return served;
 }
 
 std::optional<int> StudentProgram::Tell(node_id from,

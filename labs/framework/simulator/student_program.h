@@ -57,6 +57,11 @@ class StudentProgram
     // each request.
     using Questions = std::set<std::pair<node_id, uint64_t>>;
     Questions BeginGets(const std::string &key, int count);
+    // Runs a get in a store with R = N, and answers each of its requests with
+    // the encoded set that `next_set` returns. Fails the test if the node
+    // replies to the client before the last of these answers.
+    Served GetFromAllReplicas(const std::string &key,
+                              const std::function<std::string()> &next_set);
     // Delivers a message. Returns the code of the node's reply to a client, if
     // it sends one.
     std::optional<int> Tell(node_id from, const OwnedMessage &message);
@@ -77,6 +82,7 @@ class StudentProgram
         int kind;
         uint64_t arg;
     };
+    Questions BeginGets(const std::string &key, int count, Served *served);
     void DeliverAll(std::vector<Sent> sent, bool peers_reply, Served *served);
     void ApplyEffects(const std::vector<uint8_t> &effects, Served *served,
                       std::vector<Sent> *sent);

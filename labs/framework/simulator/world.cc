@@ -358,7 +358,7 @@ void World::State::Expect(const Finding &finding, std::optional<uint32_t> node)
         }
         t.Concerns(finding.key);
         Mark(finding.rule, text, finding.operations, node, finding.missing,
-             finding.at);
+             finding.at, /*is_symptom=*/true);
         Violation violation = t.ViolationOf(finding.rule, text);
         violation.harm = HarmOf(finding);
         throw violation;

@@ -33,7 +33,8 @@ void World::State::Break(const BrokenRule &broken)
     BrokenRule shown = broken;
 
     shown.at = broken.at.value_or(LatestEvent());
-    if (broken.demo && trace.On())
+    if (broken.demo && trace.On() &&
+        (!broken.demo->needs_late_write || !unapplied_puts.empty()))
         Demonstrate(*broken.demo, &shown);
     Mark(shown.rule, shown.seen, shown.ops, IndexOf(shown.node), {}, shown.at);
     violation.seen = shown.seen;

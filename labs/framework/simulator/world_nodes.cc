@@ -87,7 +87,8 @@ void World::State::Fail(const std::string &expected, const std::string &seen,
 void World::State::Mark(const std::string &rule, const std::string &text,
                         const std::vector<int> &ops,
                         std::optional<uint32_t> node,
-                        std::optional<int> missing, std::optional<uint64_t> at)
+                        std::optional<int> missing, std::optional<uint64_t> at,
+                        bool is_symptom)
 {
     std::string list;
 
@@ -108,6 +109,8 @@ void World::State::Mark(const std::string &rule, const std::string &text,
         line.Number("n", nodes[*node].id);
     if (at)
         line.Number("at", *at);
+    if (at && is_symptom)
+        line.Raw("symptom", "true");
 }
 
 void World::State::Die(uint32_t node, size_t unsynced_kept)

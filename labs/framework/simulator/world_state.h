@@ -411,7 +411,8 @@ struct World::State final : MonitoredCluster {
 
     void Mark(const std::string &rule, const std::string &text,
               const std::vector<int> &ops, std::optional<uint32_t> node,
-              std::optional<int> missing = {}, std::optional<uint64_t> at = {});
+              std::optional<int> missing = {}, std::optional<uint64_t> at = {},
+              bool is_symptom = false);
 
     void Die(uint32_t node, size_t unsynced_kept);
 

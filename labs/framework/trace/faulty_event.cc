@@ -17,6 +17,23 @@ const TraceEvent *MessageReceivedBy(const Trace &trace, const TraceLinks &links,
     return send == kNoEvent ? nullptr : &trace.events[send];
 }
 
+// Returns the last handler in which the violation's node received a member's
+// message about the violation's key.
+size_t LastDeliveryOfKey(const Trace &trace, const TraceLinks &links)
+{
+    if (links.violations.empty())
+        return kNoEvent;
+    const TraceEvent &violation = trace.events[links.violations.front()];
+
+    for (size_t i = links.violations.front(); violation.key && i-- > 0;)
+        if (const TraceEvent *message = MessageReceivedBy(trace, links, i);
+            message != nullptr && trace.events[i].kind == "recv" &&
+            trace.events[i].n == violation.n && message->key == violation.key &&
+            !IsTestSender(trace.run, *message->n))
+            return i;
+    return kNoEvent;
+}
+
 // Chooses a handler of a node that a test drives directly. Tests check earlier
 // events by querying the node, sometimes after a restart. If the run ends with
 // such a check, this is the last handler that changed the store since the
@@ -106,11 +123,18 @@ std::string RequestLabelOf(const std::string &label)
     return found == requests.end() ? "" : found->second;
 }
 
+bool IsTestSender(const TraceRun &run, uint64_t node)
+{
+    return run.tested && !run.nodes.empty() &&
+           std::count(run.nodes.begin(), run.nodes.end(), node) == 0;
+}
+
 bool IsQuery(const Trace &trace, const TraceLinks &links, size_t handler)
 {
     const TraceEvent *message = MessageReceivedBy(trace, links, handler);
 
-    return message != nullptr && IsQueryLabel(*message->label);
+    return message != nullptr && IsQueryLabel(*message->label) &&
+           (!trace.run.relayed || IsTestSender(trace.run, *message->n));
 }
 
 size_t FindEvent(const Trace &trace, uint64_t number)
@@ -154,6 +178,8 @@ size_t SuspectHandler(const Trace &trace, const TraceLinks &links)
     size_t handler = HandlerOf(trace, links, FaultyEvent(trace, links));
     std::optional<uint64_t> node;
 
+    if (handler == kNoEvent && trace.run.relayed)
+        handler = LastDeliveryOfKey(trace, links);
     if (handler == kNoEvent && trace.run.tested)
         return SuspectOfTestedNode(trace, links);
     for (const size_t index : links.violations) {

@@ -19,8 +19,12 @@ inline bool IsQueryLabel(const std::string &label)
     return label.size() > 1 && label.back() == '?';
 }
 
-// Returns whether `handler` received such a message. Tests use queries to check
-// the result of earlier events.
+// Returns whether `node` is not a member, but an ID that the test uses for its
+// own messages to a tested node.
+bool IsTestSender(const TraceRun &run, uint64_t node);
+
+// Returns whether `handler` received a query, and the test did not just
+// relay it. Tests use queries to check the result of earlier events.
 bool IsQuery(const Trace &trace, const TraceLinks &links, size_t handler);
 
 // Returns the label of the request that a message with `label` answers, or an

@@ -179,6 +179,8 @@ void SetEventField(TraceEvent &event, size_t line, const std::string &name,
         event.label = PlainText(value.get<std::string>());
     else if (name == "kind" && value.is_number_integer())
         event.timer_kind = value.get<int64_t>();
+    else if (name == "symptom")
+        event.symptom = value == true;
     else if (member != Members().end())
         std::visit(Store{event, line, name.c_str(), value}, member->second);
     else if (!value.is_structured()) // skip nested values of any depth
@@ -236,6 +238,7 @@ TraceRun ParseRunHeader(const json &object)
         run.case_number = ParseUnsigned(1, "case", object["case"]);
     if (object.contains("tested"))
         run.tested = ParseUnsigned(1, "tested", object["tested"]);
+    run.relayed = object.contains("relayed") && object["relayed"] == true;
     if (object.contains("nodes")) {
         if (!object["nodes"].is_array())
             RejectLine(1, "has a field 'nodes' that is not an array");

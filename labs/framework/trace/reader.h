@@ -16,8 +16,10 @@ struct TraceRun {
     std::string world, test, seed, program, lab, page;
     std::optional<uint64_t> case_number;
     std::vector<uint64_t> nodes;
-    // The only node that runs, if the test plays the part of all other nodes.
+    // The only node whose handlers are traced, if the test drives it directly.
     std::optional<uint64_t> tested;
+    // Set if the other members run too, and the test relays their messages.
+    bool relayed = false;
 #define CONFIG_VALUE(name, min, max, fallback, text) uint64_t name = 0;
 #define CONFIG_VALUE_LAB4(name, min, max, fallback, text)
 #include "dynamo/config.def"
@@ -40,6 +42,7 @@ struct TraceEvent {
         name;
     std::vector<std::string> values;
     std::vector<uint64_t> ops;
+    bool symptom = false; // `at` revealed the violation, but may be correct
     // Unrecognised fields, as pairs of a name and a JSON value.
     std::vector<std::pair<std::string, std::string>> others;
 };

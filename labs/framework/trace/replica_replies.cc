@@ -104,9 +104,24 @@ ReplicaReplies Unmerged(const Trace &trace, const TraceLinks &links,
     return replies;
 }
 
+// Returns whether a get returned something other than the value with the
+// highest version among its replies.
+bool IgnoresHighestVersion(const Trace &trace, const TraceLinks &links,
+                           const OperationLink &operation,
+                           const GetResult &highest)
+{
+    for (const size_t index : operation.replies)
+        if (const TraceEvent &reply = trace.events[links.events[index].send];
+            ParsedVersion(reply) == highest.version)
+            return reply.value && trace.events[operation.reply].values !=
+                                      std::vector{*reply.value};
+    return false;
+}
+
 // Returns the number of replicas that a get still had to write back to. Applies
 // only to lab 2's register, and only if the get received no "stored" replies.
-uint64_t LeftToWriteBack(const Trace &trace, const OperationLink &operation,
+uint64_t LeftToWriteBack(const Trace &trace, const TraceLinks &links,
+                         const OperationLink &operation,
                          const std::vector<ReplicaReplies> &all)
 {
     const TraceRun &run = trace.run;
@@ -118,7 +133,8 @@ uint64_t LeftToWriteBack(const Trace &trace, const OperationLink &operation,
     const GetResult returned = ReturnedVersion(all);
     const uint64_t required = HoldersRequired(run);
 
-    return returned.version.first == 0
+    return returned.version.first == 0 ||
+                   IgnoresHighestVersion(trace, links, operation, returned)
                ? 0
                : required -
                      std::min<uint64_t>(required, returned.holders.size());
@@ -160,7 +176,7 @@ void AddMissingReplies(const Trace &trace, const TraceLinks &links,
                     {"stored", "W", trace.run.w, {}, 0, not_requested});
     if (LooksUnmerged(trace, operation, *all))
         all->insert(all->begin(), Unmerged(trace, links, operation));
-    if (const uint64_t left = LeftToWriteBack(trace, operation, *all))
+    if (const uint64_t left = LeftToWriteBack(trace, links, operation, *all))
         all->insert(all->begin(), {"stored", "", left, {}, 0, not_requested});
 }
 
@@ -205,14 +221,13 @@ std::vector<ReplicaReplies> ReplicaRepliesTo(const Trace &trace,
             if (name == "owner")
                 from += " for n" + value;
         const std::string version = VersionOf(send);
-        unsigned long long counter = 0, writer = 0;
 
         kind->from.push_back(from +
                              (version.empty() ? "" : " (" + version + ")"));
         if (kind->quorum == "R" && index > writing)
             kind->late++;
-        if (std::sscanf(version.c_str(), "%llu.%llu", &counter, &writer) == 2)
-            kind->versions.emplace_back(counter, writer);
+        if (const auto parsed = ParsedVersion(send))
+            kind->versions.push_back(*parsed);
     }
     // A coordinator accesses its local store without sending a message, so it
     // must be added to the list explicitly.
@@ -239,6 +254,17 @@ std::vector<ReplicaReplies> ReplicaRepliesTo(const Trace &trace,
     if (trace.events[operation.reply].code == 0)
         AddMissingReplies(trace, links, operation, &all);
     return all;
+}
+
+std::optional<std::pair<uint64_t, uint64_t>>
+ParsedVersion(const TraceEvent &send)
+{
+    unsigned long long counter = 0, writer = 0;
+
+    if (std::sscanf(VersionOf(send).c_str(), "%llu.%llu", &counter, &writer) !=
+        2)
+        return std::nullopt;
+    return std::pair<uint64_t, uint64_t>{counter, writer};
 }
 
 std::string DescribeRequirement(const ReplicaReplies &replies)

@@ -62,4 +62,8 @@ SummarizeReplicaReplies(const Trace &trace, const TraceLinks &links,
 std::string DescribeReplicaReplies(const Trace &trace, const TraceLinks &links,
                                    const OperationLink &operation);
 
+// Returns the counter and the writer of a message's version, if it has one.
+std::optional<std::pair<uint64_t, uint64_t>>
+ParsedVersion(const TraceEvent &send);
+
 } // namespace judge

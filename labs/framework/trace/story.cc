@@ -49,14 +49,14 @@ void AddDeliveries(const StoryScope &scope, StoryStep *step)
     step->events.assign(events.begin(), events.end());
 }
 
-// Marks the step that contains the faulty event. If there is no such event,
+// Marks the step that contains the faulty event. If there is no such event, or it is only a symptom,
 // picks the first step that is already flagged as wrong.
 void MarkWrongStep(const StoryScope &scope, Story *story)
 {
     bool is_found = false;
 
     for (StoryStep &step : story->steps) {
-        if (scope.faulty != kNoEvent)
+        if (scope.faulty != kNoEvent && !scope.violation.symptom)
             step.is_wrong = StepHas(step, scope.faulty);
         step.is_wrong = step.is_wrong && !is_found;
         is_found |= step.is_wrong;
@@ -172,15 +172,38 @@ std::string InStoryTerms(const StoryScope &scope, const Story &story,
     return out;
 }
 
+// Returns a step's text without any reference to a request that the story
+// omits.
+std::string WithoutOmittedRequest(const StoryScope &scope, const Story &story,
+                                  const StoryStep &step)
+{
+    std::string text = step.text;
+
+    for (const size_t index : step.events) {
+        const MessageRelation &relation = scope.links.events[index].relation;
+
+        if (relation.kind != MessageRelation::kReply ||
+            StepNumberOf(story, FindEvent(scope.trace, relation.earlier)) > 0)
+            continue;
+        const std::string remark = ReplyRemark(relation);
+        if (const size_t at = text.find(remark); at != std::string::npos)
+            text.erase(at, remark.size());
+    }
+    return text;
+}
+
 std::string StorySetting(const StoryScope &scope)
 {
     const TraceRun &run = scope.trace.run;
     std::string text =
-        run.tested ? "the test drives " + NodesPhrase({*run.tested}) + " alone"
-                   : std::to_string(run.nodes.size()) +
-                         (run.world == "real" ? " real" : "") +
-                         (run.nodes.size() == 1 ? " node" : " nodes");
+        run.tested && !run.relayed
+            ? "the test drives " + NodesPhrase({*run.tested}) + " alone"
+            : std::to_string(run.nodes.size()) +
+                  (run.world == "real" ? " real" : "") +
+                  (run.nodes.size() == 1 ? " node" : " nodes");
 
+    if (run.tested && run.relayed)
+        text += ", as seen by " + NodesPhrase({*run.tested});
     for (const auto &[name, value] :
          {std::pair{"N", run.n}, {"R", run.r}, {"W", run.w}, {"f", run.f}})
         if (value > 0)
@@ -273,7 +296,8 @@ Story BuildStory(const Trace &trace, const TraceLinks &links)
     MarkWrongStep(scope, &story);
     AttachNotes(scope, &story);
     for (StoryStep &step : story.steps)
-        step.text = InStoryTerms(scope, story, step.text);
+        step.text = InStoryTerms(scope, story,
+                                 WithoutOmittedRequest(scope, story, step));
     AppendSentence(
         &story.sentence,
         InStoryTerms(scope, story, Abbreviated(*scope.violation.text)));

@@ -36,6 +36,49 @@ std::string FaultPredicate(const TraceEvent &event)
     return *event.text;
 }
 
+// Returns the groups of nodes that can reach each other once the link changes
+// around event `index` are complete. Returns no groups if the cuts do not form
+// a partition, for example because one is asymmetric.
+std::set<std::set<uint64_t>> PartitionAt(const Trace &trace, size_t index)
+{
+    std::map<uint64_t, std::set<uint64_t>> reachable;
+    std::set<std::set<uint64_t>> groups;
+
+    for (const uint64_t node : trace.run.nodes)
+        reachable[node].insert(trace.run.nodes.begin(), trace.run.nodes.end());
+    for (size_t i = 0; i < trace.events.size(); i++) {
+        const TraceEvent &event = trace.events[i];
+
+        if (i > index && event.kind != trace.events[index].kind)
+            break;
+        if (event.kind == "cut" && event.from != event.to)
+            reachable[*event.from].erase(*event.to);
+        else if (event.kind == "join")
+            reachable[*event.from].insert(*event.to);
+    }
+    for (const auto &[node, group] : reachable) {
+        for (const uint64_t peer : group)
+            if (reachable.count(peer) == 0 || reachable.at(peer) != group)
+                return {};
+        groups.insert(group);
+    }
+    return groups;
+}
+
+std::string PartitionClause(const Trace &trace,
+                            const std::set<std::set<uint64_t>> &groups)
+{
+    std::string text;
+
+    if (groups.size() == 1)
+        return "all links are restored";
+    if (groups.size() == trace.run.nodes.size())
+        return "a partition isolates every node";
+    for (const std::set<uint64_t> &group : groups)
+        text += (text.empty() ? "" : " from ") + NodesPhrase(group);
+    return "a partition separates " + text;
+}
+
 // Describes links being cut or restored. Senders with the same set of receivers
 // are grouped into one clause.
 std::string LinksClause(const Trace &trace, const std::vector<size_t> &events)
@@ -55,6 +98,10 @@ std::string LinksClause(const Trace &trace, const std::vector<size_t> &events)
         return NodesClause(
             side, (is_cut ? "is cut off from " : "is reconnected to ") +
                       NodesPhrase(other_side));
+    if (senders.size() > 1)
+        if (const auto groups = PartitionAt(trace, events.back());
+            !groups.empty())
+            return PartitionClause(trace, groups);
     for (const auto &[to, from] : senders)
         links.push_back(NodesPhrase(from) +
                         (is_cut ? " can no longer reach " : " can reach ") +
@@ -174,7 +221,8 @@ StoryStep FaultStep(const StoryScope &scope, const std::vector<size_t> &events)
         else
             AppendSentence(&step.text, clause);
         previous = nodes;
-        if (first.kind == "crash" || first.kind == "wipe")
+        if (first.kind == "crash" || first.kind == "wipe" ||
+            (first.kind == "cut" && alike.size() > 1))
             step.rank = StoryStep::kState;
     }
     return step;

@@ -23,13 +23,6 @@ std::optional<std::string> NoteAfter(const TraceEvent &event,
     return event.text->substr(prefix.size());
 }
 
-std::string TimerPhrase(const TraceEvent &event)
-{
-    const std::string name = TimerName(*event.timer_kind);
-
-    return name.empty() ? "a timer" : "the " + name + " timer";
-}
-
 // Returns whether the node sent a newer request of the same kind, for the same
 // peer and key, before event `end`.
 bool IsSuperseded(const Trace &trace, size_t request, size_t end)
@@ -68,8 +61,12 @@ std::string DeliveryRemark(const StoryScope &scope, size_t recv)
     case MessageRelation::kDuplicateReply:
         return " (a duplicate)";
     case MessageRelation::kReply:
-        // BuildStory converts the request's event number to a step number.
-        return " (the " + DescribeRelation(link.relation) + ")";
+        if (const size_t answered = scope.links.events[link.send].request;
+            answered != kNoEvent &&
+            scope.links.events[answered].relation.kind ==
+                MessageRelation::kRetransmission)
+            return " (the reply to a retransmission)";
+        return ReplyRemark(link.relation);
     case MessageRelation::kRetransmission:
         return " (a retransmission)";
     default:
@@ -100,7 +97,9 @@ std::string TriggerClause(const StoryScope &scope, size_t handler)
     if (send == kNoEvent)
         return node + " receives a message";
     return node + " receives " + MessagePhrase(scope, send) + " from " +
-           NodesPhrase({*event.from}) + DeliveryRemark(scope, handler);
+           NodesPhrase({*event.from}) +
+           (IsTestSender(scope.trace.run, *event.from) ? " (the test)" : "") +
+           DeliveryRemark(scope, handler);
 }
 
 bool IsRelevantWrite(const StoryScope &scope, size_t index)

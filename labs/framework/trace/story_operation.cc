@@ -2,6 +2,7 @@
 #include "judge/support/columns.h"
 #include "judge/support/contract.h"
 #include "trace/event_text.h"
+#include "trace/faulty_event.h"
 #include "trace/replica_replies.h"
 #include "trace/story_phrases.h"
 #include "trace/story_steps.h"
@@ -82,7 +83,8 @@ class OperationWriter
         const bool is_brief =
             is_put_ && !is_named_ && name_.empty() &&
             std::count(events.begin(), events.end(), operation_.end) > 0 &&
-            events_[operation_.end].code == 0;
+            events_[operation_.end].code == 0 &&
+            StoreWithStaleVersion() == kNoEvent;
 
         step_ = {"operation", invoke_.n, "", events};
         for (const size_t index : events) {
@@ -108,6 +110,7 @@ class OperationWriter
             AppendSentence(&step_.text, Subject() + " is still pending");
         if (is_named_)
             step_.rank = StoryStep::kEvidence;
+
         return step_;
     }
 
@@ -227,8 +230,26 @@ class OperationWriter
             AppendSentence(&step_.text, NodesClause(nodes, predicate));
     }
 
+    void AddStaleVersion()
+    {
+        const size_t store = StoreWithStaleVersion();
+
+        if (store == kNoEvent)
+            return;
+        Flush();
+        AppendSentence(&step_.text,
+                       Subject() + " uses version " +
+                           VersionOf(events_[store]) +
+                           ", which is not above the versions that it read");
+        step_.events.push_back(store);
+        step_.is_wrong = true;
+        step_.wrong_effect = store;
+    }
+
     void AddEnd(const TraceEvent &end)
     {
+        if (is_put_)
+            AddStaleVersion();
         if (!changes_.empty())
             Flush();
         std::string text = Subject();
@@ -242,15 +263,52 @@ class OperationWriter
                     dyn_error_name(static_cast<int>(*end.code));
         else
             text += is_put_ ? " succeeds" : " returns " + ResultPhrase(end);
-        if (is_named_ && end.code.value_or(0) != 0)
+        const size_t handler =
+            HandlerOf(scope_.trace, scope_.links, operation_.reply);
+        const bool succeeds_on_timer = is_named_ && end.code == 0 &&
+                                       handler != kNoEvent &&
+                                       events_[handler].kind == "fire";
+        if (succeeds_on_timer) {
+            text += " when " + TimerPhrase(events_[handler]) + " fires";
+            step_.events.push_back(handler);
+        }
+        if (succeeds_on_timer || (is_named_ && end.code.value_or(0) != 0))
             text += " after " +
                     std::to_string((end.time_us - invoke_.time_us) / 1000) +
                     " ms";
         if (is_named_ && SkipsWriteBack()) {
             text += " without writing it back";
             step_.is_wrong = true;
+            step_.wrong_effect = operation_.reply;
         }
         AppendSentence(&step_.text, text + (is_named_ ? Evidence() : ""));
+    }
+
+    // Returns a register put's first "store" if its version is not higher than
+    // those in the put's first R replies, or else kNoEvent.
+    size_t StoreWithStaleVersion() const
+    {
+        std::optional<std::pair<uint64_t, uint64_t>> highest;
+        std::set<uint64_t> replied;
+
+        // A monitor names the faulty event itself.
+        if (!scope_.violation.symptom || scope_.trace.run.program != "register")
+            return kNoEvent;
+        for (size_t i = operation_.invoke; i < scope_.end; i++) {
+            const TraceEvent *reply = scope_.MessageOf(i);
+
+            if (events_[i].n != invoke_.n || scope_.links.events[i].op != op_)
+                continue;
+            if (events_[i].label == "store")
+                return highest && ParsedVersion(events_[i]) <= highest
+                           ? i
+                           : kNoEvent;
+            if (reply != nullptr && reply->label == "version" &&
+                replied.size() < scope_.trace.run.r &&
+                replied.insert(*reply->n).second)
+                highest = std::max(highest, ParsedVersion(*reply));
+        }
+        return kNoEvent;
     }
 
     // Returns whether this is a register get that skipped a required

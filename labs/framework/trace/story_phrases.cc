@@ -236,6 +236,18 @@ std::string MessagePhrase(const StoryScope &scope, size_t send)
            (fields.empty() ? "" : " with " + ListPhrase(fields));
 }
 
+std::string ReplyRemark(const MessageRelation &relation)
+{
+    return " (the " + DescribeRelation(relation) + ")";
+}
+
+std::string TimerPhrase(const TraceEvent &event)
+{
+    const std::string name = TimerName(*event.timer_kind);
+
+    return name.empty() ? "a timer" : "the " + name + " timer";
+}
+
 std::string OperationPhrase(const StoryScope &scope, uint64_t op)
 {
     const size_t index = scope.links.operations.at(op).invoke;

@@ -39,6 +39,12 @@ std::string HoldsPhrase(const StoryScope &scope, size_t index);
 // Describes the message of a send event, as in: "store" with "a"
 std::string MessagePhrase(const StoryScope &scope, size_t send);
 
+// Returns " (the reply to #12)". BuildStory replaces the event with its step.
+std::string ReplyRemark(const MessageRelation &relation);
+
+// Names the timer of a timer or fire event, as in: the retry timer
+std::string TimerPhrase(const TraceEvent &event);
+
 // Names an operation, as in: the put of "a"
 std::string OperationPhrase(const StoryScope &scope, uint64_t op);
 

@@ -120,6 +120,32 @@ std::vector<StoryStep> FoldSteps(const StoryScope &scope,
     return folded;
 }
 
+// Merges three or more consecutive steps that have the same text.
+std::vector<StoryStep> MergeRepeats(const std::vector<StoryStep> &steps)
+{
+    std::vector<StoryStep> merged;
+
+    for (auto at = steps.begin(); at != steps.end();) {
+        StoryStep &step = merged.emplace_back(*at++);
+        const auto end =
+            std::find_if(at, steps.end(), [&](const StoryStep &next) {
+                return next.text != step.text;
+            });
+        const auto count = end - at + 1;
+
+        if (count < 3)
+            continue;
+        AppendSentence(&step.text,
+                       "this happens " + std::to_string(count) + " times");
+        for (; at != end; ++at) {
+            step.events.insert(step.events.end(), at->events.begin(),
+                               at->events.end());
+            step.rank = std::max(step.rank, at->rank);
+        }
+    }
+    return merged;
+}
+
 } // namespace
 
 std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
@@ -167,7 +193,7 @@ std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
                 steps.back().rank = StoryStep::kDecisive;
         }
     }
-    return FoldSteps(scope, steps);
+    return MergeRepeats(FoldSteps(scope, steps));
 }
 
 } // namespace judge

@@ -1,4 +1,5 @@
 // measures_test.cc: hidden tests of part C (load and churn metrics).
+#include "judge/support/show_number.h"
 #include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
@@ -70,9 +71,9 @@ GRADED_TEST(
         const std::vector<double> loads(nodes, 0);
         const double efficiency = StudentEfficiency(t, loads);
 
-        t.Expect(efficiency == 1, "efficiency 1", std::to_string(efficiency));
+        t.Expect(efficiency == 1, "efficiency 1", ShowNumber(efficiency));
         const double imbalance = StudentImbalance(t, loads, 0.15);
-        t.Expect(imbalance == 0, "imbalance 0", std::to_string(imbalance));
+        t.Expect(imbalance == 0, "imbalance 0", ShowNumber(imbalance));
     }
 }
 

@@ -78,7 +78,7 @@ def test_the_explorer_runs_the_same_crash(tmp_path: Path) -> None:
         subprocess.run(command + flags, cwd=ROOT, capture_output=True)
         traces.append(path.read_text().splitlines()[1:])
         path.unlink()
-    assert traces[0] == traces[1] and "It then crashed" in traces[0][-1]
+    assert traces[0] == traces[1] and "The test then crashed" in traces[0][-1]
 
 
 def test_a_second_bug_does_not_change_the_verdict(tmp_path: Path) -> None:
@@ -92,4 +92,4 @@ def test_a_second_bug_does_not_change_the_verdict(tmp_path: Path) -> None:
     trace = trace_of(bug.lab, "Register.PutReachesAllReplicas", tmp_path)
     (violation,) = (event for event in trace if event["e"] == "violation")
     assert trace[-2]["e"] == "recv" and trace[violation["at"]]["kind"] == "stored"
-    assert "before storing it. Its disk still held" in violation["text"]
+    assert "but its disk still held the lower version" in violation["text"]

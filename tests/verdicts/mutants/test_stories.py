@@ -56,7 +56,8 @@ EVENT_CLAIMS = [
     ("then restart", {"e": "open"}),
     (" miss(es)? a ", {"e": "lose"}),
     ("It stores|The node stores", {"e": "put"}),
-    ("handles .* timer", {"e": "fire"}),
+    ("handles .* timer|timer fires after", {"e": "fire"}),
+    ("All links are restored", {"e": "join"}),
 ]
 
 
@@ -120,7 +121,7 @@ def test_every_step_is_backed_by_events(name):
                 if event["e"] in ("put", "delete", "crash"):
                     assert latest_write.get(event["n"], 0) <= event["i"], step["text"]
                     latest_write[event["n"]] = event["i"]
-        if "at" in violation:
+        if "at" in violation and not violation.get("symptom"):
             (wrong,) = (step for step in steps if step["wrong"])
             assert violation["at"] in [trace[index]["i"] for index in wrong["events"]]
 

@@ -259,8 +259,11 @@ void RealTest::Break(const std::string &rule, const std::string &text,
 
     if (missing)
         event["missing"] = *missing;
-    if (at)
+    // Real clusters have no monitors, so `at` comes from a history checker.
+    if (at) {
         event["at"] = *at;
+        event["symptom"] = true;
+    }
     Cluster().TraceEvent(event.dump());
     throw t_.ViolationOf(rule, text);
 }

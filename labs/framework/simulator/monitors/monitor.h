@@ -47,6 +47,9 @@ struct CrashDemo {
     // Duplicate only: the original message's trace ID and encoded bytes.
     uint64_t original = 0;
     std::string bytes = {};
+    // If true, the crash is added only if the handler still has a write to
+    // apply. A write that never happens is missing with or without a crash.
+    bool needs_late_write = false;
 };
 
 struct BrokenRule {

@@ -167,24 +167,26 @@ class RegisterReplica : public Monitor
         if (durable >= version)
             return;
         const std::string cause = NodeName(node) + " acknowledged version " +
-                                  Shown(version) + " of " + KeyText(key) +
-                                  " before storing it. ";
+                                  Shown(version) + " of " + KeyText(key);
         const auto explain = [&](const message &sent) -> std::string {
             if (!IsRegisterReply(sent.kind) || VersionIn(sent) >= version)
                 return "";
             return cause +
-                   "It then crashed, restarted and reported the older "
-                   "version " +
+                   " before storing it. The test then crashed and restarted "
+                   "it, and it reported the older version " +
                    Shown(VersionIn(sent));
         };
+        CrashDemo demo = {CrashDemo::GetAtPeer, key, explain, peer};
 
+        demo.needs_late_write = true;
         cluster_.Break({"a replica stores a value before it replies \"stored\"",
-                        cause + "Its disk still held version " + Shown(durable),
+                        cause + ", but its disk still held the lower version " +
+                            Shown(durable),
                         Harm::Unsafe,
                         node,
                         {},
                         {},
-                        CrashDemo{CrashDemo::GetAtPeer, key, explain, peer}});
+                        demo});
     }
 };
 

@@ -130,11 +130,11 @@ class RegisterUniqueness : public Monitor
                      : ", which is too low: save at least " +
                            std::to_string(used) + " before sending");
         demo.explain = [&](const message &sent) {
-            return is_reuse(sent)
-                       ? use +
-                             ", crashed, and reused it for another request. " +
-                             advice
-                       : "";
+            return is_reuse(sent) ? use +
+                                        ", and reused it after the test "
+                                        "crashed the node. " +
+                                        advice
+                                  : "";
         };
         cluster_.Break(
             {rule,

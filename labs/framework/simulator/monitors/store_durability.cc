@@ -31,7 +31,7 @@ class DurabilityRules : public StoreRules
                  "version to any node",
                  NodeText(node) + " sent the new version of " +
                      KeyText(key.name) + " from " + state_.NameOf(put) +
-                     " before storing it",
+                     " without having stored it",
                  node, put.node, key, *stored, *needed);
         CheckPromises(node, put.node, key);
     }
@@ -80,18 +80,19 @@ class DurabilityRules : public StoreRules
 
             if (set == nullptr || Includes(*set, needed))
                 return "";
-            return cause + ". It then crashed, restarted and reported " +
+            return cause + ". The test then crashed it, and it reported " +
                    describe(*set);
         };
+        CrashDemo demo = {CrashDemo::GetAtPeer, key.name, explain, peer};
 
-        state_.Break(
-            {rule,
-             cause + ". Its disk held " + describe(stored),
-             Harm::Unsafe,
-             node,
-             MissingPuts(key, stored, needed),
-             {},
-             CrashDemo{CrashDemo::GetAtPeer, key.name, explain, peer}});
+        demo.needs_late_write = true;
+        state_.Break({rule,
+                      cause + ". Its disk held " + describe(stored),
+                      Harm::Unsafe,
+                      node,
+                      MissingPuts(key, stored, needed),
+                      {},
+                      demo});
     }
 
     // Checks that a write has not replaced versions that it should have kept.
@@ -101,8 +102,9 @@ class DurabilityRules : public StoreRules
 
         if (const SetRef stored = state_.FindShortfall(node, key, promised))
             Fail(kKeepsRule,
-                 NodeText(node) + " overwrote or deleted its stored set of " +
-                     KeyText(key.name) + " instead of merging into it",
+                 NodeText(node) + " no longer stores versions of " +
+                     KeyText(key.name) +
+                     " that it had acknowledged or reported",
                  node, peer, key, *stored, *promised);
     }
 

@@ -366,7 +366,8 @@ class ForwardingRules : public StoreRules
             if (!IsForward(sent.kind) || sent.operation > used)
                 return "";
             return cause +
-                   ", crashed, and forwarded its next put with number " +
+                   ". The test then crashed it, and it forwarded its next put "
+                   "with number " +
                    std::to_string(sent.operation);
         };
         CrashDemo demo = {CrashDemo::Put, key.name, explain};
@@ -477,7 +478,7 @@ class ForwardingRules : public StoreRules
             if (set == nullptr || Includes(before, *set))
                 return "";
             return NodeText(node) + " executed " + state_.NameOf(put) +
-                   " twice. After a crash and restart, it" + change(*set);
+                   " twice. After the test crashed it, it" + change(*set);
         };
         CrashDemo demo = {CrashDemo::Duplicate, key.name, explain, put.node};
 

@@ -59,7 +59,8 @@ function stepElement(step, position) {
 
 function laneHeading(lane) {
   if (lane === clientLane) return html("span", {}, operations.size > 0 ? "clients" : "");
-  const role = lane === run.tested ? "yours" : "test";
+  const isRunning = lane === run.tested || (run.relayed && run.nodes.includes(lane));
+  const role = isRunning ? "yours" : "test";
   return html(
     "b",
     {},

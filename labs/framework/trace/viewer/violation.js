@@ -78,7 +78,7 @@ function placeOf(violation) {
   const event = events[faulty] ?? violation;
   const inHandler = event !== violation && faultyHandler !== none && faultyHandler !== faulty;
   return [
-    event === violation ? "detected at " : "at ",
+    event === violation || violation.fields.symptom ? "detected at " : "at ",
     eventLink(event.index),
     `, ${timeText(event.fields.t)}`,
     ...(inHandler ? [", in the handler of ", eventLink(faultyHandler)] : []),
