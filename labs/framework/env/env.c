@@ -4,6 +4,7 @@
 #include "env/arena.h"
 #include "env/borrowed.h"
 #include "env/effects.h"
+#include "env/observer.h"
 #include "env/send_filter.h"
 #include "wire/wire.h"
 
@@ -26,6 +27,7 @@ struct env {
     struct borrowed borrowed;
     send_filter *filter;
     void *filter_arg;
+    const struct env_observer *observer; /* not owned; may be NULL */
 };
 
 /* ---- Runtime interface ---- */
@@ -69,6 +71,17 @@ const struct effect *env_effects(const struct env *env, size_t *count)
 int env_error(const struct env *env)
 {
     return env->error;
+}
+
+void env_observe(struct env *env, const struct env_observer *observer)
+{
+    env->observer = observer;
+}
+
+void env_report_handler(struct env *env, uintptr_t address)
+{
+    if (env->observer != NULL)
+        env->observer->on_handler(address);
 }
 
 /* ---- Recording ---- */
@@ -116,6 +129,8 @@ static void record(struct env *env)
 {
     assert(env->error == DYN_OK); /* nothing is recorded after an error */
     assert(env->count < env->capacity);
+    if (env->observer != NULL)
+        env->observer->on_effect((int)env->effects[env->count].kind);
     env->count++;
 }
 

@@ -1,5 +1,6 @@
 /* calls_node.c: see calls_node.h. */
 #include "calls_node.h"
+#include "call_sites.h"
 #include "dynamo/setup.h"
 #include "env/effects_codec.h"
 #include "env/find_program.h"
@@ -150,7 +151,8 @@ static int open_program(const struct program *program, struct config config)
     int code;
 
     *created = NULL;
-    code = program->open(created, copy_config(&copies, config), hosted.env);
+    code = CALL_HANDLER(hosted.env, program->open, created,
+                        copy_config(&copies, config), hosted.env);
     hosted.node = *created;
     if (code == DYN_OK && hosted.node != NULL)
         hosted.program = program;
@@ -187,6 +189,7 @@ static void call_open(struct reader *in, struct writer *out)
         hosted.store != NULL ? env_open(hosted.store, random_seed) : NULL;
     if (hosted.env == NULL)
         host_fail("cannot allocate memory for a node");
+    env_observe(hosted.env, &call_site_observer);
     read_store(in);
     env_begin(hosted.env, now_ms);
 
@@ -241,8 +244,8 @@ static void call_request(struct reader *in, struct writer *out)
     id = read_uint(in);
     if (request_decode(&request, read_bytes(in)) != DYN_OK)
         host_fail("malformed call: cannot decode the request");
-    hosted.program->on_request(hosted.node, hosted.env, id,
-                               copy_request(&copies, request));
+    CALL_HANDLER(hosted.env, hosted.program->on_request, hosted.node,
+                 hosted.env, id, copy_request(&copies, request));
     exact_copies_free(&copies);
     write_array(out, 2);
     write_effects(out);
@@ -263,8 +266,8 @@ static void call_message(struct reader *in, struct writer *out)
     from = read_uint32(in);
     decoded = message_decode(&message, read_bytes(in));
     if (decoded == DYN_OK)
-        hosted.program->on_message(hosted.node, hosted.env, from,
-                                   copy_message(&copies, message));
+        CALL_HANDLER(hosted.env, hosted.program->on_message, hosted.node,
+                     hosted.env, from, copy_message(&copies, message));
     exact_copies_free(&copies);
     write_array(out, 3);
     write_effects(out);
@@ -282,8 +285,8 @@ static void call_timer(struct reader *in, struct writer *out)
     kind = read_int(in);
     if (kind < INT32_MIN || kind > INT32_MAX)
         host_fail("malformed call: a timer's kind exceeds 32 bits");
-    hosted.program->on_timer(hosted.node, hosted.env, timer, (int)kind,
-                             read_uint(in));
+    CALL_HANDLER(hosted.env, hosted.program->on_timer, hosted.node, hosted.env,
+                 timer, (int)kind, read_uint(in));
     write_array(out, 2);
     write_effects(out);
 }

@@ -104,6 +104,22 @@ void heap_record_stacks(bool on)
         set_stack_depth(on ? 12 : 1);
 }
 
+/* The sanitizer exposes its unwinder only through allocation stacks. */
+size_t heap_current_stack(void **frames, size_t capacity)
+{
+    void *probe;
+    size_t count;
+    int thread;
+
+    if (set_stack_depth != NULL)
+        set_stack_depth((uint32_t)capacity);
+    probe = calloc(1, 1);
+    count = __asan_get_alloc_stack(probe, frames, capacity, &thread);
+    free(probe);
+    heap_record_stacks(true);
+    return count;
+}
+
 NO_ASAN void heap_fail_at(uint64_t nth)
 {
     heap.fail_at = nth;

@@ -29,6 +29,10 @@ void heap_set_fill(uint8_t fill);
  * as it does initially. It detects the same errors either way. */
 void heap_record_stacks(bool on);
 
+/* Stores up to `capacity` frames of the current call stack, innermost first,
+ * and returns their number. Turns on the recording of allocation stacks. */
+size_t heap_current_stack(void **frames, size_t capacity);
+
 /* The address of the call instruction in the caller. Hosts are not
  * position-independent, so the address can be looked up in the executable. */
 #define CALLER() ((uint64_t)(uintptr_t)__builtin_return_address(0) - 1)

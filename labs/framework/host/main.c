@@ -15,6 +15,7 @@
  * frames. */
 #define _GNU_SOURCE
 #include "base/version.h"
+#include "call_sites.h"
 #include "calls.h"
 #include "calls_node.h"
 #include "fork_server.h"
@@ -154,7 +155,8 @@ static const struct call *find_in(const struct call *const *tables,
 
 static const struct call *find_call(struct slice name)
 {
-    const struct call *const common[] = {event_calls, heap_calls, NULL};
+    const struct call *const common[] = {event_calls, heap_calls,
+                                         call_site_calls, NULL};
     const struct call *found = find_in(common, name);
 
     if (found == NULL)

@@ -6,6 +6,7 @@
 
 #include "markers.h"
 
+#include <sanitizer/common_interface_defs.h>
 #include <stdint.h>
 #include <stdio.h>
 
@@ -18,8 +19,12 @@ void recoverable_ignore(bool on)
 
 static bool must_report(bool is_recoverable)
 {
-    if (is_recoverable && !ignored)
+    if (is_recoverable && !ignored) {
         (void)fputs(HOST_MARKER_RECOVERABLE "\n", stderr);
+        /* The sanitizer may die while it inspects a bad address, before it has
+         * printed its own stack trace. */
+        __sanitizer_print_stack_trace();
+    }
     return !(is_recoverable && ignored);
 }
 

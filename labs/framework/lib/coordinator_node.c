@@ -3,6 +3,7 @@
 #include "lib/coordinator_node.h"
 
 #include "dynamo/setup.h"
+#include "env/observer.h"
 #include "forward_table.h"
 #include "router.h"
 
@@ -49,7 +50,7 @@ static int start(struct coordinator *self, const struct config *config,
     if (self->router == NULL)
         return DYN_ENOMEM;
     if (coordinator_protocol.on_open != NULL)
-        rv = coordinator_protocol.on_open(node, env);
+        rv = CALL_HANDLER(env, coordinator_protocol.on_open, node, env);
     /* The judge takes the name of the stub from this note. */
     if (rv == DYN_ETODO)
         env_note(env, "on_open of coordinator.c fails");
@@ -111,7 +112,8 @@ void coordinator_on_request(struct node *node, struct env *env,
              asked->value.size > VALUE_SIZE_MAX)
         env_reply(env, request, &(struct reply){.code = DYN_EINVAL});
     else
-        coordinator_protocol.on_request(node, env, request, asked);
+        CALL_HANDLER(env, coordinator_protocol.on_request, node, env, request,
+                     asked);
     end_event(node, env);
 }
 
@@ -121,7 +123,8 @@ void coordinator_on_message(struct node *node, struct env *env, node_id from,
     struct message translated = *message;
 
     if (router_begin_message(router_of(node), env, &from, &translated))
-        coordinator_protocol.on_message(node, env, from, &translated);
+        CALL_HANDLER(env, coordinator_protocol.on_message, node, env, from,
+                     &translated);
     end_event(node, env);
 }
 
@@ -138,9 +141,9 @@ void coordinator_on_timer(struct node *node, struct env *env, timer_id timer,
     kind = pending_timer_kind(env, kind);
     router_begin_timer(router_of(node), env, arg);
     if (op != NULL && kind == TIMER_PENDING_RETRY)
-        coordinator_protocol.on_retry(node, env, op);
+        CALL_HANDLER(env, coordinator_protocol.on_retry, node, env, op);
     else if (op != NULL && kind == TIMER_PENDING_DEADLINE)
-        coordinator_protocol.on_deadline(node, env, op);
+        CALL_HANDLER(env, coordinator_protocol.on_deadline, node, env, op);
     end_event(node, env);
 }
 

@@ -3,6 +3,7 @@
 #include "lib/register_node.h"
 
 #include "dynamo/setup.h"
+#include "env/observer.h"
 #include "pending_table.h"
 
 #include <stdlib.h>
@@ -39,7 +40,7 @@ int register_open(struct node **node, const struct config *config,
         return DYN_ENOMEM;
     rv = setup_store(env, rules->name);
     if (rv == DYN_OK && register_protocol.on_open != NULL)
-        rv = register_protocol.on_open(created, env);
+        rv = CALL_HANDLER(env, register_protocol.on_open, created, env);
     /* The judge takes the name of the stub from this note. */
     if (rv == DYN_ETODO)
         env_note(env, "on_open of register.c fails");
@@ -61,14 +62,15 @@ void register_on_request(struct node *node, struct env *env, request_id request,
              asked->value.size > VALUE_SIZE_MAX)
         env_reply(env, request, &(struct reply){.code = DYN_EINVAL});
     else
-        register_protocol.on_request(node, env, request, asked);
+        CALL_HANDLER(env, register_protocol.on_request, node, env, request,
+                     asked);
     pending_table_end_event(node->pending);
 }
 
 void register_on_message(struct node *node, struct env *env, node_id from,
                          const struct message *message)
 {
-    register_protocol.on_message(node, env, from, message);
+    CALL_HANDLER(env, register_protocol.on_message, node, env, from, message);
     pending_table_end_event(node->pending);
 }
 
@@ -80,9 +82,9 @@ void register_on_timer(struct node *node, struct env *env, timer_id timer,
     (void)timer;
     kind = pending_timer_kind(env, kind);
     if (op != NULL && kind == TIMER_PENDING_RETRY)
-        register_protocol.on_retry(node, env, op);
+        CALL_HANDLER(env, register_protocol.on_retry, node, env, op);
     else if (op != NULL && kind == TIMER_PENDING_DEADLINE)
-        register_protocol.on_deadline(node, env, op);
+        CALL_HANDLER(env, register_protocol.on_deadline, node, env, op);
     pending_table_end_event(node->pending);
 }
 

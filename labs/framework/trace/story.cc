@@ -49,8 +49,8 @@ void AddDeliveries(const StoryScope &scope, StoryStep *step)
     step->events.assign(events.begin(), events.end());
 }
 
-// Marks the step that contains the faulty event. If there is no such event, or it is only a symptom,
-// picks the first step that is already flagged as wrong.
+// Marks the step that contains the faulty event. If there is no such event, or
+// it is only a symptom, picks the first step that is already flagged as wrong.
 void MarkWrongStep(const StoryScope &scope, Story *story)
 {
     bool is_found = false;
@@ -213,21 +213,23 @@ std::string StorySetting(const StoryScope &scope)
     return text;
 }
 
-std::string StepParagraph(const Story &story, size_t index, bool is_detailed)
+std::string StepParagraph(const Story &story, size_t index, bool is_detailed,
+                          size_t columns)
 {
     const StoryStep &step = story.steps[index];
     std::string text = Paragraph(
         Right(std::to_string(index + 1), 5) + ". ",
         step.text + (is_detailed
                          ? " [#" + std::to_string(step.event_number) + "]"
-                         : ""));
+                         : ""),
+        columns);
 
     if (step.is_wrong) {
         const std::string mark = "  <- first wrong step\n";
 
         text.pop_back();
         const bool fits =
-            Width(text.substr(text.rfind('\n') + 1) + mark) <= kColumns + 1;
+            Width(text.substr(text.rfind('\n') + 1) + mark) <= columns + 1;
         text += (fits ? "" : "\n     ") + mark;
     }
     for (size_t i = 0; is_detailed && i < step.notes.size(); i++)
@@ -237,7 +239,8 @@ std::string StepParagraph(const Story &story, size_t index, bool is_detailed)
 
 // Selects steps by importance, and later steps before earlier ones. Gaps in the
 // numbering show where steps were omitted.
-std::string FitStory(const Story &story, size_t max_lines, bool is_detailed)
+std::string FitStory(const Story &story, size_t max_lines, bool is_detailed,
+                     size_t columns)
 {
     constexpr size_t kRecent = 3;
     const size_t count = story.steps.size();
@@ -254,9 +257,10 @@ std::string FitStory(const Story &story, size_t max_lines, bool is_detailed)
                       i});
     }
     for (const auto &[importance, index] : order) {
-        const std::string text = StepParagraph(story, index, is_detailed);
+        const std::string text =
+            StepParagraph(story, index, is_detailed, columns);
 
-        lines += ScreenLines(text);
+        lines += ScreenLines(text, columns);
         if (lines > max_lines)
             break;
         shown[index] = text;
@@ -270,7 +274,7 @@ std::string FitStory(const Story &story, size_t max_lines, bool is_detailed)
                            : std::to_string(shown.size()) + " of " +
                                  std::to_string(count) + " steps; ") +
                       story.setting,
-                  kColumns - 1) +
+                  columns - 1) +
         ")\n";
     for (const auto &[index, paragraph] : shown)
         text += paragraph;
@@ -294,6 +298,7 @@ Story BuildStory(const Trace &trace, const TraceLinks &links)
     for (StoryStep &step : story.steps)
         AddDeliveries(scope, &step);
     MarkWrongStep(scope, &story);
+    story.action = ActionToLocate(scope, story.steps);
     AttachNotes(scope, &story);
     for (StoryStep &step : story.steps)
         step.text = InStoryTerms(scope, story,
@@ -320,12 +325,13 @@ std::string FormatStory(const Story &story)
 {
     constexpr size_t kMaxLines = 80;
 
-    return FitStory(story, kMaxLines, true);
+    return FitStory(story, kMaxLines, true, kColumns);
 }
 
-std::string FormatShortStory(const Story &story, size_t max_lines)
+std::string FormatShortStory(const Story &story, size_t max_lines,
+                             size_t columns)
 {
-    return FitStory(story, max_lines, false);
+    return FitStory(story, max_lines, false, columns);
 }
 
 } // namespace judge

@@ -2,6 +2,8 @@
 // a whiteboard. Failure reports and the trace viewer both show this story.
 #pragma once
 
+#include "judge/support/columns.h"
+#include "trace/story_action.h"
 #include "trace/story_steps.h"
 
 #include <cstddef>
@@ -16,6 +18,7 @@ struct Story {
     std::string sentence; // the violation, in terms of the steps
     std::string setting;  // such as "4 nodes, N=3, R=2, W=2, key x"
     std::vector<StoryStep> steps;
+    std::optional<StoryAction> action = {};
 };
 
 // Returns the story of the first violation, or an empty story if there is none.
@@ -32,6 +35,7 @@ Story BuildNeutralStory(const Trace &trace, const TraceLinks &links,
 std::string FormatStory(const Story &story);
 
 // Formats as many of the most important steps as fit in `max_lines` lines.
-std::string FormatShortStory(const Story &story, size_t max_lines);
+std::string FormatShortStory(const Story &story, size_t max_lines,
+                             size_t columns = kColumns);
 
 } // namespace judge

@@ -33,4 +33,16 @@ std::string WithViolation(const std::string &trace,
            "\n";
 }
 
+std::string WithWhere(const std::string &trace, const std::string &where)
+{
+    const size_t end = trace.find("}\n", trace.find("\"e\":\"violation\""));
+
+    if (where.empty() || end == std::string::npos)
+        return trace;
+    return trace.substr(0, end) + ",\"where\":" +
+           nlohmann::json(where).dump(
+               -1, ' ', true, nlohmann::json::error_handler_t::replace) +
+           trace.substr(end);
+}
+
 } // namespace judge

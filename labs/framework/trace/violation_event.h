@@ -1,5 +1,4 @@
-// violation_event.h: adds a violation to a finished trace, for failures that
-// the cluster itself does not detect.
+// violation_event.h: adds a violation, or details of one, to a finished trace.
 #pragma once
 
 #include <cstdint>
@@ -24,5 +23,8 @@ struct ViolationEvent {
 // events, or already contains a violation, is returned unchanged.
 std::string WithViolation(const std::string &trace,
                           const ViolationEvent &violation);
+
+// Returns `trace` with the field `where` added to its first violation.
+std::string WithWhere(const std::string &trace, const std::string &where);
 
 } // namespace judge

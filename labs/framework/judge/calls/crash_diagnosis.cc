@@ -29,6 +29,10 @@ namespace
 
 bool symbolizing = true;
 
+constexpr char kWildPointer[] =
+    "The pointer or index is probably uninitialised: it is outside the address "
+    "space.\n";
+
 // Runs a command and returns its output. Stops reading after 64 KB, or if the
 // command prints nothing for 10 seconds.
 std::string CommandOutput(const std::vector<std::string> &words)
@@ -101,25 +105,25 @@ std::vector<std::string> FrameOffsets(const std::vector<std::string> &lines,
 }
 
 // Returns the frames of a stack that are in student code, innermost first.
-std::vector<std::string> StudentFrames(const std::vector<std::string> &lines,
+std::vector<SourceFrame> StudentFrames(const std::vector<std::string> &lines,
                                        size_t from)
 {
-    std::vector<std::string> frames = Symbolize(FrameOffsets(lines, from));
+    std::vector<SourceFrame> frames = SourceFrames(FrameOffsets(lines, from));
 
-    frames.erase(std::remove(frames.begin(), frames.end(), ""), frames.end());
     frames.resize(std::min<size_t>(frames.size(), 12));
     return frames;
 }
 
 // Formats one frame per line. `first` introduces the innermost frame.
-std::string FormatFrames(const std::vector<std::string> &frames,
+std::string FormatFrames(const std::vector<SourceFrame> &frames,
                          const char *first)
 {
     std::string text;
 
-    for (const std::string &frame : frames)
+    for (const SourceFrame &frame : frames)
         text += std::string("  ") + (text.empty() ? first : "called from") +
-                " " + frame + "\n";
+                " " + frame.Text() +
+                (frame.is_provided ? " (provided code)\n" : "\n");
     return text;
 }
 
@@ -135,14 +139,14 @@ size_t FindLine(const std::vector<std::string> &lines, size_t from,
 
 // Returns the student's frames in the first stack trace at or after line
 // `from`.
-std::vector<std::string> NextStack(const std::vector<std::string> &lines,
+std::vector<SourceFrame> NextStack(const std::vector<std::string> &lines,
                                    size_t from)
 {
     return StudentFrames(lines, FindLine(lines, from, "    #0 "));
 }
 
 // Returns one cycle of a recursion, or all frames if none is repeated.
-std::vector<std::string> RecursiveFrames(const std::vector<std::string> &frames)
+std::vector<SourceFrame> RecursiveFrames(const std::vector<SourceFrame> &frames)
 {
     for (auto first = frames.begin(); first != frames.end(); ++first) {
         const auto again = std::find(first + 1, frames.end(), *first);
@@ -157,19 +161,23 @@ std::vector<std::string> RecursiveFrames(const std::vector<std::string> &frames)
 // `details` and the stack trace.
 Violation Located(ViolationKind kind, const std::string &cause,
                   const std::string &details,
-                  const std::vector<std::string> &frames)
+                  const std::vector<SourceFrame> &frames)
 {
     Violation violation{kind, "", cause};
 
     // Ignore frames in headers, because the location of an inline function does
-    // not identify the bug.
-    for (const std::string &frame : frames)
-        if (violation.site.empty() && frame.find(".c:") != std::string::npos) {
-            violation.site = frame;
-            violation.seen += " in " + frame;
-        }
+    // not identify the bug. Prefer the student's files to provided ones.
+    const SourceFrame *site = nullptr;
+    for (const SourceFrame &frame : frames)
+        if (frame.place.find(".c:") != std::string::npos &&
+            (site == nullptr || (site->is_provided && !frame.is_provided)))
+            site = &frame;
+    if (site != nullptr) {
+        violation.site = site->Text();
+        violation.seen += " in " + violation.site;
+    }
     violation.seen += "\n" + details;
-    if (frames != std::vector{violation.site})
+    if (site == nullptr || frames.size() > 1)
         violation.seen += FormatFrames(frames, "detected in");
     return violation;
 }
@@ -233,7 +241,7 @@ const struct {
 std::string BlockHistory(const std::vector<std::string> &lines, size_t at)
 {
     const auto stack = [&](size_t heading, const char *label) {
-        std::vector<std::string> frames = StudentFrames(lines, heading + 1);
+        std::vector<SourceFrame> frames = StudentFrames(lines, heading + 1);
 
         frames.resize(std::min<size_t>(frames.size(), 3));
         return FormatFrames(frames, label);
@@ -291,8 +299,7 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
     // report its value.
     if (FindLine(lines, at, "dereference of a high value address") <
         lines.size())
-        details = "The pointer or index is probably uninitialised: it is "
-                  "outside the address space.\n";
+        details = kWildPointer;
     else if (FindLine(lines, at, "address points to the zero page") <
              lines.size())
         cause = "NULL pointer";
@@ -300,7 +307,7 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
     if (!access.empty() || !where.empty())
         details += "  " + access +
                    (access.empty() || where.empty() ? "" : ", ") + where + "\n";
-    std::vector<std::string> frames = NextStack(lines, at);
+    std::vector<SourceFrame> frames = NextStack(lines, at);
     if (lines[at].find("stack-overflow") != std::string::npos)
         frames = RecursiveFrames(frames);
     return Located(kind, cause, details + BlockHistory(lines, at), frames);
@@ -350,20 +357,24 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
 
     if (slash != std::string::npos)
         text = text.substr(slash + 1);
-    const std::string fill = ExplainFillPattern(text);
+    std::string fill = ExplainFillPattern(text);
+    if (fill.empty() && !Match(text, "address 0x[1-9a-f][0-9a-f]{14}").empty())
+        fill = kWildPointer;
     const bool is_null = text.find("null pointer") != std::string::npos;
     const auto place = Match(text, "^([^:]+:)([0-9]+):[0-9]+: runtime error: ");
-    std::vector<std::string> frames = NextStack(lines, at);
+    std::vector<SourceFrame> frames = NextStack(lines, at);
 
     // The stack is missing if the sanitizer died while inspecting a bad
-    // address.
+    // address. The host prints another one before the report.
+    if (frames.empty())
+        frames = NextStack(lines, FindLine(lines, 0, HOST_MARKER_RECOVERABLE));
     if (!place.empty() && frames.empty())
-        frames = {"code at " + Printable(place[1])};
+        frames = {{"code", Printable(place[1])}};
     // In optimised code, the line number in the sanitizer's message is more
     // accurate than the one in the stack trace.
     if (!place.empty() && !frames.empty() &&
-        frames[0].find(" at " + place[1]) != std::string::npos) {
-        frames[0] = frames[0].substr(0, frames[0].rfind(':') + 1) + place[2];
+        frames[0].place.rfind(place[1], 0) == 0) {
+        frames[0].place = place[1] + place[2];
         text.erase(0, place[0].size());
     }
     return Located(ViolationKind::Sanitizer,
@@ -499,9 +510,11 @@ void EnableSymbolizer(bool on)
     symbolizing = on;
 }
 
-std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
+static std::vector<std::optional<SourceFrame>>
+RunSymbolizer(const std::vector<std::string> &offsets)
 {
-    std::vector<std::string> command = TheOptions().symbolizer, locations;
+    std::vector<std::string> command = TheOptions().symbolizer;
+    std::vector<std::optional<SourceFrame>> locations;
 
     if (offsets.empty() || !symbolizing)
         return locations;
@@ -512,8 +525,8 @@ std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
     if (output.empty())
         output = CommandOutput(command);
     // Each line looks like "ring_join at /home/ann/starter/ring.c:120". Frames
-    // in the kit's own code, whose paths contain dynamo-kit/, become empty
-    // strings. So do the sanitizers' frames, which are not in C files.
+    // in the kit's own code, whose paths contain dynamo-kit/, become
+    // nullopt. So do the sanitizers' frames, which are not in C files.
     for (std::string line : Lines(Printable(output))) {
         // The discriminator identifies a basic block within the line, which
         // does not help the reader.
@@ -527,11 +540,34 @@ std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
                             line.rfind("__", 0) == 0 ||
                             line.rfind("_Z", 0) == 0;
 
-        locations.push_back(
-            at == std::string::npos || in_kit || line.size() > 600
-                ? ""
-                : line.substr(0, at) + " at " + BaseName(line.substr(at + 4)));
+        if (at == std::string::npos || in_kit || line.size() > 600) {
+            locations.emplace_back();
+            continue;
+        }
+        const std::string path = line.substr(at + 4);
+        locations.push_back(SourceFrame{
+            line.substr(0, at), BaseName(path),
+            BaseName(path.substr(0, path.rfind('/'))) == "provided"});
     }
+    return locations;
+}
+
+std::vector<SourceFrame> SourceFrames(const std::vector<std::string> &offsets)
+{
+    std::vector<SourceFrame> frames;
+
+    for (const auto &frame : RunSymbolizer(offsets))
+        if (frame)
+            frames.push_back(*frame);
+    return frames;
+}
+
+std::vector<std::string> Symbolize(const std::vector<std::string> &offsets)
+{
+    std::vector<std::string> locations;
+
+    for (const auto &frame : RunSymbolizer(offsets))
+        locations.push_back(frame ? frame->Text() : "");
     return locations;
 }
 

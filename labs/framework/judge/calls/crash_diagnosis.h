@@ -40,6 +40,23 @@ std::string ExternalSignal(int status);
 // its sandbox could not be started. Such a failure is not the student's fault.
 bool FailedToStart(int status, const std::string &err);
 
+struct SourceFrame {
+    std::string function, place; // such as "ring_join" and "ring.c:120"
+    bool is_provided = false; // in a finished file that comes with the starter
+
+    std::string Text() const
+    {
+        return function + " at " + place;
+    }
+    bool operator==(const SourceFrame &other) const
+    {
+        return Text() == other.Text();
+    }
+};
+
+// Like Symbolize, but returns only the frames outside the kit's own code.
+std::vector<SourceFrame> SourceFrames(const std::vector<std::string> &offsets);
+
 // Converts offsets in the host executable to locations such as "ring_join at
 // ring.c:120". Returns an empty list while the symbolizer is disabled, which
 // saves time on failures that will not be reported.

@@ -297,7 +297,7 @@ void Session::DropLastSteps(size_t back)
 json Session::Quiet(const std::string &function, const json &arguments)
 {
     state_->Exchange(CallFrame(1).Add(function, arguments),
-                     function == "heap_fail_at");
+                     function == "heap_fail_at" || function == "node_request");
     return state_->replies[0];
 }
 

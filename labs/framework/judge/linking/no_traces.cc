@@ -22,6 +22,11 @@ std::string WithViolation(const std::string &, const ViolationEvent &)
     Infra(kNoTraces);
 }
 
+std::string WithWhere(const std::string &, const std::string &)
+{
+    Infra(kNoTraces);
+}
+
 FailureTimeline BuildFailureTimeline(const std::string &, const std::string &,
                                      size_t)
 {
@@ -33,7 +38,7 @@ std::string FormatStory(const Story &)
     Infra(kNoTraces);
 }
 
-std::string FormatShortStory(const Story &, size_t)
+std::string FormatShortStory(const Story &, size_t, size_t)
 {
     Infra(kNoTraces);
 }

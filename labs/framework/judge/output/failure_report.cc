@@ -2,6 +2,7 @@
 
 #include "judge/output/failure_summary.h"
 #include "judge/output/relevant_steps.h"
+#include "judge/output/source_lines.h"
 #include "judge/support/bytes.h"
 #include "judge/support/columns.h"
 #include "judge/support/lab_file.h"
@@ -9,6 +10,7 @@
 #include "judge/support/printable.h"
 #include "scenario/fault_script.h"
 #include "trace/timeline.h"
+#include "trace/violation_event.h"
 
 #include <algorithm>
 #include <cctype>
@@ -215,6 +217,18 @@ std::string EventField(const FailureTimeline &timeline)
     return text;
 }
 
+// Other kinds of failure have their own stack traces, or no single cause.
+bool HasSourceLines(const Violation &violation)
+{
+    return violation.kind == ViolationKind::Expectation &&
+           !violation.unimplemented && !violation.is_summary;
+}
+
+std::string WhereField(const std::vector<std::string> &where)
+{
+    return where.empty() ? "" : Paragraph("  Where     ", WhereSentence(where));
+}
+
 // Returns whether the failure occurred in a simulated node, rather than in a
 // direct call to one of the student's functions.
 bool FailedInNode(const Outcome &outcome)
@@ -308,6 +322,9 @@ FailureText FailureReport::TextOfCalls(uint64_t number, int shrink_steps,
 {
     const Violation &violation = *outcome.violation;
     const std::vector<Step> &steps = outcome.session->Steps();
+    const auto where = HasSourceLines(violation)
+                           ? LocateLastStep(*outcome.session)
+                           : std::vector<std::string>{};
     std::string text =
         "  Rule      " + Indented(Rule(violation)) + Place(violation);
 
@@ -315,12 +332,15 @@ FailureText FailureReport::TextOfCalls(uint64_t number, int shrink_steps,
         text += StepsField(outcome, files_);
     if (!violation.expected.empty())
         text += "  Expected  " + Indented(violation.expected);
-    text += "  Seen      " + Indented(violation.seen) + Printed(outcome);
+    text += "  Seen      " + Indented(violation.seen) + WhereField(where) +
+            Printed(outcome);
     if (shrink_steps > 0)
         text += "  Found     " + Found(number, shrink_steps) +
                 " to the steps above.\n";
     FailureSummary summary = {violation.seen, violation.expected};
 
+    summary.where = where;
+    summary.columns = TerminalColumns();
     if (violation.kind == ViolationKind::Expectation)
         summary.rule = info_.rule;
     if (violation.kind != ViolationKind::Leak && !violation.is_summary)
@@ -344,6 +364,10 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
                              kColumns - 4);
     const bool is_other_rule =
         timeline.broken_rule && !IsSameRule(info_.rule, violation.expected);
+    const auto where = HasSourceLines(violation) && timeline.story.action &&
+                               FailedInNode(outcome)
+                           ? LocateAction(*timeline.story.action, outcome.calls)
+                           : std::vector<std::string>{};
     std::string finding;
 
     if (!violation.expected.empty() && (is_other_rule || !timeline.broken_rule))
@@ -354,6 +378,7 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
     finding += violation.kind == ViolationKind::Expectation
                    ? OneSentencePerLine("  Seen      ", violation.seen)
                    : "  Seen      " + Indented(violation.seen);
+    finding += WhereField(where);
     if (!timeline.hint.empty())
         finding += Paragraph("  Hint      ", timeline.hint);
     // Report the violated rule first, because it may be unrelated to what the
@@ -385,9 +410,12 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
                           "; add EVENT=NUMBER to choose another event)\n"
                     : "            (add EVENT=NUMBER to stop in the handler of "
                       "an event)\n";
-    const std::string picture = files_.SaveTrace(outcome.trace);
+    const std::string picture =
+        files_.SaveTrace(WithWhere(outcome.trace, WhereSentence(where)));
     FailureSummary summary = {violation.seen, violation.expected};
 
+    summary.where = where;
+    summary.columns = TerminalColumns();
     summary.hint = timeline.hint;
     summary.commands = commands.again + commands.debug;
     if (violation.kind == ViolationKind::Expectation) {

@@ -23,7 +23,12 @@ struct FailureSummary {
     std::vector<std::string> calls = {};
     std::string commands = {}; // formatted lines, which are never truncated
     std::string optional_command = {};
+    std::vector<std::string> where = {}; // see source_lines.h
+    size_t columns = kColumns;
 };
+
+// Joins the clauses of a "Where" field into a sentence, or returns "".
+std::string WhereSentence(const std::vector<std::string> &clauses);
 
 // Returns at most kSummaryLines lines, starting with the "Seen" field.
 std::string FormatSummary(const FailureSummary &summary);

@@ -10,6 +10,10 @@ namespace judge
 constexpr size_t kColumns = 100;
 constexpr size_t kActorColumns = 10; // width of a timeline's actor column
 
+// Returns the width of the user's terminal, limited to between 80 and kColumns.
+// Returns kColumns if there is no terminal.
+size_t TerminalColumns();
+
 // Returns the display width of a UTF-8 string, counting one column per code
 // point.
 size_t Width(const std::string &text);
@@ -23,7 +27,7 @@ std::string Left(const std::string &text, size_t width);
 std::string Shortened(const std::string &text, size_t width);
 
 // Returns the number of terminal lines that `text` takes, after wrapping.
-size_t ScreenLines(const std::string &text);
+size_t ScreenLines(const std::string &text, size_t columns = kColumns);
 
 // Wraps `text` as a paragraph that starts with the prefix `first`. Continuation
 // lines are indented by the width of the prefix.

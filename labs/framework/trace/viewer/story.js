@@ -115,6 +115,9 @@ function buildStory() {
   const wrong = steps.findIndex((step) => step.wrong);
   element("story-sentence").textContent = sentence;
   element("story-rule").textContent = rule;
+  const { where } = violations[0].fields;
+  if (typeof where === "string")
+    element("verdict").append(html("dt", {}, "Where"), html("dd", { id: "story-where" }, where));
   element("steps").append(...steps.map(stepElement));
   element("to-wrong").hidden = wrong === none;
   element("to-wrong").textContent = `First wrong step: ${wrong + 1} of ${steps.length}`;

@@ -1,0 +1,37 @@
+// story_action.h: chooses the action whose source line a failure report shows.
+#pragma once
+
+#include "trace/story_steps.h"
+
+#include <optional>
+#include <string>
+#include <vector>
+
+namespace judge
+{
+
+// A handler call, and optionally one of its effects.
+struct StoryAction {
+    uint64_t node = 0;
+    uint64_t handler = 0; // the number of the event that started the handler
+    size_t step = 0;      // the step that shows the action, or 0 if none does
+    std::string handler_text = {}; // such as: handled "stored"
+    int effect_kind = 0;     // an enum effect_kind, or 0 if there is no effect
+    size_t effect_index = 0; // among the handler's effects of that kind
+    std::string effect_text = {}; // such as: sent "store"
+
+    // Returns the start of a sentence about the action.
+    std::string Subject() const
+    {
+        return (step == 0 ? "Node "
+                          : "In step " + std::to_string(step) + ", node ") +
+               std::to_string(node) + " ";
+    }
+};
+
+// Returns the action that broke the rule, or else the handler that the failed
+// check was about. Returns nullopt if the trace points to no handler.
+std::optional<StoryAction> ActionToLocate(const StoryScope &scope,
+                                          const std::vector<StoryStep> &steps);
+
+} // namespace judge
