@@ -100,15 +100,20 @@ std::string FormatStepText(const std::string &words)
     return text;
 }
 
-std::string FormatStep(const std::vector<Step> &steps, size_t index)
+std::string CallAndResult(const Step &step)
 {
-    const std::string answer = FormatStepText(steps[index].answer);
-    std::string text = Right(std::to_string(index + 1), 9) + "  " +
-                       FormatStepText(steps[index].call);
+    const std::string answer = FormatStepText(step.answer);
+    std::string text = FormatStepText(step.call);
 
     if (answer != " ")
         text += answer.empty() ? "  -> no result" : "  -> " + answer;
-    return text + "\n";
+    return text;
+}
+
+std::string FormatStep(const std::vector<Step> &steps, size_t index)
+{
+    return Right(std::to_string(index + 1), 9) + "  " +
+           CallAndResult(steps[index]) + "\n";
 }
 
 // Returns the report's "Steps" field. If it omits any steps, the whole list is
@@ -277,16 +282,20 @@ FailureText FailureReport::Text(uint64_t number, int shrink_steps,
                            : TextOfRun(number, shrink_steps, outcome);
 
     text.cause = CauseOf(outcome);
-    text.again = Command("test", number);
+    text.fields.again = text.again = Command("test", number);
+    text.fields.rule = Rule(*outcome.violation);
+    text.fields.seen = outcome.violation->seen;
     return text;
 }
 
 FailureText FailureReport::Brief(const Outcome &outcome)
 {
     const std::string &seen = outcome.violation->seen;
+    FailureText text = {"  Seen      " + Indented(seen), FormatSummary({seen}),
+                        CauseOf(outcome)};
 
-    return {"  Seen      " + Indented(seen), FormatSummary({seen}),
-            CauseOf(outcome)};
+    text.fields.seen = seen;
+    return text;
 }
 
 FailureText FailureReport::NothingFound(uint64_t runs) const
@@ -349,8 +358,15 @@ FailureText FailureReport::TextOfCalls(uint64_t number, int shrink_steps,
     const ReportCommands commands = Commands(number, outcome);
 
     summary.commands = commands.again + commands.debug;
-    return {text + commands.again + commands.step + commands.debug,
-            FormatSummary(summary)};
+    FailureText result = {text + commands.again + commands.step +
+                              commands.debug,
+                          FormatSummary(summary)};
+
+    result.fields.expected = violation.expected;
+    if (!steps.empty() && !violation.is_summary)
+        for (const size_t index : RelevantSteps(steps, violation))
+            result.fields.calls.push_back(CallAndResult(steps[index]));
+    return result;
 }
 
 // Describes the violation first, followed by the story of the run.
@@ -430,7 +446,18 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
         summary.optional_command = commands.debug;
         summary.commands = commands.again + picture;
     }
-    return {text + picture, FormatSummary(summary)};
+    FailureText result = {text + picture, FormatSummary(summary)};
+
+    if (is_other_rule || !timeline.broken_rule)
+        result.fields.expected = violation.expected;
+    result.fields.event = timeline.faulty_event;
+    result.fields.setting = timeline.story.setting;
+    if (violation.kind != ViolationKind::Leak)
+        for (const StoryStep &step : timeline.story.steps)
+            result.fields.story.push_back(
+                std::to_string(result.fields.story.size() + 1) + ". " +
+                step.text);
+    return result;
 }
 
 std::string FailureReport::Rule(const Violation &violation) const

@@ -6,6 +6,7 @@
 #include "judge/api/graded_test.h"
 #include "judge/output/failure_files.h"
 #include "judge/output/outcome.h"
+#include "judge/output/report_fields.h"
 
 #include <cstdint>
 #include <string>
@@ -20,6 +21,7 @@ struct FailureText {
     // Empty if the failure cannot be compared with others.
     std::string cause = {};
     std::string again = {}; // the command that repeats the failure
+    ReportFields fields = {};
 };
 
 class FailureReport

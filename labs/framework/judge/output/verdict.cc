@@ -14,6 +14,7 @@ std::string SerializeVerdict(const Verdict &v)
                              {"summary", v.summary},
                              {"cause", v.cause},
                              {"again", v.again},
+                             {"fields", v.fields},
                              {"seed", v.seed},
                              {"ms", v.ms},
                              {"events", v.events},
@@ -54,6 +55,7 @@ Verdict DeserializeVerdict(const std::string &line)
     v.summary = fields.at("summary");
     v.cause = fields.at("cause");
     v.again = fields.at("again");
+    v.fields = fields.value("fields", "");
     v.harm = fields.at("harm");
     v.passes_without_monitors = fields.at("passes");
     fields.at("drawn_cases").get_to(v.drawn_cases);

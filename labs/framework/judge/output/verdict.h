@@ -53,6 +53,7 @@ struct Verdict {
     std::string message;               // the full failure report
     std::string summary;      // the short report, which fits on one screen
     std::string cause, again; // see FailureText
+    std::string fields; // from ReportFieldsJson, or empty if there is no report
     Harm harm = Harm::None;
     // If a monitor stopped the test, `cause` is the broken rule. The grader
     // charges each rule once.
@@ -107,6 +108,7 @@ struct Verdict {
         summary.clear();
         cause.clear();
         again.clear();
+        fields.clear();
     }
 };
 
