@@ -180,6 +180,8 @@ bool WriteResult(const Verdict &v)
         line["rule"] = v.cause;
     if (v.passes_without_minor_errors)
         line["minor"] = true;
+    if (!v.fields.empty())
+        line["report"] = nlohmann::json::parse(v.fields);
     if (v.shrinkable)
         line["shrinkable"] = true;
     if (v.unimplemented)

@@ -561,6 +561,7 @@ class Runner
         verdict->summary = text.summary;
         verdict->cause = text.cause;
         verdict->again = text.again;
+        verdict->fields = ReportFieldsJson(text.fields);
     }
 
     void Classify(const Violation &violation, Verdict *verdict)
