@@ -122,6 +122,6 @@ def _run(
 
 
 def _question(bench: Workbench, failure: _Failure, seed: str) -> CodeQuestion:
-    source, report = bench.files[failure.candidate.file], failure.outcome.message
+    source, report = bench.files[failure.candidate.file], failure.outcome.report or {}
     command = f"make test-{bench.lab.id} T={failure.test} SEED={seed}"
     return code_question(failure.candidate, source, failure.test, report, command)

@@ -15,7 +15,7 @@ import tempfile
 import time
 from dataclasses import dataclass, fields
 from pathlib import Path
-from typing import Any, Sequence
+from typing import TYPE_CHECKING, Any, Sequence
 
 from grader.common import toolchain
 from grader.run import machine_faults
@@ -24,6 +24,9 @@ from grader.results.result import Measure, TestResult
 from grader.results.statuses import Fault, Kind, Verdict
 from grader.sandbox.process import NO_ENVIRONMENT
 from labs.course.lab import Limits, Test
+
+if TYPE_CHECKING:
+    from labs.framework.checkoff_questions.failure_summary import Report
 
 # The judge does not wait for the grader, so polling more often would only slow it down.
 _POLL_S = 0.02
@@ -49,6 +52,7 @@ class TestOutcome:
     drawn_cases: tuple[int, ...] = ()  # the failed cases that depend on a secret seed
     minor: bool = False
     shrinkable: bool = False
+    report: Report | None = None  # the fields of `message`, for check-offs
 
     __test__ = False
 
@@ -72,7 +76,9 @@ class TestOutcome:
         )
 
 
-_STORED_FIELDS = [f.name for f in fields(TestOutcome) if f.name != "drawn_cases"]
+_STORED_FIELDS = [
+    f.name for f in fields(TestOutcome) if f.name not in ("drawn_cases", "report")
+]
 
 
 def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
@@ -95,6 +101,7 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
         tuple(map(int, table.get("drawn_cases", ()))),
         bool(table.get("minor")),
         bool(table.get("shrinkable")),
+        table.get("report"),
     )
 
 

@@ -17,7 +17,7 @@ from labs.course.lab import Lab, all_labs, lab_of
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of, to_write
 from labs.course.syllabus import Syllabus, chosen
-from labs.framework.checkoff_questions.failure_summary import story, summary
+from labs.framework.checkoff_questions.failure_summary import Report, story, summary
 from labs.framework.checkoff_questions.missing_lines import quoted_range
 from labs.framework.checkoff_questions.statements import (
     functions,
@@ -197,14 +197,12 @@ def test_the_quote_stays_inside_the_function(
 
 def test_a_long_report_is_shortened_to_its_findings() -> None:
     long = "word " * 200
-    report = (
-        f"  Rule      Votes count once. {long}\n            (handouts/lab2.html#a)\n"
-        "  Steps\n"
-        + "".join(f"  {n:7}  vote({n})  -> yes\n" for n in range(1, 30))
-        + "  Expected  one vote\n"
-        + f"  Seen      \x1b[31mtwo votes {long}\n"
-        + "  Printed   hello\n              Again     rm -r .\n"
-        + "  Again     make test-lab2 T=A.B SEED=0x1 CASE=7\n"
+    report = Report(
+        rule=f"Votes count once. {long}",
+        calls=[f"vote({n})  -> yes" for n in range(1, 30)],
+        expected="one vote",
+        seen=f"\x1b[31mtwo votes {long}",
+        again="make test-lab2 T=A.B SEED=0x1 CASE=7",
     )
     lines = summary(report, "unused").split("\n")
     assert len(lines) == 14 and max(map(len, lines)) <= 100
@@ -216,17 +214,15 @@ def test_a_long_report_is_shortened_to_its_findings() -> None:
         "Seen      two votes word",
     ]
     assert lines[-1] == "Again     make test-lab2 T=A.B SEED=0x1 CASE=7"
-    assert (
-        summary("  Seen      a crash\n", "make") == "Seen      a crash\nAgain     make"
-    )
+    assert summary({"seen": "a crash"}, "make") == "Seen      a crash\nAgain     make"
 
 
 def test_a_sheet_shows_the_last_steps_without_hints() -> None:
-    report = (
-        "  Expected  the repair\n  Seen      a stale value\n  What happened (3 nodes)\n"
-        + "".join(f"{n:5}. A put. [#{n}]\n         | my output\n" for n in range(1, 30))
-        + "   30. A long\n       get. [#99]\n       <- first wrong step\n"
-        + "  Again     make\n"
+    report = Report(
+        expected="the repair",
+        seen="a stale value",
+        setting="3 nodes",
+        story=[*(f"{n}. A put." for n in range(1, 30)), "30. A long\nget."],
     )
     assert story(report).split("\n") == [
         "(3 nodes)",

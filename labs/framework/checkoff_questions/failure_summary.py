@@ -4,20 +4,26 @@ from __future__ import annotations
 
 import re
 import textwrap
+from typing import TypedDict
 
 from labs.framework.checkoff_questions.ranking import COLUMNS_MAX
 
 LINES_MAX = 14
 STORY_LINES_MAX, STORY_COLUMNS = 12, 120
 _MARGIN = 10
-_FIELD = re.compile(r"(?m)^  ([A-Z][a-z]+) +(\S.*(?:\n {12}.*)*)")
-_STEP = re.compile(r"(?m)^ {2,8}\d+  (\S.*)")
-_STORY = re.compile(r"(?m)^  What happened (\(.*\))((?:\n(?: +\d|   ).*)+)")
-_STORY_STEP = re.compile(r"(?m)^ {1,4}(\d+\. .*(?:\n {7}\S.*)*)")
-_MARKS = re.compile(r"\s*(\[#\d+\]|<- first wrong step)")
-_HANDOUT_LINK = re.compile(r"\s*\(\S+\.html#\S*\)")
-# Maps the labels in monitor violation reports to the standard labels.
-_LABELS = {"Test": "Rule", "Broken": "Expected"}
+
+
+class Report(TypedDict, total=False):
+    """The "report" object in a judge's results; see judge/output/report_fields.h."""
+
+    rule: str
+    expected: str
+    event: str
+    seen: str
+    again: str
+    calls: list[str]
+    setting: str
+    story: list[str]
 
 
 def plain(text: str) -> str:
@@ -25,61 +31,45 @@ def plain(text: str) -> str:
     return re.sub(r"\x1b\[[0-?]*[ -/]*[@-~]", "", text)
 
 
-def _fields(report: str) -> dict[str, str]:
-    fields: dict[str, str] = {}
-    for label, text in _FIELD.findall(report):
-        fields.setdefault(_LABELS.get(label, label), _HANDOUT_LINK.sub("", text))
-    return fields
-
-
-def _calls(report: str) -> list[str]:
-    return _STEP.findall(report) if "\n  Steps\n" in report else []
-
-
-def story(report: str) -> str:
+def story(report: Report) -> str:
     """Returns the excerpt shown to the student: the last steps of the failed run, and
     its outcome. For cluster tests, the violated rule is omitted because it often gives
     away the fix."""
-    report = plain(report)
-    fields, found = _fields(report), _STORY.search(report)
-    seen = _wrapped("Seen", fields.get("Seen", ""), 3)
-    if not found:
-        seen = _wrapped("Expected", fields.get("Expected", ""), 2) + seen
-        return "\n".join(
-            _last_steps(_calls(report), STORY_LINES_MAX - len(seen)) + seen
-        )
+    seen = _wrapped("Seen", report.get("seen", ""), 3)
+    if not report.get("story"):
+        seen = _wrapped("Expected", report.get("expected", ""), 2) + seen
+        calls = _last_steps(report.get("calls", []), STORY_LINES_MAX - len(seen))
+        return "\n".join(calls + seen)
     lines: list[str] = []
-    for step in reversed(_STORY_STEP.findall(_MARKS.sub("", found[2]))):
-        text = " ".join(step.split())
+    for step in reversed(report["story"]):
+        text = " ".join(plain(step).split())
         wrapped = textwrap.wrap(
             text, STORY_COLUMNS, subsequent_indent="   ", max_lines=3
         )
         if len(wrapped + lines + seen) >= STORY_LINES_MAX:
             break
         lines = wrapped + lines
-    return "\n".join([found[1][:STORY_COLUMNS], *lines, *seen])
+    setting = f"({report.get('setting', '')})"
+    return "\n".join([setting[:STORY_COLUMNS], *lines, *seen])
 
 
-def summary(report: str, command: str) -> str:
+def summary(report: Report, command: str) -> str:
     """Returns the rule, the expected and actual results, and the command that repeats
     the failure. Any remaining space shows the last calls that the test made. `command`
     is used if the report has no command of its own."""
-    report = plain(report)
-    fields = _fields(report)
-
-    def field(label: str, limit: int) -> list[str]:
-        return _wrapped(label, fields.get(label, ""), limit)
-
-    rule = field("Rule", 2)
-    finding = [*field("Expected", 3), *field("Event", 2), *field("Seen", 4)]
-    again = _wrapped("Again", fields.get("Again", command), 3, " \\")
+    rule = _wrapped("Rule", report.get("rule", ""), 2)
+    finding = _wrapped("Expected", report.get("expected", ""), 3)
+    finding += _wrapped("Event", report.get("event", ""), 2)
+    finding += _wrapped("Seen", report.get("seen", ""), 4)
+    again = _wrapped("Again", report.get("again", command), 3, " \\")
     spare = LINES_MAX - len(rule) - len(finding) - len(again)
-    return "\n".join([*rule, *_last_steps(_calls(report), spare), *finding, *again])
+    calls = _last_steps(report.get("calls", []), spare)
+    return "\n".join([*rule, *calls, *finding, *again])
 
 
 def _wrapped(label: str, text: str, limit: int, continuation: str = "") -> list[str]:
     lines = textwrap.wrap(
-        " ".join(text.split()),
+        " ".join(plain(text).split()),
         COLUMNS_MAX - len(continuation),
         initial_indent=label.ljust(_MARGIN),
         subsequent_indent=" " * _MARGIN,

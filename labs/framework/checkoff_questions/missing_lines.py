@@ -5,7 +5,12 @@ from __future__ import annotations
 import textwrap
 
 from labs.course.c_comments import COMMENTS
-from labs.framework.checkoff_questions.failure_summary import plain, story, summary
+from labs.framework.checkoff_questions.failure_summary import (
+    Report,
+    plain,
+    story,
+    summary,
+)
 from labs.framework.checkoff_questions.ranking import COLUMNS_MAX, Candidate
 from labs.framework.checkoff_questions.sheet import CodeQuestion
 from labs.framework.checkoff_questions.statements import lines_of
@@ -14,9 +19,9 @@ QUOTED_LINES_MAX = 16
 
 
 def code_question(
-    candidate: Candidate, source: bytes, test: str, report: str, command: str
+    candidate: Candidate, source: bytes, test: str, report: Report, command: str
 ) -> CodeQuestion:
-    """`report` is the output of `test` after the candidate's lines were removed."""
+    """`report` describes the failure of `test` without the candidate's lines."""
     bare = COMMENTS.sub(lambda match: match[1] or b"\n" * match[0].count(b"\n"), source)
     # Blank lines and comments are not printed, so they do not count towards the limit.
     removed, lines = candidate.statement.lines, lines_of(bare)

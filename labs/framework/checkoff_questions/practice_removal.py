@@ -78,7 +78,7 @@ def find_question(
         flags = "--shrink-s=1", "--gtest_fail_fast"
         for each in _outcomes(lab, judges, variant / "host", passed, work, *flags):
             if each["verdict"] == "failed":
-                test, report = each["test"], each["message"]
+                test, report = each["test"], each.get("report", {})
                 command = f"make test-{lab.id} T={test} SEED={SEED}"
                 return code_question(candidate, source, test, report, command)
     return None
