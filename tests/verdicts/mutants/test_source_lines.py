@@ -1,0 +1,90 @@
+"""Checks that reports name the lines of the student's code that took a wrong step."""
+
+import fcntl
+import json
+import os
+import struct
+import subprocess
+import termios
+
+import pytest
+
+from labs.course.lab import ROOT
+from labs.framework.checkoff_questions.failure_summary import story, summary
+from tests.verdicts.mutants.edited_solution import EditedSolution
+
+CLUSTER = "Register.GetPerformsWriteBack"
+SINGLE_NODE = "Register.GetSelectsHighestVersion"
+
+
+@pytest.fixture(scope="module")
+def no_write_back(tmp_path_factory):
+    out = tmp_path_factory.mktemp("no-write-back")
+    return EditedSolution(out, "lab2", "register.c", "needed > 0 &&", "false &&")
+
+
+@pytest.mark.parametrize("test", [CLUSTER, SINGLE_NODE])
+def test_a_reply_is_shown_with_its_callers(no_write_back, test):
+    reply = no_write_back.place("env_reply(env, op->request")
+    call = no_write_back.place("finish(env, op, DYN_OK);\n    return DYN_OK;")
+    where = f"replied in finish ({reply}), called from decide_get ({call})"
+    assert where in no_write_back.report(test)
+    assert where in (no_write_back.out / f"{test}.html").read_text()
+
+
+def test_source_lines_are_only_in_the_report(no_write_back, tmp_path):
+    shown = no_write_back.result(CLUSTER, f"--trace={tmp_path}/run.jsonl")
+    graded = no_write_back.result(CLUSTER, "--quiet")
+    assert "register.c" in shown.pop("message")
+    assert "register.c" not in graded.pop("message") + json.dumps(shown)
+    assert "register.c" not in (tmp_path / "run.jsonl").read_text()
+    assert shown | {"ms": 0} == graded | {"ms": 0}
+
+
+def test_a_checkoff_gets_the_story_without_the_answer(no_write_back):
+    report = no_write_back.result(CLUSTER)["report"]
+    assert "\n1. A client" in story(report) and "wrong step" not in story(report)
+    for label in "Rule", "Expected", "Event", "Seen", "Again":
+        assert label.ljust(10) in summary(report, "")
+
+
+def test_the_summary_fits_a_narrow_terminal(no_write_back):
+    master, terminal = os.openpty()
+    with open(master), open(terminal):
+        fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("4H", 24, 80, 0, 0))
+        output = subprocess.run(
+            no_write_back.command(f"{CLUSTER}:Replica.FollowsTheWireProtocol"),
+            env=os.environ | {"JUDGE_BRIEF": "yes"},
+            stdout=subprocess.PIPE,
+            stderr=terminal,
+            text=True,
+        ).stdout
+    text = output[output.rindex("  Seen  ") :]
+    lines = text[: text.index(" passed,")].splitlines()[:-1]
+    assert "replied in finish" in text and "<- first wrong step" in text
+    assert sum((len(line) + 79) // 80 for line in lines) <= 18, text
+
+
+def test_a_handler_that_did_nothing_is_named(tmp_path):
+    send = "env_send(env, from, &reply);"
+    bug = EditedSolution(tmp_path, "lab2", "register.c", send, "")
+    for test in CLUSTER, "Replica.FollowsTheWireProtocol":
+        assert '?" in on_message (register.c:' in bug.report(test)
+
+
+def test_a_deletion_is_located(tmp_path):
+    check = "handoff_hint_id(set) != message->operation"
+    bug = EditedSolution(tmp_path, "lab4", "handoff.c", check, "false")
+    report = bug.report("Handoff.DeletesOnlyAcknowledgedHints")
+    assert "deleted from its store in " in report
+    assert bug.place("env_delete(env, store_key)") in report
+
+
+def test_an_error_in_provided_code_names_the_caller(tmp_path, monkeypatch):
+    monkeypatch.setenv("PROVIDED", str(ROOT / "solution/provided"))
+    source = (ROOT / "solution/ring.c").read_text()
+    edit = "calloc(1, sizeof *created)", "malloc(sizeof *created)"
+    bug = EditedSolution(tmp_path, "lab1", "ring.c", *edit, source=source)
+    report = bug.report("RingLookup.WrapsPastTheLargestToken")
+    assert "Seen undefined behaviour in ring_join at ring.c:" in report
+    assert "uninitialised" in report and "(provided code)" in report
