@@ -66,8 +66,8 @@ static void call_count(struct reader *in, struct writer *out)
     write_uint(out, heap_count());
 }
 
-/* heap_held() -> [number of live blocks, [[size, site], ...]]. At most 8 blocks
- * are listed. */
+/* heap_held() -> [number of live blocks, [[size, site, frame, ...], ...]].
+ * At most 8 blocks are listed, each with its allocation stack. */
 static void call_held(struct reader *in, struct writer *out)
 {
     struct heap_block blocks[8];
@@ -78,9 +78,15 @@ static void call_held(struct reader *in, struct writer *out)
     write_uint(out, held);
     write_array(out, (uint32_t)listed);
     for (size_t i = 0; i < listed; i++) {
-        write_array(out, 2);
+        void *frames[16];
+        const size_t depth =
+            heap_allocation_stack(blocks[i].address, frames, 16);
+
+        write_array(out, 2 + (uint32_t)depth);
         write_uint(out, blocks[i].size);
         write_uint(out, blocks[i].site);
+        for (size_t k = 0; k < depth; k++)
+            write_uint(out, (uintptr_t)frames[k]);
     }
 }
 

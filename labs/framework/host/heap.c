@@ -104,17 +104,23 @@ void heap_record_stacks(bool on)
         set_stack_depth(on ? 12 : 1);
 }
 
+size_t heap_allocation_stack(void *block, void **frames, size_t capacity)
+{
+    int thread;
+
+    return __asan_get_alloc_stack(block, frames, capacity, &thread);
+}
+
 /* The sanitizer exposes its unwinder only through allocation stacks. */
 size_t heap_current_stack(void **frames, size_t capacity)
 {
     void *probe;
     size_t count;
-    int thread;
 
     if (set_stack_depth != NULL)
         set_stack_depth((uint32_t)capacity);
     probe = calloc(1, 1);
-    count = __asan_get_alloc_stack(probe, frames, capacity, &thread);
+    count = heap_allocation_stack(probe, frames, capacity);
     free(probe);
     heap_record_stacks(true);
     return count;
@@ -150,11 +156,10 @@ static struct heap_block attribute_to_caller(struct heap_block block)
     enum { FRAMES_MAX = 16 };
     void *frames[FRAMES_MAX];
     size_t count;
-    int thread;
 
     if (!in_library(block.site))
         return block;
-    count = __asan_get_alloc_stack(block.address, frames, FRAMES_MAX, &thread);
+    count = heap_allocation_stack(block.address, frames, FRAMES_MAX);
     for (size_t i = 1; i < count && in_library(block.site); i++)
         if (in_library((uintptr_t)frames[i - 1]))
             block.site = (uintptr_t)frames[i];

@@ -33,6 +33,9 @@ void heap_record_stacks(bool on);
  * and returns their number. Turns on the recording of allocation stacks. */
 size_t heap_current_stack(void **frames, size_t capacity);
 
+/* Like heap_current_stack, but for the recorded stack of a live block. */
+size_t heap_allocation_stack(void *block, void **frames, size_t capacity);
+
 /* The address of the call instruction in the caller. Hosts are not
  * position-independent, so the address can be looked up in the executable. */
 #define CALLER() ((uint64_t)(uintptr_t)__builtin_return_address(0) - 1)

@@ -372,9 +372,13 @@ class IsolatedNode : public NodeHost
         const uint64_t held = reader.Uint();
         const uint32_t listed = reader.Array();
         for (uint32_t i = 0; i < listed; i++) {
-            reader.Array(2);
+            const uint32_t elements = reader.Array();
+            if (elements < 2)
+                ThrowMalformedReply();
             const uint64_t size = reader.Uint();
             blocks.push_back({size, reader.Uint()});
+            for (uint32_t k = 2; k < elements; k++)
+                blocks.back().stack.push_back(reader.Uint());
         }
         reader.Array(2);
         const uint64_t refused = reader.Uint();

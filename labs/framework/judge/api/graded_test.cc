@@ -1,5 +1,6 @@
 #include "judge/api/graded_test.h"
 
+#include "judge/calls/allocation_stacks.h"
 #include "judge/calls/crash_diagnosis.h"
 #include "judge/calls/fill_pattern.h"
 #include "judge/calls/host_pool.h"
@@ -9,6 +10,7 @@
 #include "judge/support/contract.h"
 #include "judge/support/lab_file.h"
 
+#include <algorithm>
 #include <map>
 #include <nlohmann/json.hpp>
 
@@ -104,9 +106,12 @@ void Trial::CheckHeap()
     std::vector<HeapBlock> blocks;
 
     try {
-        for (const json &block : held.at(1))
+        for (const json &block : held.at(1)) {
             blocks.push_back(
                 {block.at(0).get<uint64_t>(), block.at(1).get<uint64_t>()});
+            for (size_t i = 2; i < block.size(); i++)
+                blocks.back().stack.push_back(block[i].get<uint64_t>());
+        }
         judge::CheckHeap(
             held.at(0).get<uint64_t>(), blocks,
             {refused.at(0).get<uint64_t>(), refused.at(1).get<uint64_t>()});
@@ -118,6 +123,39 @@ void Trial::CheckHeap()
                         "write to file descriptor 4, which is reserved for "
                         "the host.\n"};
     }
+}
+
+// Returns the location of each block's allocation. For a block that provided
+// code allocated, this is the student's calling line, if the stack has one.
+static std::vector<std::string>
+AllocationSites(const std::vector<HeapBlock> &blocks)
+{
+    constexpr size_t kMaxBlocks = 8, kMaxFrames = 16;
+    const auto is_own = [](const SourceFrame &frame) {
+        return !frame.is_provided;
+    };
+    std::vector<std::string> sites;
+
+    for (const HeapBlock &block : blocks)
+        sites.push_back(Hex(block.site));
+    std::vector<std::string> locations = Symbolize(sites);
+    if (const auto frames = SourceFrames(sites);
+        !record_allocation_stacks ||
+        std::all_of(frames.begin(), frames.end(), is_own))
+        return locations;
+    for (size_t i = 0;
+         i < std::min({blocks.size(), locations.size(), kMaxBlocks}); i++) {
+        std::vector<std::string> stack;
+
+        for (size_t k = 0; k < std::min(blocks[i].stack.size(), kMaxFrames);
+             k++)
+            stack.push_back(Hex(blocks[i].stack[k]));
+        const auto frames = SourceFrames(stack);
+        const auto own = std::find_if(frames.begin(), frames.end(), is_own);
+        if (own != frames.end())
+            locations[i] = own->Text();
+    }
+    return locations;
 }
 
 void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
@@ -142,10 +180,7 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
                        (held == 1 ? " allocated block" : " allocated blocks") +
                        " had not been freed after everything was closed" +
                        (held > 8 ? " (showing the first 8)" : "") + ":\n";
-    std::vector<std::string> sites;
-    for (const HeapBlock &block : blocks)
-        sites.push_back(Hex(block.site));
-    const auto locations = Symbolize(sites);
+    const auto locations = AllocationSites(blocks);
     std::map<std::string, int> lines; // counts identical lines
     for (size_t i = 0; i < blocks.size() && i < 8; i++)
         lines[std::to_string(blocks[i].size) + " bytes, allocated in " +

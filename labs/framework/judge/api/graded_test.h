@@ -348,6 +348,7 @@ bool RegisterGradedTest(const TrialInfo &info, TrialBody body, const char *file,
 // offset of the call in the host executable.
 struct HeapBlock {
     uint64_t size = 0, site = 0;
+    std::vector<uint64_t> stack = {}; // of the allocation, innermost first
 };
 
 // Throws a Violation if `held` blocks have leaked, or if an allocation exceeded
