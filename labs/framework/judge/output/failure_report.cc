@@ -470,20 +470,21 @@ std::string FailureReport::Rule(const Violation &violation) const
 std::string FailureReport::Place(const Violation &violation) const
 {
     return "            (" + HandoutPage() + "#" +
-           (GeneralRule(violation.kind).empty() ? Anchor()
+           (GeneralRule(violation.kind).empty() ? Anchor(violation.rule)
                                                 : "rules-of-the-house") +
            ")\n";
 }
 
-// Returns the anchor of the handout section for this test's step or part.
-std::string FailureReport::Anchor() const
+// Returns the anchor of the handout section that teaches a monitor's `rule`, or
+// else that of this test's step or part.
+std::string FailureReport::Anchor(const std::string &rule) const
 {
     if (info_.search_anchor != nullptr)
         return info_.search_anchor;
     const auto test = TheLab().tests.find(name_);
 
     if (test != TheLab().tests.end() && !test->second.step.empty())
-        return test->second.step;
+        return StepToReread(name_, rule);
     if (test != TheLab().tests.end())
         for (const Part &part : TheLab().parts)
             if (part.id == test->second.part)

@@ -56,7 +56,7 @@ class FailureReport
     // Return the violated rule, and the line that links to its handout section.
     std::string Rule(const Violation &violation) const;
     std::string Place(const Violation &violation) const;
-    std::string Anchor() const;
+    std::string Anchor(const std::string &rule = "") const;
     std::string Found(uint64_t number, int shrink_steps) const;
     std::string Faults(uint64_t number, int shrink_steps,
                        const Outcome &outcome) const;

@@ -22,9 +22,11 @@ static std::string NextLine(const std::string &task, const std::string &detail,
         return start + detail + "\n";
     const std::string link =
         " (handouts/" + TheLab().id + ".html#" + step + ")";
-    const bool fits = (start + detail + link).size() <= kColumns;
 
-    return start + (fits ? detail : "") + link + "\n";
+    for (const std::string &line : {start + detail + link, start + link})
+        if (line.size() <= TerminalColumns())
+            return line + "\n";
+    return start + "\n     " + link + "\n";
 }
 
 void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)

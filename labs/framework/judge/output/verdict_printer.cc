@@ -2,6 +2,7 @@
 
 #include "judge/output/compiler_warnings.h"
 #include "judge/output/failure_list.h"
+#include "judge/output/results_file.h"
 #include "judge/output/score_summary.h"
 #include "judge/output/step_progress.h"
 #include "judge/output/todo_list.h"
@@ -12,14 +13,10 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <cinttypes>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
-#include <nlohmann/json.hpp>
-#include <sstream>
-#include <stdexcept>
 #include <unistd.h>
 
 namespace judge
@@ -27,7 +24,6 @@ namespace judge
 namespace
 {
 
-std::FILE *results = nullptr;
 ScoreSummary score_summary;
 int passed = 0, failed = 0, infra_errors = 0, searches = 0;
 int todos = 0; // failed tests that reached a stub
@@ -59,22 +55,12 @@ void ClearProgress()
         std::fputs("\r\033[K", stdout);
 }
 
-std::string FitToLine(const std::string &text, size_t columns = kColumns)
+std::string FitToLine(const std::string &text,
+                      size_t columns = TerminalColumns())
 {
     return (Width(text) <= columns ? text
                                    : Utf8Prefix(text, columns - 3) + "...") +
            "\n";
-}
-
-// Returns the number of rows that `text` occupies on the screen.
-size_t ScreenRows(const std::string &text)
-{
-    std::istringstream lines(text);
-    size_t rows = 0;
-
-    for (std::string line; std::getline(lines, line);)
-        rows += line.empty() ? 1 : (Width(line) + kColumns - 1) / kColumns;
-    return rows;
 }
 
 int MaxFullReports()
@@ -119,7 +105,8 @@ void PrintVerdict(const Verdict &v, const std::string &earlier)
                     earlier.c_str());
     else if (is_brief && !v.Succeeded())
         std::fputs(
-            FitToLine(v.test + ": " + Gist(v), kColumns - kMarkColumns).c_str(),
+            FitToLine(v.test + ": " + Gist(v), TerminalColumns() - kMarkColumns)
+                .c_str(),
             stdout);
     else
         std::printf("%s%s\n", part.c_str(), v.test.c_str());
@@ -155,56 +142,6 @@ bool FlushOutput()
         std::fprintf(stderr, "judge: cannot write to standard output: %s\n",
                      std::strerror(errno));
     return false;
-}
-
-// Returns false if the results file cannot be written.
-bool WriteResult(const Verdict &v)
-{
-    char seed[24];
-
-    std::snprintf(seed, sizeof seed, "0x%" PRIx64, v.seed);
-    nlohmann::json line = {
-        {"test", v.test},       {"verdict", NamesOf(v.status).verdict},
-        {"kind", v.KindText()}, {"message", v.message},
-        {"seed", seed},         {"ms", v.ms},
-        {"events", v.events}};
-    if (!v.Succeeded())
-        line["fault"] = FaultName(v.fault);
-    if (v.harm != Harm::None)
-        line["harm"] = HarmName(v.harm);
-    if (v.status == Status::Failed && !v.drawn_cases.empty())
-        line["drawn_cases"] = v.drawn_cases;
-    if (v.passes_without_monitors)
-        line["cause"] = v.cause;
-    else if (v.stopped_by_monitor)
-        line["rule"] = v.cause;
-    if (v.passes_without_minor_errors)
-        line["minor"] = true;
-    if (!v.fields.empty())
-        line["report"] = nlohmann::json::parse(v.fields);
-    if (v.shrinkable)
-        line["shrinkable"] = true;
-    if (v.unimplemented)
-        line["unimplemented"] = {{"function", v.unimplemented->function},
-                                 {"file", v.unimplemented->file}};
-    for (const Metric &m : v.measures)
-        if (v.status == Status::Passed && m.best != Metric::kNeither)
-            line["measures"].push_back(
-                {{"name", m.name},
-                 {"unit", m.unit},
-                 {"value", m.value},
-                 {"best", m.best == Metric::kLeast ? "least" : "most"}});
-    const std::string text =
-        line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
-        "\n";
-
-    if (std::fwrite(text.data(), 1, text.size(), results) != text.size() ||
-        std::fflush(results) != 0) {
-        std::fprintf(stderr, "judge: cannot write to %s; is the disk full?\n",
-                     TheOptions().results.c_str());
-        return false;
-    }
-    return true;
 }
 
 // Returns whether a test failed in a step that the student has not written yet.
@@ -287,7 +224,8 @@ void PrintLastScreen(const Verdict &v)
     const WarningSummary all = SummarizeWarnings(TheOptions().host);
     std::string warnings = all.lines, gap = "\n";
     const auto overflows = [&] {
-        return ScreenRows(body + gap + warnings + next) > kRows;
+        return ScreenLines(body + gap + warnings + next, TerminalColumns()) >
+               kRows;
     };
 
     if (overflows() && !warnings.empty()) {
@@ -299,7 +237,7 @@ void PrintLastScreen(const Verdict &v)
     std::printf("\n");
     PrintMark(v);
     const std::string heading =
-        FitToLine(v.test + others, kColumns - kMarkColumns);
+        FitToLine(v.test + others, TerminalColumns() - kMarkColumns);
     std::fputs((heading + body + gap + warnings).c_str(), stdout);
     std::fputs((ProgressLine() + next).c_str(), stdout);
 }
@@ -472,19 +410,14 @@ void OpenReport()
     run_folder = TakeVariable("JUDGE_RUN");
     if (!run_folder.empty())
         CountEarlierJudges();
-    if (!TheOptions().results.empty()) {
-        results = std::fopen(TheOptions().results.c_str(), "ae");
-        if (results == nullptr)
-            throw std::runtime_error("cannot open " + TheOptions().results +
-                                     " for writing");
-    }
+    OpenResults();
 }
 
 bool Record(const Verdict &v, bool shown)
 {
     const std::string earlier = CountVerdict(v, shown);
 
-    if (results != nullptr && !WriteResult(v))
+    if (!WriteResult(v))
         return false;
     if (!run_folder.empty() && !SaveForNextJudge(v, shown))
         return false;
@@ -509,8 +442,6 @@ int CloseReport()
     }
     if (!TheOptions().quiet)
         PrintSummary();
-    if (results != nullptr)
-        std::fclose(results);
     return infra_errors > 0 ? 2 : failed > 0 && !PassesShortPath() ? 1 : 0;
 }
 

@@ -1,5 +1,5 @@
-// verdict_printer.h: prints verdicts to the terminal, and writes them as JSON
-// Lines for the grader.
+// verdict_printer.h: prints verdicts to the terminal, and passes them on to the
+// results file.
 //
 // scripts/run-judges.sh controls the output with two environment variables:
 //

@@ -1,0 +1,16 @@
+// results_file.h: writes verdicts as JSON Lines, for the grader.
+#pragma once
+
+#include "judge/output/verdict.h"
+
+namespace judge
+{
+
+// Opens the file named by --results, if any. Throws std::runtime_error.
+void OpenResults();
+
+// Appends a verdict to that file, if any, and flushes it. Returns false if the
+// file cannot be written.
+[[nodiscard]] bool WriteResult(const Verdict &verdict);
+
+} // namespace judge
