@@ -12,7 +12,15 @@ from fnmatch import fnmatchcase
 import pytest
 
 from handouts import build, effort
-from handouts.tools import checkpoints, directives, headers, quotes, side_trips, steps
+from handouts.tools import (
+    checkpoints,
+    directives,
+    headers,
+    package,
+    quotes,
+    side_trips,
+    steps,
+)
 from handouts.tools.errors import HandoutError
 from labs.course import course_file, short_path, starter
 from labs.course.lab import ROOT, Lab, all_labs, lab_of
@@ -69,7 +77,8 @@ def test_only_self_learners_get_the_code_of_each_step(lab: Lab) -> None:
         shown = re.findall(r"(?s)step's code</summary>.*?```c\n(.*?)```", section)[0]
         before, after = map(starter.code_lines, (each.before, each.after))
         assert set(after - before) <= set(starter.code_lines(shown)) <= set(after)
-        assert not [line for line in after - before if line[40:] and line in in_class]
+        distinctive = package.distinctive_lines("\n".join(after - before))
+        assert [line for line in distinctive if line in in_class] == []
 
 
 @each_lab

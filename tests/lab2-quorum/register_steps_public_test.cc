@@ -36,30 +36,28 @@ std::string VersionText(version stamp)
 
 // Runs an operation while only R replicas are reachable, which requires W <= R.
 // The replica with index `holder` has the copy `special`, and the others have
-// `common`. Returns the last "store" that the node sent.
-OwnedMessage RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
-                             bool is_put, size_t holder, const Copy &special,
-                             const Copy &common)
+// `common`. A put must choose a higher version than that of `special`.
+void RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
+                     bool is_put, size_t holder, const Copy &special,
+                     const Copy &common)
 {
     const std::vector<node_id> replicas = IdsOf(ReplicasOf(setup, "x"));
     const std::set<node_id> reachable(replicas.begin(),
                                       replicas.begin() + setup.r);
     ScriptedOperation op(node, is_put);
-    OwnedMessage stored;
 
     op.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
         const Copy &copy = to == replicas[holder] ? special : common;
 
-        if (request.kind == MESSAGE_STORE)
-            stored = request;
-        if (reachable.count(to) > 0)
+        if (reachable.count(to) > 0 && !op.result)
             op.Deliver(to, ReplyTo(request, copy.stamp, copy.value));
+        if (is_put)
+            op.ExpectVersionAbove(t, special.stamp);
     });
     op.ExpectResult(t, DYN_OK,
                     "an operation succeeds if " + std::to_string(setup.r) +
                         " replicas reply, with R = " + std::to_string(setup.r) +
                         " and W = " + std::to_string(setup.w));
-    return stored;
 }
 
 // Checks that an operation does not succeed while only `needed` - 1 replicas
@@ -80,8 +78,9 @@ void ExpectWaitsFor(Trial &t, const Setup &setup, message_kind kind,
     if (at_replica)
         voters.insert(config.self);
     op.Run(kBeforeRetryMs, [&](node_id to, const OwnedMessage &request) {
-        if (to == config.self)
-            return; // SingleNode has already delivered it
+        // SingleNode delivers the node's messages to itself.
+        if (to == config.self || op.result)
+            return;
         if (request.kind != kind)
             return op.Deliver(to, ReplyTo(request));
         vote = ReplyTo(request);
@@ -188,18 +187,9 @@ GRADED_TEST(Register, PutSupersedesEveryReply,
                 RegisterOf(/*nodes=*/4, /*n=*/3, r, /*w=*/4 - r);
             const version high = {9, IdOf(ReplicasOf(setup, "x")[0])};
             SingleNode node(t, NonReplicaOf(setup));
-            const version chosen =
-                RunOnReadQuorum(t, &node, setup,
-                                /*is_put=*/true, holder, {high, "old"}, {})
-                    .version;
 
-            t.Guards(Harm::LostWrite);
-            t.Expect(std::tie(chosen.counter, chosen.writer) >
-                         std::tie(high.counter, high.writer),
-                     "the put's version is higher than " + VersionText(high) +
-                         ", which one replica reported",
-                     "the put succeeded with version " + VersionText(chosen));
-            t.Guards(Harm::None);
+            RunOnReadQuorum(t, &node, setup, /*is_put=*/true, holder,
+                            {high, "old"}, {});
             node.Close();
         }
 }

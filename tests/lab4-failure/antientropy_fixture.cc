@@ -286,10 +286,16 @@ std::string SyncCluster::TrafficText() const
 // anyone to read. Analysing such a trace would take minutes.
 void SyncCluster::Fail(const std::string &expected, const std::string &seen)
 {
-    constexpr uint64_t kMaxTracedMessages = 3000;
+    constexpr uint64_t kMaxTracedMessages = 3000, kMaxReplayedMessages = 30000;
 
     if (total_.messages > kMaxTracedMessages)
         t_.KeepRun("", "", 0, t_.NextMoment());
+    if (total_.messages > kMaxReplayedMessages) {
+        Violation violation = t_.ViolationOf(expected, seen);
+
+        violation.is_summary = true; // each replay would take seconds
+        throw violation;
+    }
     t_.Fail(expected, seen);
 }
 

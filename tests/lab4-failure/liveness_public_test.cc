@@ -249,6 +249,7 @@ class BusyCluster
             ", which " + NodeName(IdOf(holder.value_or(*CoOwner(key)))) +
             (holder ? " holds as a hint. " : " has. ");
 
+        t_.Concerns(key);
         seen += mention == mentions_.end()
                     ? "No message named it"
                     : "It was last named in a " +

@@ -1,7 +1,7 @@
 """Follows a self-learner through the checkpoint of every step, at a terminal.
 
-The learner types each step's Check command. With THOROUGH=1, the learner tests the
-whole lab instead, and every checkpoint is also graded.
+The learner types the Check commands of labs 1 to 3. With THOROUGH=1, the learner runs
+all tests after each step of every lab, and every checkpoint is also graded.
 """
 
 import json
@@ -103,7 +103,9 @@ def test_the_tests_of_unread_steps_are_not_shown_as_failures(learner):
     assert "FAIL" not in output and " 0 failed" in output and "side trip" not in output
 
 
-@pytest.mark.parametrize("lab", LABS.values(), ids=LABS)
+@pytest.mark.parametrize(
+    "lab", list(LABS.values())[: None if THOROUGH else 3], ids=lambda lab: lab.id
+)
 def test_each_checkpoint_leads_to_the_next_step(learner, lab):
     for name in lab.files:
         (learner.folder / "starter" / name).write_text(starter_of(lab, name))

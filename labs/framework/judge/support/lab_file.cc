@@ -6,6 +6,7 @@
 #include <cmath>
 #include <filesystem>
 #include <numeric>
+#include <set>
 #include <stdexcept>
 #include <toml++/toml.h>
 
@@ -275,17 +276,20 @@ const GradedTest &GradedAs(const std::string &test)
 std::string StepToReread(const std::string &test, const std::string &rule)
 {
     const GradedTest &failed = GradedAs(test);
+    std::set<size_t> numbers; // of the steps that teach the rule
 
-    // In another part, a different file is likely to be at fault.
+    // Ignore the steps of other parts, which are about other files.
     for (const auto &[name, other] : the_lab.tests) {
         if (other.part != failed.part || other.step_number == 0)
             continue;
         const auto &rules = the_lab.steps[other.step_number - 1].rules;
 
         if (std::count(rules.begin(), rules.end(), rule) > 0)
-            return other.step;
+            numbers.insert(other.step_number);
     }
-    return failed.step;
+    if (numbers.empty() || numbers.count(failed.step_number) > 0)
+        return failed.step;
+    return the_lab.steps[*numbers.begin() - 1].anchor;
 }
 
 std::vector<std::string> NamesOfTest(const std::string &test)
