@@ -65,6 +65,7 @@ def test_a_step_names_only_existing_tests_and_rules(lab: Lab) -> None:
     for step in directives.steps_of(lab):
         for pattern in set(step.patterns) - {step.part.id}:
             assert any(fnmatchcase(name, pattern) for name in step.tests), pattern
+        assert f"PART={step.part.name}\n" in steps.check(lab, " ".join(step.patterns))
         assert [rule for rule in step.rules if f'"{rule}"' not in monitors] == []
 
 

@@ -21,7 +21,7 @@ FOLDER = "solution/checkpoints"
 FOLD = """
 <details><summary>Still stuck? Show this step's code</summary>
 
-This code for `{file}` builds on the code shown for the earlier steps.{removed}
+This step adds or changes the following definitions in `{file}`.{removed}
 
 ```c
 {code}```
@@ -34,7 +34,7 @@ This code for `{file}` builds on the code shown for the earlier steps.{removed}
 @dataclass(frozen=True)
 class Checkpoint:
     step: Step
-    file: str  # the only file that the step changes
+    file: str  # the main file of the step's part
     before: str
     after: str
 
@@ -57,7 +57,7 @@ def _undo(
 
 def _of_part(lab: Lab, of_part: Sequence[Step]) -> list[Checkpoint]:
     part = of_part[0].part.id
-    (file,) = (name for name in lab.files if part in starter.to_write(lab, name))
+    file = max(lab.files, key=lambda f: len(starter.to_write(lab, f).get(part, "")))
     path = lab.root / FOLDER / f"{file}.toml"
     tables = read_toml(path) if path.exists() else {}
     stubs = starter.starter_of(lab, file)
@@ -106,7 +106,7 @@ def _fold(checkpoint: Checkpoint) -> str:
     removed = " and ".join(f"`{name}`" for name in old if name not in kept)
     return FOLD.format(
         file=checkpoint.file,
-        removed=f" It replaces {removed}." if removed else "",
+        removed=f" It removes {removed}." if removed else "",
         code=added_code(checkpoint),
     )
 

@@ -71,16 +71,15 @@ def check(lab: Lab, argument: str) -> str:
     """Ends a step with the command that runs its tests. The patterns are not shown,
     because they may name hidden tests."""
     patterns = argument.split()
-    parts = [p for p in lab.parts if any(_matching(lab, p, each) for each in patterns)]
+    parts = [part for part in lab.parts if part.id in patterns]
+    outcome = "All tests of this part should now pass"
     if not parts:
-        raise HandoutError(f"no test matches <!-- check: {argument} -->")
-    if parts[0].id in patterns:
-        outcome = "All tests of this part should now pass"
-    else:
-        outcome = "This command should now list this step among those that pass"
+        parts = [p for p in lab.parts if any(_matching(lab, p, x) for x in patterns)]
+        outcome = "Run this command in a terminal. It should list this step as passing"
+    option = f" PART={parts[0].name}" if parts else ""
     return (
         f"::: check\n**Check.** {outcome}:\n\n"
-        f"```sh\nmake test-{lab.id} PART={parts[0].name}\n```\n:::"
+        f"```sh\nmake test-{lab.id}{option}\n```\n:::"
     )
 
 
