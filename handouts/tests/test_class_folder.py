@@ -93,12 +93,12 @@ def test_a_run_ends_with_the_cause(home: Path) -> None:
         (starter / f"scenarios/{number}.scenario").write_text(script)
     misuse = "int a, b, c; char *volatile p = malloc(1); free(p); free(p);"
     break_function(starter / "ring.c", "ring_open", misuse)
-    break_function(starter / "vclock.c", "vclock_truncate")
+    break_function(starter / "vclock.c", "vclock_lost_write")  # a later part
     quick = "SEED=1", "more_judge_flags=--shrink-s=0"
 
     output = make(home, "test-lab3", *quick, status=2)
     assert "  todo  " in output and "FAILED  starter/scenarios/5" in output
-    assert "  ok  " not in output and re.search(r"FAIL  Truncation\S*: ", output)
+    assert "  ok  " not in output and re.search(r"FAIL  \S+: DYN_EINVAL", output)
     ending = (
         r"(?s)  FAIL  (\S+) \(and \d+ more[^\n]*\n.*Seen .*double free in ring_open at "
         r".*make test-lab3 T=\1.* compiler warnings.* passed, \d+ failed.*\nNext: \1, "

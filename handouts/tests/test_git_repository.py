@@ -14,7 +14,7 @@ FILES = dict.fromkeys(("starter/ring.c", "handouts/lab1.html", "build/a.o"), b"o
 
 @pytest.fixture
 def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
-    """A folder whose user has no identity, cannot sign, and ignores HTML files."""
+    """Configures git with no identity, failing commit signing and an ignore rule."""
     (tmp_path / "ignore").write_text("*.html\n")
     (tmp_path / "config").write_text(
         "[user]\nuseConfigOnly\n[commit]\ngpgSign\n[gpg]\nprogram = false\n"

@@ -1,4 +1,4 @@
-"""Checks that reports describe what a mistake did, and nothing that it did not do."""
+"""Checks that reports describe only the actual effects of a mistake."""
 
 import re
 from pathlib import Path

@@ -45,7 +45,9 @@ SHORTCUTS = [
     Shortcut("register", "lab2-register-no-write-back", "Register.Get* *.Retries*"),
     Shortcut("clocks", "lab3-clock-compare-by-sum", "ClockOrder.*"),
     Shortcut("siblings", "lab3-siblings-last-write-wins", "Siblings*"),
-    Shortcut("coordinator", "lab3-coordinator-never-replicates", "Store.[GKN]* Forw*"),
+    Shortcut(
+        "coordinator", "lab3-coordinator-never-replicates", "Store.[GKN]* Forw* Put.*"
+    ),
     Shortcut("dvv", "lab3-dvv-put-drops-all", "DottedPut.* DottedMerge.*"),
     Shortcut("carts", "lab3-cart-reconcile-takes-the-first", "CartReconcile.*"),
     Shortcut("detector", "lab4-detector-never-probes", "DetectorProbes.*"),
