@@ -254,18 +254,35 @@ def _replacements(
             yield set(files), [each for each in outcomes if not each.passed]
 
 
-def _cost(failed: Sequence[Outcome], maximum: float, harm_minimum: float = 0) -> float:
-    """Returns the points that failed tests cost, out of `maximum`."""
+def _other_losses(failed: Sequence[Outcome], parts: Collection[str]) -> float:
+    """Returns the points that an unsafe part loses to harmless failures. Of several
+    `parts`, the lowest counts, so that breaking another one never raises the score."""
+    others = [f for f in failed if not (f.harm or f.cause or f.rule or f.minor)]
+    losses = (total(f.points for f in others if f.part == part) for part in parts)
+    return min(losses, default=0)
+
+
+def _cost(
+    failed: Sequence[Outcome],
+    maximum: float,
+    harm_minimum: float = 0,
+    by_part: bool = False,
+) -> float:
+    """Returns the points that failed tests cost, out of `maximum`. With `by_part`, an
+    unsafe part's other failures count towards `harm_minimum`, so that a half-written
+    part does not score less than its stubs."""
+    unsafe = {each.part for each in failed if each.harm and by_part}
     costs = []
     for files, remaining in _replacements(failed):
         caps = total(_rounded_up(CAUSE_SHARE * maximum) for _ in files)
         # A rule violation is often the root cause of a safety failure, so its cost
         # counts towards the minimum penalty.
-        worth = _test_cost(
-            [f for f in remaining if f.harm or f.cause or f.rule], maximum
-        )
+        related = (f for f in remaining if f.harm or f.cause or f.rule)
+        worth = _test_cost([f for f in related if not f.minor], maximum)
+        worth += _other_losses(remaining, unsafe)
         if all(files.intersection(each.files) for each in remaining if each.harm):
-            worth += caps  # all harm comes from the replaced files
+            # All harm comes from the replaced files, so one file's cap counts too.
+            worth += min(caps, _rounded_up(CAUSE_SHARE * maximum))
         shortfall = max(0, harm_minimum - worth)
         costs.append(total([caps, _test_cost(remaining, maximum), shortfall]))
     return min(costs)
@@ -295,7 +312,8 @@ def _sum(outcomes: Sequence[Outcome], lab: Lab) -> _Sum:
     if score > earned:
         reasons.append(_explain_caps(failed, total([score, -earned])))
     harmful, minimum = [each for each in failed if each.harm], harm_share * maximum
-    shortfall = _cost(failed, maximum, minimum) - cost if harmful else 0
+    by_part = lab.has_rule("carry_forward")
+    shortfall = _cost(failed, maximum, minimum, by_part) - cost if harmful else 0
     # The share is a minimum, so the difference is rounded up.
     points = min(score, _rounded_up(shortfall))
     if points > 0:

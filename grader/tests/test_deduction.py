@@ -40,7 +40,7 @@ def test_harmful_failures_together_cost_the_share(course: Course) -> None:
         "two": (LOST + STALE, 35),
         "enough": (STALE + f"{HIDDEN[1]} harm stale read", 30),
         "mixed": (LOST + "Lists.Walk fail", 25),
-        "floor": (LOST + others, 0),
+        "all": (LOST + others, 5),
     }
     for student, (script, _) in expected.items():
         course.add_submission(student, script)
@@ -49,7 +49,7 @@ def test_harmful_failures_together_cost_the_share(course: Course) -> None:
     assert {student: course.result(student).score for student in expected} == scores
     assert {r.student.name: r.score for r in results_in(course.out)} == scores
     assert course.result("enough").deduction is None
-    assert "another 10." in str(course.result("floor").deduction)
+    assert "another 5." in str(course.result("all").deduction)
     assert "harm" not in json.dumps(course.result("harmless").json()["tests"])
 
 
@@ -180,3 +180,24 @@ def test_a_resumed_run_remembers_the_harm(course: Course) -> None:
     assert not course.result("ada").complete
     course.grade()
     assert course.result("ada").score == 35
+
+
+@pytest.mark.parametrize("edition, score", [(6, 12), (7, 21)])
+def test_a_half_written_unsafe_part_keeps_its_points(edition: int, score: int) -> None:
+    outcomes = [
+        Outcome("voting", "A", 20, True),
+        Outcome("replica", "B", 1, True),
+        Outcome("get", "B", 1, False, "stale read"),
+        Outcome("unwritten", "B", 78, False),
+    ]
+    lab = replace(lab_of("lab2"), edition=edition)
+    assert breakdown(outcomes, Scheme(lab)).score == score
+
+
+def test_the_deduction_never_makes_a_score_negative() -> None:
+    outcomes = [
+        Outcome("passed", "A", 2, True),
+        Outcome("unsafe", "A", 1, False, "stale read"),
+        Outcome("unwritten", "B", 97, False),
+    ]
+    assert breakdown(outcomes, Scheme(lab_of("lab2"))).score == 0

@@ -141,9 +141,12 @@ def test_each_checkpoint_scores_more_than_the_one_before(lab, tmp_path):
     results = [json.loads(path.read_text()) for path in paths]
     scores = [result["score"] for result in results]
     print(scores)
-    assert scores == sorted(set(scores)) and scores[-1] == 100
-    # If a test already passes before its step, the step must claim it explicitly.
-    for each, earlier in zip(found[1:], results):
-        for test in earlier["tests"]:
-            if test["verdict"] == "passed" and test["name"] in each.step.tests:
-                assert any(fnmatchcase(test["name"], p) for p in each.step.patterns)
+    assert scores == sorted(set(scores))
+    passed_before = set()
+    for each, result in zip(found, results):
+        passed = {t["name"] for t in result["tests"] if t["verdict"] == "passed"}
+        assert passed >= set(each.step.tests)
+        # If a test already passes before its step, the step must claim it explicitly.
+        for name in passed_before & set(each.step.tests):
+            assert any(fnmatchcase(name, p) for p in each.step.patterns), name
+        passed_before = passed
