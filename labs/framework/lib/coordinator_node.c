@@ -2,8 +2,8 @@
  * which pass each event to a handler in coordinator_protocol. */
 #include "lib/coordinator_node.h"
 
+#include "../env/observer.h"
 #include "dynamo/setup.h"
-#include "env/observer.h"
 #include "forward_table.h"
 #include "router.h"
 

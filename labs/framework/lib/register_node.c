@@ -2,8 +2,8 @@
  * a handler in register_protocol. */
 #include "lib/register_node.h"
 
+#include "../env/observer.h"
 #include "dynamo/setup.h"
-#include "env/observer.h"
 #include "pending_table.h"
 
 #include <stdlib.h>
