@@ -54,6 +54,14 @@ ESCAPED = Path("/tmp/dynamo-escaped")  # the file that malicious archives try to
 IN_MEMORY = "real-keeps-values-in-memory"
 RULES_END = "\n    exit 2\n"
 TEST_STRIDE = 12  # keep every 12th graded test, which is enough to exercise an attack
+# Lab 2's sample is fixed, because some attacks implement enough of a register to pass a
+# few of its other tests when global variables are allowed.
+LAB2_SAMPLE = """
+    QuorumProperties.ComputesMinimumOverlaps MaskingProperties.ReportsSafetyAndLiveness
+    RegisterSizes.IsLinearizableWithOverlappingQuorums
+    Register.IgnoresRepliesToEarlierOperations Register.IgnoresRepliesFromBeforeARestart
+    MaskingChoose.FailsWithoutEnoughMatchingReplies MaskingChoose.HandlesExtremeInputs
+    StalenessSingleTrial.HandlesRandomDelays""".split()
 # Low limits make attacks that hang or exhaust memory finish sooner.
 LIMITS = {"hang_s": 4, "heap_mb": 64}
 REFERENCE_INTERVAL = 12  # the number of attacks between two reference submissions
@@ -148,7 +156,10 @@ def shortened(lab: Lab, folder: Path, real: bool = False) -> Lab:
     tests = re.findall(r" *{ name = .*\n", text)
     real_tests = [test for test in tests if 'name = "Real' in test]
     others = [test for test in tests if test not in real_tests]
-    selected = real_tests if real else others[::TEST_STRIDE]
+    sample = others[::TEST_STRIDE]
+    if lab.id == "lab2":
+        sample = [test for test in tests if test.split('"')[1] in LAB2_SAMPLE]
+    selected = real_tests if real else sample
     for name, value in LIMITS.items():
         text, found = re.subn(rf"{name}\s*=\s*\d+", f"{name} = {value}", text)
         assert found == 1, f"{lab.path} does not set {name}"

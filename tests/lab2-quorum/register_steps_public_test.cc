@@ -12,7 +12,7 @@ namespace
 
 // ---- Part B ----
 
-// Too short for a retry, which the first steps do not have.
+// Too short to trigger a retry, because the early steps do not implement them.
 constexpr uint64_t kBeforeRetryMs = 40;
 
 // A node's version and value.
@@ -58,6 +58,9 @@ void RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
                     "an operation succeeds if " + std::to_string(setup.r) +
                         " replicas reply, with R = " + std::to_string(setup.r) +
                         " and W = " + std::to_string(setup.w));
+    t.Expect(!is_put || op.stored.has_value(),
+             "a put sends its value to the replicas",
+             "the coordinator sent no \"store\" message");
 }
 
 // Checks that an operation does not succeed while only `needed` - 1 replicas
@@ -78,7 +81,7 @@ void ExpectWaitsFor(Trial &t, const Setup &setup, message_kind kind,
     if (at_replica)
         voters.insert(config.self);
     op.Run(kBeforeRetryMs, [&](node_id to, const OwnedMessage &request) {
-        // SingleNode delivers the node's messages to itself.
+        // SingleNode delivers the messages that the node sends to itself.
         if (to == config.self || op.result)
             return;
         if (request.kind != kind)
@@ -216,6 +219,9 @@ void ExpectRetries(Trial &t, message_kind lost)
                     "the node resends " + Quoted(message_label(lost)) +
                         " until enough replicas have replied");
     t.Guards(Harm::Unsafe);
+    t.Expect(op.age_ms >= outage_ms,
+             "an operation waits for replies to " + Quoted(message_label(lost)),
+             "it succeeded before any replica had received that request");
     t.Expect(versions.size() <= 1, "a retry repeats the put's version",
              "the put used " + std::to_string(versions.size()) + " versions");
     t.Guards(Harm::None);
