@@ -14,7 +14,7 @@
 /* Followed by a stack trace. The judge requests it with HOST_STACK_SIGNAL. */
 #define HOST_MARKER_STACK HOST_MARKER "stopped by the judge"
 #define HOST_STACK_SIGNAL SIGURG
-/* Followed by a stack trace and the report of an error in recoverable.h. */
+/* Followed by a stack trace and an error report (see recoverable.h). */
 #define HOST_MARKER_RECOVERABLE HOST_MARKER "recoverable undefined behaviour"
 #define HOST_MARKER_NO_MEMORY HOST_MARKER "malloc gave NULL"
 

@@ -28,7 +28,8 @@ struct StoryStep {
     bool is_wrong = false; // set only if the trace proves that it broke a rule
     uint64_t event_number = 0;           // the event to examine in a debugger
     std::vector<std::string> notes = {}; // the nodes' debug output
-    // The effect that proves `is_wrong`, unless the violation names it.
+    // The effect that makes this step wrong. It is unset if the violation
+    // already identifies that effect.
     size_t wrong_effect = kNoEvent;
 };
 

@@ -125,8 +125,8 @@ void Trial::CheckHeap()
     }
 }
 
-// Returns the location of each block's allocation. For a block that provided
-// code allocated, this is the student's calling line, if the stack has one.
+// Returns each block's allocation site. For a block allocated by the provided
+// code, this is the call site in the student's code, if the stack has one.
 static std::vector<std::string>
 AllocationSites(const std::vector<HeapBlock> &blocks)
 {

@@ -94,7 +94,8 @@ class Trial
     }
 
     // Declares the client key that the next failure is about, so that its story
-    // follows that key. Failures that name an operation or an event need not.
+    // follows that key. This call is unnecessary if the failure names an
+    // operation or an event.
     void Concerns(const std::optional<std::string> &key)
     {
         concerned_key_ = key;

@@ -245,7 +245,7 @@ void PrintLastScreen(const Verdict &v)
 // Prints the unwritten functions and the table of parts.
 void PrintOverview()
 {
-    // Unattempted side trips are listed only once the required parts pass.
+    // Unattempted side trips are not listed until the required parts pass.
     const bool with_side_trips =
         !is_brief || !ran_short_path || PassesShortPath();
 

@@ -9,7 +9,7 @@ namespace judge
 
 enum class Reporting {
     Full,
-    // Failures are neither shrunk nor replayed. To show one, run its test again.
+    // Failures are neither shrunk nor replayed. To show one, rerun its test.
     // Failures that are never shrunk, such as hangs, still get a full report.
     Deferred,
 };
