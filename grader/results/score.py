@@ -322,8 +322,9 @@ def _sum(outcomes: Sequence[Outcome], lab: Lab) -> _Sum:
         harms = " or a ".join(sorted({each.harm for each in harmful}))
         reasons.append(
             f"Failures that show a {harms} together cost at least "
-            f"{harm_share * 100:g}% of the lab's points; these tests are worth only "
-            f"{number(worth)}, so the score is reduced by another {number(points)}."
+            f"{harm_share * 100:g}% of the lab's points; these and related failures "
+            f"cost only {number(worth)}, so the score is reduced by another "
+            f"{number(points)}."
         )
         harm = Deduction(points, reasons[-1])
     deduction = Deduction(total([earned, -score]), " ".join(reasons))

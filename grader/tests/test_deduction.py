@@ -21,7 +21,8 @@ LOST = "Ring.Finds harm lost write\n"  # the test is worth 10 of 70 points
 STALE = f"{HIDDEN[0]} harm stale read\n"  # the test is worth 20 points
 REASON = (
     "Failures that show a lost write or a stale read together cost at least 50% of the "
-    "lab's points; these tests are worth only 30, so the score is reduced by another 5."
+    "lab's points; these and related failures cost only 30, so the score is reduced "
+    "by another 5."
 )
 
 

@@ -2,6 +2,7 @@
 
 #include "judge/support/options.h"
 
+#include <filesystem>
 #include <fstream>
 #include <iterator>
 #include <map>
@@ -53,6 +54,8 @@ void SaveLastResults()
 {
     // Write errors are ignored, because losing this file only makes the next
     // run less convenient.
+    std::error_code ignored;
+    std::filesystem::create_directories(TheOptions().steps, ignored);
     std::ofstream file(LastRunPath());
     for (const auto &[test, last] : LastResults())
         file << test << " " << kResultNames[static_cast<int>(last.result)]
