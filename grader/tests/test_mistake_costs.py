@@ -134,8 +134,8 @@ def test_a_second_mistake_hides_nothing_and_never_raises_the_score(grade, pair):
     both = grade(*pair, lab=SIMULATED)
     for single in (grade(mistake, lab=SIMULATED) for mistake in pair):
         assert both.score <= single.score
-        # Waiting for an extra reply can mask another bug in a few random runs.
-        assert "off-by-one" in pair or wrong(both) >= wrong(single)
+        # Waiting for an extra reply masks the tie-break in a few random runs.
+        assert pair == ("off-by-one", "no-tie-break") or wrong(both) >= wrong(single)
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from handouts import build
 from handouts.tools import directives
 from handouts.tools.directives import HandoutError
 from labs.course.lab import Lab, all_labs
-from tests.support import ROOT
+from tests.support import ROOT, run
 
 HANDOUTS = Path(__file__).resolve().parents[1]
 LABS = all_labs()
@@ -112,8 +112,9 @@ def judge_source() -> str:
 def test_messages_are_quoted_verbatim() -> None:
     phrases = table("messages")
     assert len(phrases) >= 5
-    judge = judge_source() + "misaligned address"  # printed by the sanitizer
-    assert [phrase for phrase in phrases if phrase not in judge] == []
+    sanitizer = Path(run("gcc", "-print-file-name=libubsan.so").strip())
+    messages = judge_source() + sanitizer.read_text("latin-1")
+    assert [phrase for phrase in phrases if phrase not in messages] == []
 
 
 def test_listed_functions_are_allowed_by_the_build() -> None:
