@@ -106,8 +106,7 @@ GRADED_REAL(RealStore, RepairsARestartedReplicaOnRead,
     store.Restart(stale);
     store.Get(other, "x");
     store.Expect(LosesNothing);
-    store.ExpectWithin(setup.give_up_ms, rule,
-                       [&] { return Divergence(store, {"x"}); });
+    store.ExpectConvergence(setup.give_up_ms, rule, {"x"});
     store.ExpectOnDisk(stale, "x", {value}, rule);
 }
 

@@ -88,9 +88,9 @@ GRADED_REAL(
             running.push_back(node);
     store.KillAndRestart(running);
     store.Heal();
-    store.ExpectWithin(kRepairMs,
-                       "every hint is delivered to its owner and then deleted",
-                       [&] { return Divergence(store, {key}); });
+    store.ExpectConvergence(
+        kRepairMs, "every hint is delivered to its owner and then deleted",
+        {key});
     store.ExpectOnDisk(OwnersOf(store, key)[0], key, {value},
                        "an owner stores the versions that are handed off to "
                        "it");
@@ -133,9 +133,8 @@ GRADED_REAL(RealReplicas, ConvergeWithoutReads,
     // Restarting all nodes forces them to rebuild their trees from disk.
     store.KillAndRestart({first, third});
     store.Heal();
-    store.ExpectWithin(kRepairMs,
-                       "anti-entropy makes all replicas of a key agree",
-                       [&] { return Divergence(store, keys); });
+    store.ExpectConvergence(
+        kRepairMs, "anti-entropy makes all replicas of a key agree", keys);
     store.ExpectOnDisk(first, "both", {left, right},
                        "anti-entropy keeps concurrent versions");
     for (const std::string &key : keys)

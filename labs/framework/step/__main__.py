@@ -52,7 +52,7 @@ def failure_of(test: str, folder: Path) -> Path:
     if any(path.stem == test for path in folder.glob("*")):
         raise UserError(f"{test} {NO_STEPS} Use the Debug command in its report.")
     raise UserError(
-        f"There is no recorded failure of {test}. Run the test first."
+        f"There is no recorded failure of {test}. Run the test first, with T={test}."
         + "".join(f"\n  Available: make step T={name}" for name in recorded)
     )
 

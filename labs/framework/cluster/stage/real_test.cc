@@ -4,6 +4,7 @@
 #include "consistency/value_tracking.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
+#include "simulator/trace_log.h"
 #include "simulator/world.h"
 #include "trace/reader.h"
 
@@ -201,11 +202,12 @@ void RealTest::ExpectOnDisk(node_id node, const std::string &key,
 {
     const KeyCopy copy = ReplicasAt(*this, node, {key})[0];
 
-    if (ExpectedValues(copy.values) != ExpectedValues(values))
-        Break(rule, "for the key " + Quoted(key) + ", the disk of node " +
-                        std::to_string(node) + " holds " +
-                        ValueList(copy.values) + " instead of " +
-                        ValueList(values));
+    if (ExpectedValues(copy.values) == ExpectedValues(values))
+        return;
+    t_.Concerns(key);
+    Break(rule, "for the key " + Quoted(key) + ", the disk of node " +
+                    std::to_string(node) + " holds " + ValueList(copy.values) +
+                    " instead of " + ValueList(values));
 }
 
 void RealTest::Expect(const std::function<Finding(const History &)> &checker)
@@ -248,6 +250,17 @@ void RealTest::ExpectWithin(uint32_t ms, const std::string &rule,
     }
 }
 
+void RealTest::ExpectConvergence(uint32_t ms, const std::string &rule,
+                                 const std::vector<std::string> &keys)
+{
+    ExpectWithin(ms, rule, [&] {
+        const ReplicaDifference difference = FindDifference(*this, keys);
+
+        t_.Concerns(difference.key);
+        return difference.text;
+    });
+}
+
 void RealTest::Break(const std::string &rule, const std::string &text,
                      const std::vector<int> &ops, std::optional<int> missing,
                      std::optional<uint64_t> at)
@@ -257,6 +270,8 @@ void RealTest::Break(const std::string &rule, const std::string &text,
                                     {"text", Printable(text)},
                                     {"ops", ops}};
 
+    if (t_.ConcernedKey())
+        event["key"] = TraceBytes(*t_.ConcernedKey());
     if (missing)
         event["missing"] = *missing;
     // Real clusters have no monitors, so `at` comes from a history checker.

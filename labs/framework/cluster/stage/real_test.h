@@ -77,6 +77,10 @@ class RealTest : public RealStage
     // that takes longer than `ms`.
     void ExpectWithin(uint32_t ms, const std::string &rule,
                       const std::function<std::string()> &problem);
+    // Like ExpectWithin, but waits until all hints are delivered and the owners
+    // of each key agree.
+    void ExpectConvergence(uint32_t ms, const std::string &rule,
+                           const std::vector<std::string> &keys);
 
     // Fails the test. `ops` are the operations that the report should show,
     // and `at` is the event that broke the rule.

@@ -179,8 +179,9 @@ std::vector<node_id> OwnersOf(Stage &stage, const std::string &key)
     return CurrentPlacement(stage, {}).Owners(key, stage.SetupOf(1).n);
 }
 
-std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
-                       const std::vector<node_id> &live)
+ReplicaDifference FindDifference(Stage &stage,
+                                 const std::vector<std::string> &keys,
+                                 const std::vector<node_id> &live)
 {
     const NodeSetup setup = stage.SetupOf(1);
     const Placement placement = CurrentPlacement(stage, live);
@@ -190,8 +191,9 @@ std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
 
     for (const node_id node : live.empty() ? setup.members : live)
         for (const StoredHint &hint : HintsAt(stage, node))
-            return NodeName(node) + " still holds a hint with " +
-                   KeyText(hint.key) + " for " + NodeName(hint.owner);
+            return {hint.key, NodeName(node) + " still holds a hint with " +
+                                  KeyText(hint.key) + " for " +
+                                  NodeName(hint.owner)};
     for (size_t i = 0; i < keys.size(); i++) {
         const std::vector<node_id> owners = placement.Owners(keys[i], setup.n);
 
@@ -202,19 +204,25 @@ std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
                           &other = replicas[owner][i];
 
             if (other.encoded != first.encoded)
-                return keeps_sets
-                           ? DescribeStaleReplica(keys[i],
-                                                  setup.program != "vclock",
-                                                  {{owners[0], first.encoded},
-                                                   {owner, other.encoded}},
-                                                  owner)
-                                 .text
-                           : "for " + KeyText(keys[i]) + ", " +
-                                 Describe(owners[0], first) + ", but " +
-                                 Describe(owner, other);
+                return {keys[i], keeps_sets
+                                     ? DescribeStaleReplica(
+                                           keys[i], setup.program != "vclock",
+                                           {{owners[0], first.encoded},
+                                            {owner, other.encoded}},
+                                           owner)
+                                           .text
+                                     : "for " + KeyText(keys[i]) + ", " +
+                                           Describe(owners[0], first) +
+                                           ", but " + Describe(owner, other)};
         }
     }
-    return "";
+    return {};
+}
+
+std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
+                       const std::vector<node_id> &live)
+{
+    return FindDifference(stage, keys, live).text;
 }
 
 void CheckCoordinator(Stage &stage, node_id node)

@@ -49,9 +49,18 @@ std::vector<node_id> MembersOf(Stage &stage,
 // used.
 std::vector<node_id> OwnersOf(Stage &stage, const std::string &key);
 
-// Describes an undelivered hint, or a key on which two owners disagree. Returns
-// an empty string if there is neither. If `live` is not empty, the hints and
-// views of all other nodes are ignored.
+struct ReplicaDifference {
+    std::optional<std::string> key;
+    std::string text;
+};
+
+// Finds an undelivered hint, or a key on which two owners disagree. Both fields
+// are empty if there is neither. If `live` is not empty, the hints and views of
+// all other nodes are ignored.
+ReplicaDifference FindDifference(Stage &stage,
+                                 const std::vector<std::string> &keys,
+                                 const std::vector<node_id> &live = {});
+// Returns only the description of that difference.
 std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
                        const std::vector<node_id> &live = {});
 
