@@ -31,22 +31,22 @@ static struct slice format_slice(uint8_t *buffer, const char *format,
     return (struct slice){buffer, (size_t)size};
 }
 
-/* merkle_put_many(tree, first, count, edition) -> [last code, number of calls]
+/* merkle_put_many(tree, first, count, revision) -> [last code, number of calls]
  *
- * Puts the value "I.EDITION" under the key "key-I" for `count` consecutive
+ * Puts the value "I.REVISION" under the key "key-I" for `count` consecutive
  * values of I, starting at `first`. Stops at the first error. */
 static void call_merkle_put_many(struct reader *in, struct writer *out)
 {
     struct merkle *tree = read_merkle(in);
     uint64_t first = read_uint(in), count = read_uint(in);
-    uint64_t edition = read_uint(in), calls = 0;
+    uint64_t revision = read_uint(in), calls = 0;
     uint8_t key[TEXT_SIZE], stored[TEXT_SIZE];
     int code = DYN_OK;
 
     while (calls < count && code == DYN_OK) {
         code = merkle_put(
             tree, format_slice(key, "key-%llu", first + calls, 0),
-            format_slice(stored, "%llu.%llu", first + calls, edition));
+            format_slice(stored, "%llu.%llu", first + calls, revision));
         calls++;
     }
     write_array(out, 2);

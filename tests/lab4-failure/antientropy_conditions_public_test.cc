@@ -1,6 +1,6 @@
 // antientropy_conditions_public_test.cc: tests antientropy.h
 // under generated conditions.
-#include "judge/support/lab_file.h"
+#include "judge/support/edition_rules.h"
 #include "lab4-failure/antientropy_fixture.h"
 #include "lab4-failure/gossip_fixture.h"
 #include "simulator/any_cluster.h"
@@ -480,7 +480,7 @@ GRADED_WORLD(AntiEntropy, RefillsAnEmptyDisk, /*cases=*/1, /*explored=*/0,
     ExpectIdlePairRefilled(t);
     ExpectRefillAfterInterruptedRepair(t);
     ExpectUnusualKeysRefilled(t);
-    if (TheLab().edition >= 6)
+    if (HasRule(EditionRule::LongRuns))
         ExpectAgedPairRefilled(t, /*rounds=*/2000, /*peer_is_down=*/false);
 }
 

@@ -17,10 +17,10 @@ constexpr uint64_t kDiffers[] = {1, 10, 100, 1000};
 constexpr size_t kValueSize = 100;
 constexpr uint64_t kBatchSize = 10000;
 
-// Returns the set that results from `edition` sequential writes to a key.
-std::string SetOfEdition(uint64_t edition)
+// Returns the set that results from `revision` sequential writes to a key.
+std::string SetOfRevision(uint64_t revision)
 {
-    return SetOf({{1, edition, std::string(kValueSize, 'v')}});
+    return SetOf({{1, revision, std::string(kValueSize, 'v')}});
 }
 
 // Returns the cost of a naive repair, in which one replica sends all of its
@@ -55,14 +55,14 @@ void Add(const OwnedMessage &message, Repair *sum)
         sum->trees += bytes;
 }
 
-OwnedMessage MergeOf(const std::string &key, uint64_t edition)
+OwnedMessage MergeOf(const std::string &key, uint64_t revision)
 {
     OwnedMessage merge;
 
     merge.kind = MESSAGE_MERGE;
     merge.operation = 1;
     merge.key = key;
-    merge.versions = SetOfEdition(edition);
+    merge.versions = SetOfRevision(revision);
     return merge;
 }
 
@@ -91,12 +91,12 @@ void RunRound(SingleNode *first, SingleNode *second, SingleNode *starter,
     }
 }
 
-bool HoldsEdition(SingleNode *node, const std::string &key, uint64_t edition)
+bool HoldsRevision(SingleNode *node, const std::string &key, uint64_t revision)
 {
     return node->Ask(kTestSender,
                      MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, key),
                      "the node replies to \"versions?\"")
-               .versions == SetOfEdition(edition);
+               .versions == SetOfRevision(revision);
 }
 
 } // namespace
@@ -108,27 +108,27 @@ std::vector<Repair> RepairOfNodes(uint64_t keys)
     SingleNode first(trial, NodeOf(setup, /*self=*/1)),
         second(trial, NodeOf(setup, /*self=*/2));
     std::vector<Repair> repairs;
-    uint64_t edition = 1;
+    uint64_t revision = 1;
 
     for (uint64_t at = 0; at < keys; at += kBatchSize) {
         std::vector<OwnedMessage> merges;
 
         for (uint64_t i = at; i < std::min(keys, at + kBatchSize); i++)
-            merges.push_back(MergeOf(ManyKey(i), edition));
+            merges.push_back(MergeOf(ManyKey(i), revision));
         (void)first.DeliverMany(2, merges, "");
         (void)second.DeliverMany(1, merges, "");
     }
     for (const uint64_t differ : kDiffers) {
-        edition++;
+        revision++;
         ForDiffering(keys, differ, [&](const std::string &key, bool ahead) {
-            (void)(ahead ? second.Tell(1, MergeOf(key, edition))
-                         : first.Tell(2, MergeOf(key, edition)));
+            (void)(ahead ? second.Tell(1, MergeOf(key, revision))
+                         : first.Tell(2, MergeOf(key, revision)));
         });
         Repair repair;
         uint64_t rounds = 0;
         // The nodes take turns, because a protocol may only push or only pull.
         ForDiffering(keys, differ, [&](const std::string &key, bool ahead) {
-            while (!HoldsEdition(ahead ? &first : &second, key, edition)) {
+            while (!HoldsRevision(ahead ? &first : &second, key, revision)) {
                 if (rounds / 2 * setup.sync_ms > ConvergenceMs(setup, differ))
                     throw std::runtime_error(
                         "after comparing two nodes that differed in " +
@@ -166,9 +166,9 @@ struct Tree {
     Tree(const Tree &) = delete;
     Tree &operator=(const Tree &) = delete;
 
-    void Put(const std::string &key, uint64_t edition)
+    void Put(const std::string &key, uint64_t revision)
     {
-        const std::string set = SetOfEdition(edition);
+        const std::string set = SetOfRevision(revision);
 
         if (merkle_put(tree, Slice(key), Slice(set)) != DYN_OK)
             throw std::runtime_error("merkle_put failed");
@@ -178,7 +178,7 @@ struct Tree {
 // Computes the traffic that two nodes with these trees would exchange. `ahead`
 // contains the keys for which the second tree has the newer version.
 Repair RunComparison(const Tree &first, const Tree &second,
-                     const std::set<std::string> &ahead, uint64_t edition,
+                     const std::set<std::string> &ahead, uint64_t revision,
                      std::vector<std::string> *keys)
 {
     std::vector<merkle_node> left(1);
@@ -225,7 +225,7 @@ Repair RunComparison(const Tree &first, const Tree &second,
             const bool second_has = ahead.count(key) > 0;
 
             request.kind = MESSAGE_ASK_VERSIONS;
-            versions = MergeOf(key, second_has ? edition : 1);
+            versions = MergeOf(key, second_has ? revision : 1);
             versions.kind = MESSAGE_VERSIONS;
             request.operation = versions.operation = operation;
             request.key = key;
@@ -246,32 +246,32 @@ std::vector<Repair> RepairOfTrees(uint64_t keys)
 {
     Tree first, second;
     std::vector<Repair> repairs;
-    uint64_t edition = 1;
+    uint64_t revision = 1;
 
     for (uint64_t i = 0; i < keys; i++) {
-        first.Put(ManyKey(i), edition);
-        second.Put(ManyKey(i), edition);
+        first.Put(ManyKey(i), revision);
+        second.Put(ManyKey(i), revision);
     }
     for (const uint64_t differ : kDiffers) {
         std::set<std::string> ahead;
         std::vector<std::string> found;
 
-        edition++;
+        revision++;
         ForDiffering(keys, differ,
                      [&](const std::string &key, bool second_ahead) {
-                         (second_ahead ? second : first).Put(key, edition);
+                         (second_ahead ? second : first).Put(key, revision);
                          if (second_ahead)
                              ahead.insert(key);
                      });
-        Repair repair = RunComparison(first, second, ahead, edition, &found);
+        Repair repair = RunComparison(first, second, ahead, revision, &found);
         if (found.size() != differ)
             throw std::runtime_error(std::to_string(differ) + " of " +
                                      std::to_string(keys) +
                                      " keys differ, but the comparison found " +
                                      std::to_string(found.size()));
         for (const std::string &key : found) {
-            first.Put(key, edition);
-            second.Put(key, edition);
+            first.Put(key, revision);
+            second.Put(key, revision);
         }
         repair.keys = keys;
         repair.differ = differ;

@@ -176,8 +176,8 @@ GRADED_TEST(
         Digest hash = {};
 
         if (keys > 0)
-            twin.PutMany(/*first=*/0, keys, /*edition=*/1);
-        other.PutMany(/*first=*/0, /*count=*/17, /*edition=*/2);
+            twin.PutMany(/*first=*/0, keys, /*revision=*/1);
+        other.PutMany(/*first=*/0, /*count=*/17, /*revision=*/2);
         const auto unchanged = [&] {
             twin.ExpectRoot("after a failed allocation");
         };

@@ -103,9 +103,9 @@ std::string ManyKey(uint64_t number)
     return "key-" + std::to_string(number);
 }
 
-std::string ManyStored(uint64_t number, uint64_t edition)
+std::string ManyStored(uint64_t number, uint64_t revision)
 {
-    return std::to_string(number) + "." + std::to_string(edition);
+    return std::to_string(number) + "." + std::to_string(revision);
 }
 
 // ---- The model ----
@@ -116,7 +116,7 @@ void MerkleModel::Put(const std::string &key, const std::string &stored)
     keys_[Md5(key)] = {key, Md5(stored)};
 }
 
-void MerkleModel::PutMany(uint64_t first, uint64_t count, uint64_t edition)
+void MerkleModel::PutMany(uint64_t first, uint64_t count, uint64_t revision)
 {
     std::vector<std::pair<Digest, uint64_t>> numbers; // by position
 
@@ -128,7 +128,7 @@ void MerkleModel::PutMany(uint64_t first, uint64_t count, uint64_t edition)
     });
     known_.clear();
     for (const auto &[position, i] : numbers)
-        keys_[position] = {ManyKey(i), Md5(ManyStored(i, edition))};
+        keys_[position] = {ManyKey(i), Md5(ManyStored(i, revision))};
 }
 
 int MerkleModel::Remove(const std::string &key)
@@ -282,17 +282,18 @@ void MerkleTwin::Put(const std::string &key, const std::string &stored)
     t->ExpectCode(DYN_OK, tree.Put(key, stored), "merkle_put");
 }
 
-void MerkleTwin::PutMany(uint64_t first, uint64_t count, uint64_t edition)
+void MerkleTwin::PutMany(uint64_t first, uint64_t count, uint64_t revision)
 {
     // Limit the batch size, so that a slow tree is not mistaken for a hung
     // tree.
     const uint64_t batch_size = 5000;
 
-    model.PutMany(first, count, edition);
+    model.PutMany(first, count, revision);
     for (uint64_t done = 0; done < count; done += batch_size)
         t->ExpectCode(DYN_OK,
                       tree.PutMany(first + done,
-                                   std::min(batch_size, count - done), edition),
+                                   std::min(batch_size, count - done),
+                                   revision),
                       "merkle_put");
 }
 

@@ -18,7 +18,7 @@ class MerkleModel
   public:
     void Put(const std::string &key, const std::string &stored);
     // Inserts the same keys and values as the host's merkle_put_many.
-    void PutMany(uint64_t first, uint64_t count, uint64_t edition);
+    void PutMany(uint64_t first, uint64_t count, uint64_t revision);
     int Remove(const std::string &key);
     size_t Count() const
     {
@@ -69,7 +69,7 @@ std::vector<std::string> KeysWithCommonPrefix(size_t count, uint32_t depth);
 // These functions return the key (such as "key-17") and the value that
 // merkle_put_many generates for `number`.
 std::string ManyKey(uint64_t number);
-std::string ManyStored(uint64_t number, uint64_t edition);
+std::string ManyStored(uint64_t number, uint64_t revision);
 
 // Checks that a call has failed. Any error code is accepted.
 void ExpectMerkleError(Trial &t, int code, const std::string &call);
@@ -80,7 +80,7 @@ struct MerkleTwin {
     {
     }
     void Put(const std::string &key, const std::string &stored);
-    void PutMany(uint64_t first, uint64_t count, uint64_t edition);
+    void PutMany(uint64_t first, uint64_t count, uint64_t revision);
     void Remove(const std::string &key);
     // Checks merkle_hash against the model. `what` names the subtree in the
     // failure message.

@@ -53,7 +53,7 @@ GRADED_PROPERTY(MerkleHash, DependsOnlyOnContents, /*cases=*/60,
     uint64_t key_count = sizes[t.Choose(8)];
 
     if (key_count > 0)
-        twin.PutMany(/*first=*/0, key_count, /*edition=*/1);
+        twin.PutMany(/*first=*/0, key_count, /*revision=*/1);
     for (uint64_t steps = t.Choose(12); steps > 0; steps--) {
         const uint64_t number = t.Choose(key_count + 4);
 
@@ -65,9 +65,9 @@ GRADED_PROPERTY(MerkleHash, DependsOnlyOnContents, /*cases=*/60,
             twin.Remove(ManyKey(number));
             break;
         case 2: {
-            const uint64_t edition = t.Choose(3);
+            const uint64_t revision = t.Choose(3);
 
-            twin.PutMany(number, t.Between(1, 3), edition);
+            twin.PutMany(number, t.Between(1, 3), revision);
             break;
         }
         default:
@@ -86,7 +86,7 @@ GRADED_TEST(
     MerkleTwin twin(t);
 
     for (uint64_t i = 0; i < 20; i++) {
-        twin.PutMany(i, /*count=*/1, /*edition=*/1);
+        twin.PutMany(i, /*count=*/1, /*revision=*/1);
         twin.ExpectRoot("after insertion " + std::to_string(i + 1));
     }
     for (uint64_t i = 20; i > 0; i--) {
@@ -137,13 +137,13 @@ GRADED_PROPERTY(MerkleHash, HashesArbitrarySubtrees, /*cases=*/60,
     MerkleTwin twin(t);
 
     if (keys > 0)
-        twin.PutMany(/*first=*/0, keys, /*edition=*/1);
+        twin.PutMany(/*first=*/0, keys, /*revision=*/1);
     for (int i = 0; i < 4; i++) {
         const MerkleNode node = ChooseNode(t, keys);
 
         twin.ExpectHash(node, Show(node));
         if (t.Choose(2) == 1)
-            twin.PutMany(t.Choose(keys + 1), /*count=*/1, /*edition=*/2);
+            twin.PutMany(t.Choose(keys + 1), /*count=*/1, /*revision=*/2);
     }
 }
 
@@ -158,7 +158,7 @@ GRADED_PROPERTY(MerkleDescribe, ListsKeysOrChildHashes, /*cases=*/50,
     MerkleTwin twin(t);
 
     if (keys > 0)
-        twin.PutMany(/*first=*/0, keys, /*edition=*/1);
+        twin.PutMany(/*first=*/0, keys, /*revision=*/1);
     for (int i = 0; i < 4; i++)
         twin.ExpectDescription(ChooseNode(t, keys));
 }
@@ -171,7 +171,7 @@ GRADED_TEST(MerkleDescribe, ReportsRequiredBufferSize,
 
     leaf.Put("tea", "green");
     leaf.Put("cup", "white");
-    tree.PutMany(/*first=*/0, /*count=*/17, /*edition=*/1);
+    tree.PutMany(/*first=*/0, /*count=*/17, /*revision=*/1);
     for (MerkleTwin *twin : {&empty, &leaf, &tree}) {
         const std::string right = twin->model.Describe({});
         const uint64_t size = right.size();
@@ -203,12 +203,12 @@ GRADED_PROPERTY(
     MerkleTwin ours(t), theirs(t);
 
     if (keys > 0)
-        ours.PutMany(/*first=*/0, keys, /*edition=*/1);
+        ours.PutMany(/*first=*/0, keys, /*revision=*/1);
     // The other tree is either nearly identical to ours or has an independently
     // chosen size.
     const uint64_t same = t.Choose(2) == 0 ? keys : sizes[t.Choose(8)];
     if (same > 0)
-        theirs.PutMany(/*first=*/0, same, /*edition=*/1);
+        theirs.PutMany(/*first=*/0, same, /*revision=*/1);
     for (uint64_t changes = t.Choose(4); changes > 0; changes--) {
         MerkleTwin &changed = t.Choose(2) == 0 ? ours : theirs;
         const uint64_t number = t.Choose(keys + 2);
@@ -226,7 +226,7 @@ GRADED_PROPERTY(
         return;
     // Two full leaves can differ in twice as many keys.
     MerkleModel disjoint;
-    disjoint.PutMany(/*first=*/1000, MERKLE_LEAF_MAX, /*edition=*/1);
+    disjoint.PutMany(/*first=*/1000, MERKLE_LEAF_MAX, /*revision=*/1);
     ours.ExpectDifference({}, disjoint.Describe({}));
 }
 
@@ -240,11 +240,11 @@ GRADED_TEST(MerkleCompare, RejectsCorruptInput,
     MerkleDifference none;
 
     small.Put("tea", "green");
-    large.PutMany(/*first=*/0, /*count=*/40, /*edition=*/1);
+    large.PutMany(/*first=*/0, /*count=*/40, /*revision=*/1);
     two.Put("tea", "black");
     two.Put("cup", "white");
     one.Put("tea", "black");
-    seventeen.PutMany(/*first=*/0, /*count=*/17, /*edition=*/1);
+    seventeen.PutMany(/*first=*/0, /*count=*/17, /*revision=*/1);
     const std::string good = two.Describe({}), inner = seventeen.Describe({});
     // Both keys have the same length.
     const size_t half = 3 + (good.size() - 3) / 2;
@@ -331,8 +331,8 @@ GRADED_PROPERTY(
     std::set<std::string> differ;
 
     if (keys > 0) {
-        ours.PutMany(/*first=*/0, keys, /*edition=*/1);
-        theirs.PutMany(/*first=*/0, keys, /*edition=*/1);
+        ours.PutMany(/*first=*/0, keys, /*revision=*/1);
+        theirs.PutMany(/*first=*/0, keys, /*revision=*/1);
     }
     for (uint64_t changes = t.Choose(10); changes > 0; changes--) {
         const uint64_t number = t.Choose(keys + 5);
@@ -343,7 +343,7 @@ GRADED_PROPERTY(
         if (number < keys && t.Choose(2) == 0)
             changed.Remove(ManyKey(number));
         else
-            changed.Put(ManyKey(number), ManyStored(number, /*edition=*/2));
+            changed.Put(ManyKey(number), ManyStored(number, /*revision=*/2));
     }
     for (MerkleTwin *from : {&ours, &theirs}) {
         MerkleTwin *const to = from == &ours ? &theirs : &ours;
@@ -384,14 +384,14 @@ GRADED_TEST(MerkleCost, UpdatesHashesIncrementally,
     uint64_t count = 0;
 
     for (const uint64_t more : {10, 90, 900, 29000}) {
-        twin.PutMany(count, more, /*edition=*/1);
+        twin.PutMany(count, more, /*revision=*/1);
         count += more;
         twin.ExpectRoot("after " + std::to_string(count) + " insertions");
         for (uint64_t i = 0; i < 9; i++) {
             const uint64_t before = Md5Calls(t), number = i * count / 9;
 
             if (i % 3 == 0)
-                twin.Put(ManyKey(number), ManyStored(number, /*edition=*/2));
+                twin.Put(ManyKey(number), ManyStored(number, /*revision=*/2));
             else if (i % 3 == 1)
                 twin.Put("new-" + std::to_string(number), "v");
             else
@@ -419,7 +419,7 @@ GRADED_TEST(BadInput, MerkleRejectsInvalidArguments,
     MerkleDifference none;
     Digest hash = {};
 
-    twin.PutMany(/*first=*/0, /*count=*/20, /*edition=*/1);
+    twin.PutMany(/*first=*/0, /*count=*/20, /*revision=*/1);
     ExpectMerkleError(t, twin.tree.Put("", "v"),
                       "merkle_put with an empty key");
     ExpectMerkleError(t, twin.tree.Put(longest + "k", "v"),

@@ -115,16 +115,16 @@ int StudentMerkle::Put(const std::string &key, const std::string &stored)
                 {*this, SliceArgument(key), SliceArgument(stored)});
 }
 
-int StudentMerkle::PutMany(uint64_t first, uint64_t count, uint64_t edition)
+int StudentMerkle::PutMany(uint64_t first, uint64_t count, uint64_t revision)
 {
     const auto put = [&](uint64_t number) {
         return "'key-" + std::to_string(number) + "', '" +
-               std::to_string(number) + "." + std::to_string(edition) + "'";
+               std::to_string(number) + "." + std::to_string(revision) + "'";
     };
     const json &answer = t_->Host().Call(
         "merkle_put(" + Name() + ", " + put(first) + ")" +
             (count > 1 ? ", and so on to " + put(first + count - 1) : ""),
-        "merkle_put_many", json::array({handle_, first, count, edition}),
+        "merkle_put_many", json::array({handle_, first, count, revision}),
         "merkle_put");
     const int code = AnswerCode(answer, 0);
 

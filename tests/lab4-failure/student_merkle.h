@@ -51,7 +51,7 @@ class StudentMerkle : public StudentObject
     int Put(const std::string &key, const std::string &stored);
     // Calls merkle_put for `count` keys. Stops at the first error and returns
     // it.
-    int PutMany(uint64_t first, uint64_t count, uint64_t edition);
+    int PutMany(uint64_t first, uint64_t count, uint64_t revision);
     int Remove(const std::string &key);
     uint64_t Count() const;
     // Sets *hash only if the call succeeds.

@@ -1,6 +1,6 @@
 // shop_scripts_public_test.cc: graded tests for mistakes in shop.c that a sales
 // day rarely reveals.
-#include "judge/support/lab_file.h"
+#include "judge/support/edition_rules.h"
 #include "shop/scripted_shop.h"
 
 #include <algorithm>
@@ -225,7 +225,7 @@ GRADED_TEST(Shop, ShowsEveryChangeWithinASecond,
                                    : ", including " + Quoted(*shown.begin())));
         }
     }
-    if (TheLab().edition >= 6)
+    if (HasRule(EditionRule::ExtendedShopScripts))
         ExpectPopularCartToExpire(shop);
     shop.Close();
 }
@@ -341,7 +341,7 @@ GRADED_TEST(Shop, LimitsItsRetries,
             "stops retrying them, or backs off.")
 {
     ExpectLimitedRetries(t, SHOP_VIEW);
-    if (TheLab().edition >= 6)
+    if (HasRule(EditionRule::ExtendedShopScripts))
         ExpectLimitedRetries(t, SHOP_ADD);
 }
 

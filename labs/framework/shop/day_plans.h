@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -60,9 +61,8 @@ struct GoalLimit {
     size_t count, percent = 0;
 };
 
-// The rules that all days of an edition share.
+// The rules that several days share.
 struct DayRules {
-    uint64_t edition; // the first edition with these rules
     std::vector<GoalLimit> goal;
     // Whether a customer who is shown a removed item removes it again.
     bool repeats_removals;
@@ -72,7 +72,7 @@ struct DayRules {
     // The day is cut short once the shop has made 12 calls for each request of
     // the whole day, plus this many.
     size_t spare_calls;
-    // For grading in editions 4 and 5: the number of secret days that may lose
+    // Unless days are averaged: the number of secret days that may lose
     // items, provided that all the others lose none.
     uint64_t forgiven_losses = 0;
 };
@@ -91,9 +91,8 @@ struct DayPlan {
 
 constexpr uint32_t kFullDayRequests = 10000;
 
-// Returns the plan that applies to a class of this edition, or null if there is
-// no such day.
-const DayPlan *FindDayPlan(const std::string &name, uint64_t edition);
+// Returns the class's plan for a day, or nullopt if there is no such day.
+std::optional<DayPlan> FindDayPlan(const std::string &name);
 // Returns "full", and the shorter days that each focus on one type of fault.
 std::vector<std::string> SalesDayNames();
 

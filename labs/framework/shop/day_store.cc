@@ -2,12 +2,12 @@
 
 #include "cluster/stage/real_stage.h"
 #include "cluster/stage/simulated_stage.h"
-#include "judge/support/lab_file.h"
+#include "judge/support/edition_rules.h"
 
 extern "C" {
 #include "wire/wire.h"
 
-// Makes the reference store send hints in the order of editions 4 and 5.
+// Makes the reference store send hints as solution/earlier/ describes.
 bool day_has_single_hint_scan = false;
 }
 
@@ -80,7 +80,7 @@ class SimulatedDayStore : public DayStore
     {
         Setup setup = StoreSetup<Setup>(settings);
 
-        day_has_single_hint_scan = TheLab().edition <= 5;
+        day_has_single_hint_scan = !HasRule(EditionRule::FairHandoff);
         setup.handler_us = kStoreHandlerUs;
         setup.sync_us = kStoreSyncUs;
         setup.faults.loss = 10;

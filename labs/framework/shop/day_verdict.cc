@@ -1,7 +1,7 @@
 #include "shop/day_verdict.h"
 
 #include "judge/support/bytes.h"
-#include "judge/support/lab_file.h"
+#include "judge/support/edition_rules.h"
 #include "judge/support/options.h"
 #include "shop/play_day.h"
 #include "shop/scorecard.h"
@@ -161,7 +161,7 @@ std::optional<Scorecard> CheckSecretDays(Trial &t, const std::string &name,
     return std::nullopt;
 }
 
-// ---- Editions 4 and 5 ----
+// ---- Classes without EditionRule::AveragedDays ----
 
 // The shop must meet the goal with both seeds in a student's own runs, but with
 // only one of the secret seeds during grading. Returns the first scorecard that
@@ -179,7 +179,7 @@ Scorecard ExpectGoalPerSeed(Trial &t, const std::string &name)
         const PlayedDay day(name, first_seed + i);
 
         losses += !day.card.Meets("lost");
-        // The "invented" rule has a limit in edition 4, but not in edition 5.
+        // A goal without a limit for "invented" always meets that rule.
         const bool is_forgiven =
             is_grading && (i + 1 < days || first_met) &&
             losses <= day.record.day.rules->forgiven_losses &&
@@ -211,7 +211,7 @@ void ExpectGoal(Trial &t, const std::string &name)
     const bool is_ranked = name == "full";
     std::optional<Scorecard> card;
 
-    if (TheLab().edition < 6) {
+    if (!HasRule(EditionRule::AveragedDays)) {
         card = ExpectGoalPerSeed(t, name);
     } else {
         card = ExpectGoalOnAverage(t, name);

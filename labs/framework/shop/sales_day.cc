@@ -3,7 +3,6 @@
 #include "shop/sales_day.h"
 
 #include "judge/cases/choices.h"
-#include "judge/support/lab_file.h"
 
 #include <algorithm>
 #include <charconv>
@@ -333,9 +332,9 @@ std::string ShopKeyName(uint32_t key)
 
 std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed)
 {
-    const DayPlan *const plan = FindDayPlan(name, TheLab().edition);
+    const std::optional<DayPlan> plan = FindDayPlan(name);
 
-    return plan != nullptr ? std::optional(DrawDay(*plan, seed)) : std::nullopt;
+    return plan ? std::optional(DrawDay(*plan, seed)) : std::nullopt;
 }
 
 SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_ms, uint32_t requests,
@@ -343,7 +342,7 @@ SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_ms, uint32_t requests,
 {
     const std::vector<uint32_t> load((seconds + 1) / 2, 1);
     const FaultPlan crash = {FaultKind::Crash, seconds * 1000 / 3, down_ms};
-    const DayRules *const rules = FindDayPlan("full", TheLab().edition)->rules;
+    const DayRules *const rules = FindDayPlan("full")->rules;
 
     return DrawDay({rules, "restart", requests, load, {crash}}, seed);
 }

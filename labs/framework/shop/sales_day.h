@@ -84,7 +84,7 @@ constexpr uint32_t kSlowFactor = 8;
 std::string ShopKeyName(uint32_t key);
 
 SalesDay DrawDay(const DayPlan &plan, uint64_t seed);
-// Returns the day of the class's edition, or nullopt if there is no such day.
+// Returns the named day, or nullopt if there is no such day.
 std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed);
 // Returns the day "restart", which has a constant load. One node crashes a
 // third of the way through, and restarts after `down_ms`.

@@ -2,7 +2,7 @@
 // and checks the liveness budget that labs 2 and 3 share.
 #pragma once
 
-#include "judge/support/lab_file.h"
+#include "judge/support/edition_rules.h"
 #include "simulator/sibling_workloads.h"
 
 #include <algorithm>
@@ -97,7 +97,7 @@ inline void ExpectLivenessInAnyCluster(Trial &t, const std::string &program)
     }
     // This outage is long enough to cause an overflow in backoff code that
     // shifts first and applies the cap afterwards.
-    if (TheLab().edition >= 6)
+    if (HasRule(EditionRule::LongRuns))
         ExpectLivenessBudget(t, cluster(/*n=*/2, /*retry_ms=*/5), 600 * 5, 1);
 }
 

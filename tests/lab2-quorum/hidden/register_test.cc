@@ -3,7 +3,7 @@
 #include "consistency/invented_values.h"
 #include "consistency/linearizable.h"
 #include "consistency/quorum_sizes.h"
-#include "judge/support/lab_file.h"
+#include "judge/support/edition_rules.h"
 #include "lab2-quorum/register_fixture.h"
 #include "simulator/ageing.h"
 #include "simulator/single_node.h"
@@ -169,7 +169,7 @@ GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, /*cases=*/12,
     Setup setup = RegisterOf(/*nodes=*/size.n, size.n, size.r, size.w);
 
     // A register that stores nothing never invents a value either.
-    if (TheLab().edition >= 6) {
+    if (HasRule(EditionRule::DurabilityChecks)) {
         const char *const rule = "a get returns a put that all replicas have";
         World healthy(t, setup);
         RegisterClient client{&healthy, rule, BudgetMs(setup)};

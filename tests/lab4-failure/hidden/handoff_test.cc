@@ -1,5 +1,5 @@
 // handoff_test.cc: hidden graded tests for hinted handoff.
-#include "judge/support/lab_file.h"
+#include "judge/support/edition_rules.h"
 #include "lab4-failure/final_reads_fixture.h"
 #include "lab4-failure/handoff_fixture.h"
 #include "lab4-failure/store_fixture.h"
@@ -75,7 +75,7 @@ GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, /*cases=*/4,
 {
     Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
 
-    if (TheLab().edition >= 6)
+    if (HasRule(EditionRule::DurabilityChecks))
         ExpectHintDeliveredAfterRestart(t);
     setup.faults = DrawFaults(t, Everything());
     setup.faults.crashes = true;

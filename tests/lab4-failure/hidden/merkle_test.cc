@@ -53,9 +53,9 @@ GRADED_PROPERTY(MerkleCompare, HandlesFuzzedInput, /*cases=*/150,
     MerkleTwin ours(t);
     MerkleModel theirs;
 
-    ours.PutMany(/*first=*/0, 1 + sizes[t.Choose(5)], /*edition=*/1);
+    ours.PutMany(/*first=*/0, 1 + sizes[t.Choose(5)], /*revision=*/1);
     const uint64_t count = 1 + sizes[t.Choose(5)];
-    theirs.PutMany(t.Choose(3), count, /*edition=*/1);
+    theirs.PutMany(t.Choose(3), count, /*revision=*/1);
     std::string bytes = theirs.Describe({});
     for (uint64_t changes = t.Choose(3); changes > 0; changes--) {
         const size_t at = t.Choose(std::min<size_t>(bytes.size(), 40));
@@ -98,7 +98,7 @@ GRADED_TEST(MerkleExchange, RefillsAnEmptyTree,
 {
     MerkleTwin full(t), empty(t);
 
-    full.PutMany(/*first=*/0, /*count=*/3000, /*edition=*/1);
+    full.PutMany(/*first=*/0, /*count=*/3000, /*revision=*/1);
     for (MerkleTwin *from : {&full, &empty}) {
         MerkleTwin *const to = from == &full ? &empty : &full;
         const Exchange exchange = ExchangeAll(
@@ -164,7 +164,7 @@ GRADED_PROPERTY(Merkle, MatchesModelOnRandomOperations, /*cases=*/12,
         const uint64_t count = t.Between(1, 400);
 
         if (t.Choose(2) == 0) {
-            twin.PutMany(inserted, count, /*edition=*/1);
+            twin.PutMany(inserted, count, /*revision=*/1);
             inserted += count;
         } else {
             const uint64_t first = t.Choose(inserted + 1);

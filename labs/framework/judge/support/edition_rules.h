@@ -1,7 +1,8 @@
 // edition_rules.h: the judge's rules that differ between editions.
 //
-// Test cases and limits stay fixed once an edition is released. Rules are
-// looked up by name, so that tests need no edition numbers.
+// Every rule applies to the current edition. A class that was handed an earlier
+// one lacks some rules, so that it keeps its test cases and scores. This is the
+// only file of the judge that knows edition numbers.
 #pragma once
 
 #include "judge/support/lab_file.h"
@@ -11,6 +12,18 @@ namespace judge
 
 // The value of each rule is the first edition that has it.
 enum class EditionRule : uint64_t {
+    // Sales days lose disks, and their goal limits slow and wrong pages.
+    LostDisks = 5,
+    // The shop's goal applies to the average of several days.
+    AveragedDays = 6,
+    // The store under the shop takes turns among the owners of its hints.
+    FairHandoff = 6,
+    // The shop's scripts also cover second copies, caches and retried changes.
+    ExtendedShopScripts = 6,
+    // Tests check that data was stored, even if the monitors are off.
+    DurabilityChecks = 6,
+    // Nodes must still make progress after hundreds of retries or rounds.
+    LongRuns = 6,
     // The grader charges a mistake only where it was made.
     CarryForward = 7,
     // In lab 1, only the tests about a boundary use inputs on that boundary.

@@ -1,0 +1,15 @@
+// earlier_days.h: the sales days of classes with an earlier edition.
+#pragma once
+
+#include "shop/day_plans.h"
+
+namespace judge
+{
+
+// The rules of the first edition with a shop.
+extern const DayRules kOriginalDayRules;
+
+// Converts a current plan into the version that the class was handed.
+DayPlan AsHandedOut(DayPlan plan);
+
+} // namespace judge
