@@ -55,9 +55,9 @@ in decreasing order of precedence:
     nodes          the lab runs on simulated clusters
     written        the lab has written questions
     shop           students write the shop
-    disks          the class has the sales day of edition 5 or later, which loses disks
-    averaged       the shop's tests average several seeds, as in edition 6 or later
-    carried        grading carries errors forward, as in edition 7 or later
+    disks          the class's sales day loses disks
+    averaged       the shop's tests average several seeds
+    carried        grading carries errors forward
     self           the text is for a self-study folder
     common         the text is the guide that all labs share, outside any package
 
@@ -88,6 +88,7 @@ from handouts.tools import (
 )
 from handouts.tools.errors import HandoutError
 from labs.course import puzzles, questions, short_path
+from labs.course.history import shop_rules
 from labs.course.lab import Lab, all_labs, load_lab
 from labs.course.starter import effort, has_provided_code, to_write
 
@@ -408,9 +409,7 @@ def true_names(lab: Lab) -> set[str]:
     if questions.assigned(lab):
         names.add("written")
     if "shop.c" in lab.files:
-        names |= {"shop", "disks"} if lab.edition >= 5 else {"shop"}
-        if lab.edition >= 6:
-            names.add("averaged")
+        names |= {"shop", *shop_rules(lab.edition)}
     if lab.has_rule("carry_forward"):
         names.add("carried")
     if lab.self_study:

@@ -28,6 +28,7 @@ from labs.course.lab import (
 
 FIRST, SECOND = 1, 2
 FIRST_SAVED_EDITION = 3  # the first edition that has a table [editionN]
+_SHOP_RULES = {"disks": 5, "averaged": 6}  # the first edition of each
 
 
 def as_of(lab: Lab, edition: int) -> Lab:
@@ -68,6 +69,11 @@ def tests_of(lab: Lab, edition: int) -> tuple[Test, ...]:
     # A lab.toml without weights is the instructor's own table for the second edition.
     applies = edition == FIRST or lab.is_weighted
     return _tests(lab.home, lab.track, edition) if applies else ()
+
+
+def shop_rules(edition: int) -> set[str]:
+    """Returns the names of the handout's conditions on an edition's sales days."""
+    return {name for name, first in _SHOP_RULES.items() if edition >= first}
 
 
 def given(lab: Lab, edition: int) -> tuple[str, ...]:

@@ -2,7 +2,7 @@
 # decides which of their symbols are visible to other files.
 #
 #     readelf -SsW ring.o ours.o | BESIDE_C=FILES awk -v objects=ring.o -v names=FILE \
-#         -v kit=KIT -v archive=ARCHIVE -v edition=6 -f system-library.awk -f library.awk \
+#         -v kit=KIT -v archive=ARCHIVE -v allows_c23=0 -f system-library.awk -f library.awk \
 #         -f object-rules.awk allowed-symbols.txt heap.syms include/dynamo/*.h -
 #
 # Prints one line per violation. Also writes one line per object to FILE, with the
@@ -267,7 +267,7 @@ BEGIN {
     # The functions that labs/framework/host/libc_extras.c replaces.
     replaced = "^(v?asprintf|memalign|strlcpy|strlcat|setv?buf|setbuffer|setlinebuf|" \
         "write|v?dprintf)$"
-    # Up to edition 4, these C23 functions were allowed where the C library had them.
+    # With allows_c23, these functions are allowed if the C library has them.
     c23 = "^(stdc_[a-z_]+_u(c|s|i|l|ll)|(exp(2|10)m1|log(2|10)?p1|(a?(sin|cos|tan)|atan2)pi)[fl]?)$"
 }
 
@@ -396,7 +396,7 @@ END {
             else if (is_omitted_callback(name) && family_of[object] ~ /^(masking|dvv)$/)
                 stub_candidates[name]
             else if (!(name in provided) && name !~ allowed &&
-                     !(edition <= 4 && name ~ c23 && is_in_library(name)))
+                     !(allows_c23 && name ~ c23 && is_in_library(name)))
                 forbid(object, name)
         }
     }
