@@ -91,8 +91,8 @@ void lab4_previous_rings_discard(struct previous_rings *previous)
 
 /* Builds the ring that results from the first `count` changes. Like view_ring,
  * skips changes that the ring rejects. */
-static int build_ring(const struct previous_rings *previous, size_t count,
-                      struct ring **ring)
+static int apply_changes(const struct previous_rings *previous, size_t count,
+                         struct ring **ring)
 {
     struct ring *result = NULL;
     int rv = ring_open(&result, &previous->config->ring);
@@ -111,6 +111,19 @@ static int build_ring(const struct previous_rings *previous, size_t count,
     else
         close_ring(result);
     return rv;
+}
+
+int lab4_previous_rings_ring_after(const struct previous_rings *previous,
+                                   size_t count, struct ring **ring)
+{
+    for (; count > 0; count--) {
+        const int rv = apply_changes(previous, count, ring);
+
+        if (rv != DYN_OK || ring_members(*ring, NULL, 0) >= previous->config->n)
+            return rv;
+        close_ring(*ring);
+    }
+    return lab4_placement_build_seed_ring(previous->placement, ring);
 }
 
 /* Sets is_peer for every member of the ring except this node. */
@@ -143,8 +156,8 @@ int lab4_previous_rings_build(struct previous_rings *previous)
     memset(previous->is_peer, 0, previous->config->member_count * sizeof(bool));
     mark_peers(previous, previous->placement->ring);
     for (size_t i = 0; i < count && rv == DYN_OK; i++) {
-        rv = build_ring(previous, previous->settled_count + i,
-                        &previous->rings[i]);
+        rv = lab4_previous_rings_ring_after(
+            previous, previous->settled_count + i, &previous->rings[i]);
         if (rv == DYN_OK) {
             previous->ring_count++;
             mark_peers(previous, previous->rings[i]);
@@ -158,8 +171,7 @@ int lab4_previous_rings_build(struct previous_rings *previous)
 /* ---- Looking up a key ---- */
 
 /* Returns true if the ring assigns the key to N nodes other than this node, and
- * stores those owners in previous->nodes. Returns false for a ring with fewer
- * than N members, because such a ring was never used to place keys. */
+ * stores those owners in previous->nodes. */
 static bool is_owned_by_others(struct previous_rings *previous,
                                const struct ring *ring, struct slice key)
 {

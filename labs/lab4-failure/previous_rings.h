@@ -53,6 +53,13 @@ int lab4_previous_rings_set_view(struct previous_rings *previous,
                                  const struct view *view,
                                  enum view_state state);
 
+/* Builds the ring that nodes use after the first `count` changes. Concurrent
+ * leaves can result in fewer than N members, so this is the ring of the longest
+ * prefix of those changes that has at least N. On success, the caller owns
+ * *ring. */
+int lab4_previous_rings_ring_after(const struct previous_rings *previous,
+                                   size_t count, struct ring **ring);
+
 /* Builds rings[] and is_peer[] unless they are up to date. */
 int lab4_previous_rings_build(struct previous_rings *previous);
 
