@@ -49,6 +49,8 @@ int lab4_rebalance_store_for_owners(struct rebalance *rebalance,
 
 /* ---- The scan ---- */
 
+enum { BATCH_BYTES = 2 << 20 };
+
 /* A copy of a key and its version set. Slices that point into the store are
  * invalidated by the next write. */
 struct entry {
@@ -85,6 +87,17 @@ static void count_visit(struct rebalance *rebalance, struct slice set)
     rebalance->step_bytes += set.size;
 }
 
+/* Stores an entry for its owners, and counts it towards the current batch. */
+static int add_to_batch(struct rebalance *rebalance, struct env *env,
+                        const struct entry *entry)
+{
+    const size_t size = HINT_HEADER_SIZE + entry->key.size + entry->set.size;
+
+    rebalance->batch_bytes += rebalance->config->n * size;
+    return lab4_rebalance_store_for_owners(rebalance, env, entry->key,
+                                           entry->set);
+}
+
 /* Visits the next replica. If this node no longer owns the key, stores a hint
  * for each owner, and deletes the replica only once all hints are stored.
  * Returns false if there are no more replicas. */
@@ -103,8 +116,7 @@ static bool move_next_replica(struct rebalance *rebalance, struct env *env)
         return true;
     if (!copy_entry(&entry, key, set))
         return true; /* out of memory: leave the replica in place */
-    if (lab4_rebalance_store_for_owners(rebalance, env, entry.key, entry.set) ==
-        DYN_OK)
+    if (add_to_batch(rebalance, env, &entry) == DYN_OK)
         (void)coordinator_drop(rebalance->coordinator, env, entry.key);
     free(entry.buffer);
     return true;
@@ -135,8 +147,7 @@ static bool move_next_hint(struct rebalance *rebalance, struct env *env)
         return true;
     if (!copy_entry(&entry, key, set))
         return true; /* out of memory: leave the hint in place */
-    if (lab4_rebalance_store_for_owners(rebalance, env, entry.key, entry.set) ==
-        DYN_OK)
+    if (add_to_batch(rebalance, env, &entry) == DYN_OK)
         (void)env_delete(env, cursor(rebalance));
     free(entry.buffer);
     return true;
@@ -158,11 +169,13 @@ void lab4_rebalance_step(struct rebalance *rebalance, struct env *env)
     bool more = true;
 
     rebalance->step_bytes = 0;
-    for (int i = 0;
-         i < KEYS_PER_STEP && rebalance->step_bytes < BYTES_PER_STEP && more;
-         i++)
+    for (int i = 0; i < KEYS_PER_STEP && more; i++) {
+        if (rebalance->step_bytes >= BYTES_PER_STEP ||
+            lab4_rebalance_is_paused(rebalance))
+            return;
         more = replicas ? move_next_replica(rebalance, env)
                         : move_next_hint(rebalance, env);
+    }
     if (more)
         return;
     rebalance->phase = replicas ? REBALANCE_HINTS : REBALANCE_IDLE;
@@ -174,6 +187,11 @@ void lab4_rebalance_step(struct rebalance *rebalance, struct env *env)
 bool lab4_rebalance_is_running(const struct rebalance *rebalance)
 {
     return rebalance->phase != REBALANCE_IDLE;
+}
+
+bool lab4_rebalance_is_paused(const struct rebalance *rebalance)
+{
+    return rebalance->batch_bytes >= BATCH_BYTES;
 }
 
 void lab4_rebalance_check_key(struct rebalance *rebalance, struct slice key)
@@ -198,6 +216,21 @@ static bool has_hint_for(struct env *env, node_id owner)
                DYN_OK &&
            next.size > sizeof header &&
            memcmp(next.data, header, sizeof header) == 0;
+}
+
+/* Waiting for a former member could deadlock: it may be gone for good, and only
+ * the scan can reassign its hints. */
+void lab4_rebalance_try_resume(struct rebalance *rebalance, struct env *env)
+{
+    const size_t capacity = rebalance->config->member_count;
+    node_id *const members = rebalance->owners;
+    const size_t count =
+        ring_members(rebalance->placement->ring, members, capacity);
+
+    for (size_t i = 0; i < count && i < capacity; i++)
+        if (has_hint_for(env, members[i]))
+            return;
+    rebalance->batch_bytes = 0;
 }
 
 bool lab4_rebalance_is_done_for(const struct rebalance *rebalance,

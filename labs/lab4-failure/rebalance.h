@@ -2,7 +2,10 @@
  *
  * An incremental scan visits first this node's replicas and then its hints.
  * Misplaced data is converted into hints for the current owners, which hinted
- * handoff (handoff.h) then delivers. The scan itself sends no messages. */
+ * handoff (handoff.h) then delivers. The scan itself sends no messages.
+ *
+ * Each key becomes up to N hints. To bound the space that they need, the scan
+ * pauses after each batch of hints until they have been delivered. */
 #ifndef LAB4_REBALANCE_H
 #define LAB4_REBALANCE_H
 
@@ -32,6 +35,7 @@ struct rebalance {
     uint64_t scans_started;
     uint64_t keys_scanned; /* replicas and hints visited by the last scan */
     size_t step_bytes;     /* size of the sets visited in the current step */
+    size_t batch_bytes;    /* size of the hints created since the last pause */
     size_t cursor_size;    /* 0 at the start of a phase */
     uint8_t cursor[STORE_KEY_MAX]; /* last key visited */
 };
@@ -47,10 +51,16 @@ void lab4_rebalance_close(struct rebalance *rebalance);
 /* Starts a scan from the first key, abandoning any scan in progress. */
 void lab4_rebalance_start(struct rebalance *rebalance);
 
-/* Processes the next batch of keys. */
+/* Processes the next few keys. */
 void lab4_rebalance_step(struct rebalance *rebalance, struct env *env);
 
+/* Returns true until the scan has finished, even while it is paused. */
 bool lab4_rebalance_is_running(const struct rebalance *rebalance);
+bool lab4_rebalance_is_paused(const struct rebalance *rebalance);
+
+/* Resumes a paused scan if no hints for members of the ring remain. During a
+ * pause, call this whenever hinted handoff may have deleted a hint. */
+void lab4_rebalance_try_resume(struct rebalance *rebalance, struct env *env);
 
 /* Requests another scan if this node does not own `key`. Call this whenever
  * the coordinator stores a replica. */

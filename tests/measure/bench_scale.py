@@ -217,8 +217,8 @@ def main() -> int:
     keys = parser.parse_args().keys
     if keys < 1:
         parser.error("--keys must be at least 1")
-    # During a transfer, a node also stores up to three hints for each of its keys.
-    command = [*COMMAND, f"--store-mb={256 + keys * VALUE_SIZE * 12 // 2**20}"]
+    # LMDB's pages are only partly filled.
+    command = [*COMMAND, f"--store-mb={256 + keys * VALUE_SIZE * 4 // 2**20}"]
     print(f"{keys} keys of {VALUE_SIZE} bytes; N=3, R=W=2; seed {SEED}.")
     print(f"{'':22}{'seconds':>8}{'gets':>9}{'misses':>8}{'errors':>8}", end="")
     print(f"{'PING ms':>9}{'CPU ms':>8}{'heap MB':>9}", flush=True)
