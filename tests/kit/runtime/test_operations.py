@@ -144,6 +144,7 @@ def test_the_documented_backup_and_restore_can_be_repeated(tmp_path):
         with running(tmp_path, data, nodes=1) as store:
             redis.Redis(port=store.port).set("key", value)
             assert not succeeds(backup) and not succeeds(restore)
+        assert not [*tmp_path.glob("backup.??????"), *tmp_path.glob("build/cluster.*")]
         assert succeeds(backup)
     assert (tmp_path / "backup.~1~/node-1/wal.log").read_text() == "left over"
     shutil.rmtree(tmp_path / "build")

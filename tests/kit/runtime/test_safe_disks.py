@@ -1,7 +1,9 @@
 """Checks INFO's safe_to_replace_disk field against the data on disk."""
 
 import os
+import re
 import shutil
+import subprocess
 from contextlib import ExitStack
 
 import pytest
@@ -12,6 +14,7 @@ pytest.importorskip("lmdb")
 from tests.kit.real_store import NODE, Store  # noqa: E402
 from tests.kit.runtime.faulty_cluster import FaultyCluster  # noqa: E402
 from tests.kit.runtime.random_history import run_history  # noqa: E402
+from tests.kit.runtime.standalone import Node  # noqa: E402
 from tests.support import ROOT, TIMEOUT_S, wait_until  # noqa: E402
 
 KEYS = [f"k{i}" for i in range(200)]
@@ -113,6 +116,24 @@ def test_a_store_that_was_deleted_under_its_node_is_not_a_copy(start):
     shutil.rmtree(cluster.data(3))
     assert cluster.info(1)["safe_to_replace_disk"] == "no"
     cluster.running[3].wait_for_log("deleted, moved or replaced")
+
+
+def test_the_documented_replacement_of_a_failed_disk(start):
+    manual = (ROOT / "labs/framework/runtime/machines.md").read_text()
+    cluster = start(3, re.search(r"(?m)^first \d", manual)[0], "sync-ms 100")
+    cluster.write(1, KEYS[:20])
+    cluster.crash(3)
+    (cluster.data(3) / "store/wal.log").unlink()
+    file = cluster.folder / "n3/cluster.conf"
+    restart = [NODE, "--cluster", file, "--name=n3"]
+    assert subprocess.run(restart, timeout=TIMEOUT_S).returncode == 70
+    assert not cluster.is_safe(1)
+
+    cluster.data(3).rename(cluster.folder / "failed")
+    flag = re.search(r"--disk=\d", manual)[0]
+    cluster.running[3] = Node(cluster.stack, file, "n3", flag)
+    wait_until(lambda: cluster.is_safe(1))
+    assert cluster.acknowledged and cluster.items_on_disks()[3] >= cluster.acknowledged
 
 
 def test_a_pipeline_continues_after_info(start):
