@@ -14,6 +14,7 @@ from typing import NamedTuple
 import pytest
 
 from handouts.tools.tour import LINK_DEFINITION
+from tests.kit.runtime.test_scenarios import run as run_scenario
 from tests.support import ROOT, run
 
 pytestmark = pytest.mark.xdist_group("tour")
@@ -131,6 +132,16 @@ def test_only_the_stated_node_changes_its_generation(phases: list[list[Call]]) -
     calls = [call for phase in phases for call in phase]
     assert [c.node for c in calls if c.function == "handoff_store_generation"] == [3]
     assert {c.node for c in calls if c.function == "prepare_to_delete"} == {3, 4, 5}
+
+
+def test_the_output_shows_the_hints_and_the_refill(tmp_path: Path) -> None:
+    status, output = run_scenario(tmp_path, "".join(COMMANDS.findall(TOUR)))
+    assert status == 0, output
+    *_, hinted, delivered, wiped, refilled = output.split("> show milk")
+    assert re.search("node 3 +hint for node 1: .*cheese", hinted)
+    assert re.search("node 1 .*cheese", delivered) and "hint" not in delivered
+    assert re.search("node 1 +nothing", wiped)
+    assert re.search("node 1 .*cheese", refilled)
 
 
 def test_each_link_leads_to_its_function() -> None:
