@@ -1,6 +1,9 @@
 """Turns stored results into gradebooks, pages and exports.
 
-class_results       combines results, rosters and adjustments into one row per student
+class_results       locates and loads a class's results, roster and decisions
+row_builder         combines them into one row per student
+entries             the data model: rows, and their entries for each lab
+rescoring           scores stored results with the current points and decisions
 matching            decides which student each submission belongs to
 identity            matches records of students by their identifiers and names
 directory           looks up students by any identifier or name
