@@ -16,6 +16,7 @@ from grader.common.options import Options, parse_options
 from grader.common.students import Platform, Student
 from grader.legacy import lab_copies
 from grader.report import (
+    checkoff_column,
     class_results,
     columns,
     grade_changes,
@@ -29,6 +30,7 @@ from grader.report import (
     waivers,
 )
 from grader.report.class_results import LabResults
+from grader.report.import_file import EVERYBODY
 from grader.results import seeds
 from grader.run import reference_files
 from labs.course.lab import Lab, all_labs, find_lab, load_lab
@@ -81,6 +83,18 @@ def _titles_of_other_sections(setup: Setup, export: roster.Roster | None) -> lis
     return [title for title in titles if find(title) is None]
 
 
+def _check_column(args: argparse.Namespace, setup: Setup) -> None:
+    if args.export and args.export.platform != Platform.MOODLE:
+        columns.check_typed(args.export.header, setup.lab, args.column)
+    is_new = args.column not in setup.options.column
+    has_checkoff = setup.lab.id in args.course.checkoff_points
+    if is_new and has_checkoff and columns.is_checkoff(args.column):
+        raise GraderError(
+            f"{args.column!r} is the column for check-off marks, which you enter on "
+            "your platform; pass the title of the code's column to --column"
+        )
+
+
 def _update_settings(args: argparse.Namespace, setups: Sequence[Setup]) -> None:
     """Applies the waivers and stored options on the command line. Saves nothing."""
     if vars(args).get("column") and len(setups) > 1:
@@ -92,8 +106,7 @@ def _update_settings(args: argparse.Namespace, setups: Sequence[Setup]) -> None:
     for setup in setups:
         before, kept = replace(setup.settings), setup.options
         if vars(args).get("column"):
-            if args.export and args.export.platform != Platform.MOODLE:
-                columns.check_typed(args.export.header, setup.lab, args.column)
+            _check_column(args, setup)
             kept = replace(kept, column=_titles_of_other_sections(setup, args.export))
         if named := sorted(changes.keys() & setup.lab.by_name.keys()):
             old = setup.settings.waivers
@@ -155,6 +168,16 @@ def remember(
         if args.new_teams:
             teams.replace_recorded(setup.lab, setup.out)
         setup.save()
+        if given is not None or args.command in ("grade", "checkoffs"):
+            overwrite = EVERYBODY in vars(args).get("overwrite", ())
+            checkoff_column.update(
+                args.course,
+                setup.lab,
+                setup.out,
+                given,
+                setup.options.column,
+                overwrite,
+            )
 
 
 def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:

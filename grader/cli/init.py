@@ -186,7 +186,7 @@ def init(args: argparse.Namespace) -> int:
     if not course.checkoff_points:
         print(
             "A coding assistant can earn every point for code. We recommend enabling "
-            "checkoff = 40 for each lab, which adds 40 points for a supervised quiz."
+            "checkoff = 40 for labs 2 to 4, which adds 40 points for a supervised quiz."
         )
     print(f"Fill in the name, term, time zone and due dates. Then run: {command}")
     return 0

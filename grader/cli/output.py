@@ -12,6 +12,7 @@ from grader.common.errors import GraderError, StoreError
 from grader.report import (
     adjustments,
     attention,
+    checkoff_advice,
     class_results,
     gradebook,
     outdated,
@@ -68,6 +69,8 @@ def stale_warnings(
         outdated.warning(old, old.lab_results.folder) for old in found if old.results
     ]
     warnings += attention.deadline_warnings(course_results)
+    for each in course_results:
+        warnings += checkoff_advice.mark_warnings(each)
     warnings += handout.warnings(args.course) + gradescope.warnings(args.course)
     warnings += stray_files.warnings(
         args.course, [each.folder for each in course_results]

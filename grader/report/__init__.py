@@ -10,6 +10,8 @@ directory           looks up students by any identifier or name
 attention           finds missing, late and unmatched submissions
 adjustments         reads the instructor's overrides, bonuses and comments
 marks               reads the marks for written work and check-offs
+checkoff_column     decides whether a check-off has its own column on the platform
+checkoff_advice     tells the instructor where a check-off's marks go
 decision_files      combines the files of several markers
 stale_marks         finds marks whose basis has changed
 stray_files         finds files of marks that have the wrong name or place

@@ -16,8 +16,9 @@ from grader.report.decision_files import NAME, Key, Line
 from grader.results.result import write_shared
 from grader.results.score import Breakdown
 from labs.course.course_file import Course, in_zone
-from labs.course.typed_toml import due_date
+from labs.course.typed_toml import due_date, read_text
 
+CHECKOFF_COLUMN = ".checkoff-column"  # written by checkoff_column.py
 TEMPLATE = """\
 # Your decisions for this lab. The grader never changes this file. Edits take effect the
 # next time you run collect, report, grade or regrade. Remove the # to use an example.
@@ -37,8 +38,8 @@ TEMPLATE = """\
 # ["bkhan"]
 # excused = true            # the lab does not count for this student
 #
-# Marks for written work and check-offs count only if they have a table with points.
-# The tables are written.1, written.2, written.3 and checkoff.
+# Marks need a table with points. The tables are written.1, written.2 and written.3,
+# and checkoff for a check-off that has no column of its own on your platform.
 #
 # [written.1]
 # points = 2                # the maximum, which is added to the lab's points
@@ -101,12 +102,14 @@ class Adjustments:
     path: Path = Path(NAME)
     students: dict[str, Adjustment] = field(default_factory=dict)  # by identifier
     due: datetime | None = None
-    tables: tuple[marks.Table, ...] = ()
+    tables: tuple[marks.Table, ...] = ()  # the marks that count
     # The first file that lists each student's section, for error messages.
     sources: dict[str, Path] = field(default_factory=dict)
     # Whether to skip the students who cannot be identified, instead of stopping.
     skip_unknown: bool = False
     zone: tzinfo | None = None  # the course's, or else that of the class's deadline
+    checkoff: marks.Table | None = None  # whether or not its marks count
+    checkoff_column: str = ""  # the check-off's own column on the platform, if any
 
     def is_late(self, own: Adjustment, submitted: str, flagged: bool) -> bool | None:
         """Returns whether a submission is late, or None if that is unknown. `submitted`
@@ -185,6 +188,22 @@ def _checkoff_points(course: Course, out: Path) -> Line | None:
     return None
 
 
+def _with_checkoff(typed: Adjustments, course: Course, out: Path) -> Adjustments:
+    """Excludes the check-off from the lab's grade if it was removed from course.toml,
+    or if it has its own column on the platform."""
+    table = next((t for t in typed.tables if t.blank.table == marks.CHECKOFF), None)
+    if table is None:
+        return typed
+    typed = replace(typed, checkoff=table)
+    others = tuple(each for each in typed.tables if each is not table)
+    if table.is_prepared and not (course.is_implicit or _checkoff_points(course, out)):
+        return replace(typed, tables=others)
+    path = out / CHECKOFF_COLUMN
+    if path.is_file() and (title := read_text(path).strip()):
+        return replace(typed, tables=others, checkoff_column=title)
+    return typed
+
+
 def _check_consistent(who: str, own: Adjustment, lines: dict[Key, Line]) -> None:
     if own.excused and (own.score is not None or own.bonus):
         name = "bonus" if own.score is None else "score"
@@ -207,4 +226,5 @@ def load(course: Course, out: Path) -> Adjustments:
         students[key[0]] = replace(section, **{key[-1]: _value(key, line)})
         _check_consistent(key[0], students[key[0]], lines)
     zone = course.zone or (due.tzinfo if due else None)
-    return Adjustments(out / NAME, students, due, tables, sources, zone=zone)
+    typed = Adjustments(out / NAME, students, due, tables, sources, zone=zone)
+    return _with_checkoff(typed, course, out)

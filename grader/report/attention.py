@@ -15,7 +15,13 @@ from grader.common.students import Platform
 from grader.common.text import MAX_NAMES, Advice, format_names, number
 from grader.legacy import editions
 from grader.legacy.migrate_names import is_anonymous
-from grader.report import attempt_list, class_results, decision_files, stale_marks
+from grader.report import (
+    attempt_list,
+    checkoff_advice,
+    class_results,
+    decision_files,
+    stale_marks,
+)
 from grader.report.accounting import ZEROED
 from grader.report.class_results import Entry, LabResults, Row
 from grader.report.directory import describe
@@ -448,6 +454,7 @@ def feedback_instructions(course_results: Sequence[LabResults]) -> list[str]:
 
 
 def instructions(course_results: Sequence[LabResults], out: Path) -> list[str]:
-    """Explains how to return the grades and the reports to the platform."""
+    """Explains how to return the grades and reports, and how to hold check-offs."""
     grades = _import_instructions(course_results, out)
-    return [grades, *feedback_instructions(course_results)]
+    checkoffs = (s for each in course_results for s in checkoff_advice.next_steps(each))
+    return [grades, *feedback_instructions(course_results), *checkoffs]

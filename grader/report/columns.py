@@ -1,4 +1,4 @@
-"""Finds a lab's column in a platform's gradebook.
+"""Finds the columns of a lab and of its check-off in a platform's gradebook.
 
 A course may number its assignments differently from the kit, so a matching number is
 trusted only if no title contradicts it.
@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Sequence
+from contextlib import suppress
 from difflib import SequenceMatcher
 
 from grader.common.errors import GraderError
@@ -19,6 +20,11 @@ _DECORATION = re.compile(
     r"\s*(\(\d+\)|Points Grade( <.*>)?|\[Total Pts:.*\]\s*(\|\d+)?)\s*$", re.IGNORECASE
 )
 _NUMBERED = re.compile(r"lab\s*0*(\d+)\s*(?:[:\u2013\u2014-](.*))?", re.IGNORECASE)
+_CHECKOFF = re.compile(r"check[\W_]*offs?", re.IGNORECASE)
+# Matches a lab's own title if it mentions the check-off, as in "Lab 2 with check-off".
+_MENTION = re.compile(
+    r"([+&]|\b(and|plus|no|with(out)?|(in|ex)cl\w*))\W*check", re.IGNORECASE
+)
 STEM = 4  # words are compared by this many letters, and shorter words are ignored
 # Additional keywords that do not appear in the titles in lab.toml.
 _SYNONYMS = {"lab1": "consistent hashing", "lab4": "gossip fault"}
@@ -76,6 +82,51 @@ def find_column(header: Sequence[str], lab: Lab) -> int | None:
         lambda title: _bare(title) in short,
         lambda t: _split(t)[0] == lab.id and not t.endswith("Scheme Symbol"),
     )
+
+
+def is_checkoff(title: str) -> bool:
+    text = _DECORATION.sub("", title)  # Brightspace appends the column's category
+    return bool(_CHECKOFF.search(text)) and not _MENTION.search(text)
+
+
+def without_checkoffs(header: Sequence[str], kept: Collection[str] = ()) -> list[str]:
+    """Blanks the titles of check-off columns, except for those in `kept`."""
+    return [
+        "" if is_checkoff(title) and title not in kept else title for title in header
+    ]
+
+
+def _numbering(title: str) -> tuple[str, str]:
+    """Returns the kind and number of an assignment, such as ("homework", "3"). Either
+    may be empty."""
+    text = _DECORATION.sub("", title).casefold()
+    matches = (re.search(rf"({kind})[\W_]*0*(\d+)", text) for kind in ("lab", "[a-z]*"))
+    return next(((found[1], found[2]) for found in matches if found), ("", ""))
+
+
+def checkoff_title(lab_title: str) -> str:
+    """Suggests a title for the check-off of the lab whose column has this title."""
+    name = " ".join(_numbering(lab_title)).strip().capitalize()
+    return f"{name or _DECORATION.sub('', lab_title)} check-off"
+
+
+def find_checkoff(header: Sequence[str], lab: Lab, titles: Sequence[str]) -> str:
+    """Returns the title of the lab's check-off column, or "". `titles` are the known
+    titles of the lab's own column, whose number takes precedence over the kit's."""
+    with suppress(GraderError):  # collect reports an ambiguous column
+        if not titles and (index := find_column(without_checkoffs(header), lab)):
+            titles = [header[index]]
+    numbers = set(map(_numbering, titles)) - {("", "")}
+    if not any(kind == "lab" for kind, _ in numbers):
+        numbers.add(_numbering(lab.id))
+    numbers |= {("", number) for _, number in numbers}  # as in "Check-off 2"
+    names = set(map(_bare, titles))
+    for title in filter(is_checkoff, header):
+        rest = _CHECKOFF.sub("", title)
+        has_name = _bare(rest) in names or normalize_text(lab.title) in _bare(rest)
+        if _bare(title) not in names and (has_name or _numbering(rest) in numbers):
+            return title
+    return ""
 
 
 def _stems(text: str) -> set[str]:

@@ -21,6 +21,7 @@ from labs.course import typed_toml
 from labs.course.syllabus import toml_value
 
 NAME, FOLDER = "adjustments.toml", "marks"
+LAB = "lab"  # a line such as lab = "lab2" restricts a table of marks to that lab
 
 Key = tuple[str, ...]  # the table's name and the line's, as in ("checkoff", "jdoe")
 
@@ -59,7 +60,9 @@ def _paths(out: Path) -> list[Path]:
     for path in found:
         if path.suffix.lower() != ".toml":
             raise GraderError(
-                f"{path} does not end in .toml; rename it or move it away"
+                f"{path} does not end in .toml; rename it if it is a TOML file, or "
+                "move it away. To use a spreadsheet of marks, import it into a column "
+                "of its own on your platform"
             )
     return [out / NAME, *found] if (out / NAME).exists() else found
 
@@ -69,12 +72,27 @@ def describe(key: Key) -> str:
     return one_line(f'"{key[-1]}"{table}')
 
 
+def is_lab_id(value: Any) -> bool:
+    return bool(re.fullmatch(r"lab\d+", str(value)))
+
+
+def _check_lab(line: Line, out: Path) -> None:
+    own = out.resolve().name
+    if is_lab_id(line.value) and is_lab_id(own) and line.value != own:
+        raise GraderError(
+            f"{line.path} has the marks for {line.value}, not {own}; move it to the "
+            f"{FOLDER} folder of {line.value}"
+        )
+
+
 def read(out: Path) -> dict[Key, Line]:
     """Returns all lines. A line with a value overrides a blank one."""
     found: dict[Key, Line] = {}
     for path in _paths(out):
         for key, value in _lines(path):
             line = Line(value, path)
+            if key[-1] == LAB:
+                _check_lab(line, out)
             first = found.setdefault(key, line)
             if first.is_blank:
                 found[key] = line

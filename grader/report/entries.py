@@ -91,6 +91,7 @@ class Entry:
     team: str = ""
     marks: tuple[Mark, ...] = ()  # one for each table of marks that has points
     overruled: tuple[Result, ...] = ()  # replaced by a `submission` line
+    separate_checkoff: bool = False  # only the platform has the check-off's mark
 
     def with_tests(self) -> Entry:
         """Returns a copy with all tests in memory."""

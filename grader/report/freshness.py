@@ -38,6 +38,7 @@ def _state(entry: Entry, roster: Roster | None) -> str:
     notes += [mark.answer for mark in entry.marks if mark.answer]
     if not (work or notes or entry.has_marks):
         return ""
+    notes += ["separate check-off"] * entry.separate_checkoff
     return repr((who, work, entry.code_score, entry.max, marks, notes))
 
 

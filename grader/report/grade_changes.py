@@ -39,7 +39,15 @@ class Grade(NamedTuple):
     submission: str
     waivers: str
     adjustment: list[float | None]
-    marks: list[float | None]
+    marks: list[float | None]  # each mark, followed by its maximum
+
+    @property
+    def mark_values(self) -> list[float]:
+        return [value for value in self.marks[::2] if value is not None]
+
+    @property
+    def mark_maximums(self) -> list[float]:
+        return [value for value in self.marks[1::2] if value is not None]
 
 
 def grade_of(entry: Entry, waivers: str) -> Grade:
@@ -77,15 +85,21 @@ def reasons(old: Grade, new: Grade) -> Iterator[str]:
     if old.adjustment != new.adjustment:
         yield "the score or bonus was edited"
     has_totals = None not in (old.total, new.total)
-    if old.marks != new.marks or has_totals and _from_marks(old) != _from_marks(new):
-        yield "the marks changed"
+    if len(old.marks) == len(new.marks) and old.mark_maximums != new.mark_maximums:
+        yield "the points for marks changed"
+        if any(new.mark_values) and old.mark_values == new.mark_values:
+            yield "the marks were not scaled, so check the points line in their file"
+    elif old.marks != new.marks or has_totals and _from_marks(old) != _from_marks(new):
+        is_removed = len(new.marks) < len(old.marks)
+        yield "a mark no longer counts" if is_removed else "the marks changed"
 
 
 def _change(old: Grade, new: Grade) -> tuple[float, str]:
     """Returns the change in the score as a fraction of the maximum, and a description.
     Compares only the code scores while marks are still missing."""
     before, old_max, after, new_max = old.code, old.code_max, new.code, new.code_max
-    if new.total is not None and old.total is not None:
+    has_marks = old.mark_values or new.mark_values
+    if has_marks and new.total is not None and old.total is not None:
         before, old_max = old.total, old.total_max
         after, new_max = new.total, new.total_max
     if before is None or not (old_max and new_max):

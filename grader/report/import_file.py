@@ -17,7 +17,13 @@ from decimal import ROUND_HALF_UP, Decimal
 from grader.common.errors import GraderError
 from grader.common.students import Platform
 from grader.common.text import FORMULA_STARTS, format_names, number
-from grader.report import cell_basis, class_results, columns, roster_formats
+from grader.report import (
+    cell_basis,
+    checkoff_advice,
+    class_results,
+    columns,
+    roster_formats,
+)
 from grader.report.accounting import Reason, without_score
 from grader.report.cell_basis import Basis, Inputs
 from grader.report.class_results import Entry, LabResults, Row
@@ -118,19 +124,20 @@ class _Writer:
     def options(self, lab: Lab) -> StoredOptions:
         return self.choices.stored.get(lab.id, StoredOptions())
 
-    def column(self, lab_results: LabResults, used: bool) -> int:
+    def column(self, lab_results: LabResults, written: WrittenCells) -> int:
         """Returns the index of the lab's column, which is added if it is missing."""
         lab, header = lab_results.lab, self.roster.header
         # Moodle imports no other column.
         wanted = [MOODLE_GRADE] if self.moodle else self.options(lab).column
+        candidates = columns.without_checkoffs(header, written.columns)
         if wanted:
             found = (columns.find_named(header, lab, name) for name in wanted)
             index = next((each for each in found if each is not None), None)
             if index is None and not self.choices.has_typed_column:
-                columns.check_missing(header, lab, wanted[0])
+                columns.check_missing(candidates, lab, wanted[0])
         else:
-            index = columns.find_column(header, lab)
-            columns.check_guess(header, lab, index, lab_results.course.labs, used)
+            index, used = columns.find_column(candidates, lab), bool(written.values)
+            columns.check_guess(candidates, lab, index, lab_results.course.labs, used)
         if index is None:
             title = wanted[0] if wanted else lab.label
             index = self.add_column(title, number(lab_results.points))
@@ -161,8 +168,7 @@ class _Writer:
         """Returns the points that a column is worth, if the roster states them."""
         roster = self.roster
         if self.moodle:
-            cells = (roster.cell(line, MOODLE_MAX) for line in roster.students)
-            return next(filter(None, map(value, cells)), None)
+            return roster.worksheet_maximum
         if roster.points is not None:
             return value(roster.rows[roster.points][index])
         return roster_formats.maximum_in_title(roster.header[index])
@@ -282,8 +288,11 @@ class _Writer:
             values.pop(key, None)  # the instructor has taken over this cell
             advice = (
                 "The grader did not write these values. To replace them, add "
-                f"--overwrite STUDENT or --overwrite {EVERYBODY}."
+                f"--overwrite STUDENT or --overwrite {EVERYBODY}, and then reapply any "
+                "late penalties."
             )
+            if any(basis.grade.mark_values):
+                change += " including marks"
             return None if current else Reason("kept", advice, change)
         if self.choices.keep_scores and not (empty or current):
             return Reason("kept because of --keep-scores", detail=change)
@@ -318,7 +327,7 @@ class _Writer:
     ) -> None:
         lab, points = lab_results.lab, lab_results.points
         width = len(self.roster.header)
-        index = self.column(lab_results, used=bool(written.values))
+        index = self.column(lab_results, written)
         scale = not self.options(lab).no_scale
         maximum = self.maximum(index)
         if not maximum and scale and len(self.roster.header) == width:
@@ -329,16 +338,18 @@ class _Writer:
                 f"worth {number(maximum)}. The scores were "
                 + ("scaled." if scale else "not scaled.")
             )
-        if any(table.blank.upcoming for table in lab_results.adjustments.tables):
-            self.filled.notes.append(
-                f"The check-off of {lab.id} has no marks yet, so the grades do not "
-                "include its points. Run collect again after you have entered them."
-            )
+        title = self.roster.header[index]
+        self.filled.notes += checkoff_advice.export_notes(
+            lab_results, self.roster, title
+        )
+        self.filled.warnings += checkoff_advice.export_warnings(
+            lab_results, self.roster, title, maximum if scale else None
+        )
         stored = lab_results.roster
         assert stored is not None
         # The stored copy starts with the same students, followed by other sections.
         exported = dict(zip(stored.students, self.roster.students))
-        inputs = Inputs(lab_results, self.roster.header[index], maximum, scale)
+        inputs = Inputs(lab_results, title, maximum, scale)
         for row, entry in entries:
             lines = [line for line in entry.lines if line in exported]
             new = self.new_value(entry, row.name, maximum) if lines else ""

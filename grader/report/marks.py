@@ -13,13 +13,15 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from pathlib import Path
 from typing import Any
 
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.common.text import number, one_line
-from grader.report.decision_files import Key, Line
+from grader.report import roster_formats
+from grader.report.decision_files import LAB, Key, Line, is_lab_id
 from grader.report.directory import describe
 from grader.results.score import scaled
 
@@ -29,6 +31,7 @@ TITLES = {
     **{f"{WRITTEN}.{n}": f"Written question {n}" for n in (1, 2, 3)},
     CHECKOFF: "Check-off",
 }
+LEGACY_FILE = "checkoff.toml"  # earlier releases prepared it without a lab line
 UNMARKED, UPCOMING = "not marked", "not held yet"
 TABLE_NAMES = "[written.1], [written.2], [written.3] or [checkoff]"
 
@@ -80,6 +83,23 @@ class Table:
 
     blank: Mark
     lines: dict[str, Line]  # by the key in the marker's line
+    path: Path  # the first file that has the table
+    names_lab: bool = False
+
+    @property
+    def values(self) -> list[float]:
+        given = [line.value for line in self.lines.values() if not line.is_blank]
+        return given if self.blank.default is None else [*given, self.blank.default]
+
+    @property
+    def has_marks(self) -> bool:
+        return not self.blank.upcoming and bool(self.values)
+
+    @property
+    def is_prepared(self) -> bool:
+        """Whether the checkoffs command wrote this table. Marks without a lab line may
+        come from an instructor who never set the points in course.toml."""
+        return self.names_lab or (self.path.name == LEGACY_FILE and not self.has_marks)
 
 
 def check_same(table: str, student: Student, first: Line, *others: Line) -> None:
@@ -133,25 +153,24 @@ def take_tables(
 
 
 def _scheduled(lines: dict[Key, Line], points: Line) -> Table:
-    """Returns the marks table for a check-off whose points are set in course.toml."""
-    typed = lines.get((POINTS,), points)
-    if not typed.is_blank and typed.value != points.value:
-        raise GraderError(
-            f"{points.path} has checkoff = {points.value}, but {typed.path} has points "
-            f"= {typed.value!r} in [{CHECKOFF}]; correct one of these lines"
-        )
-    table = _table(CHECKOFF, {**lines, (POINTS,): points})
-    if table.lines or table.blank.default is not None:
+    """Returns the marks table for a check-off whose points are set in course.toml. The
+    marks are scaled to those points from the table's own maximum."""
+    if lines.setdefault((POINTS,), points).is_blank:
+        lines[(POINTS,)] = points
+    table = _table(CHECKOFF, lines, points.value)
+    if table.has_marks:
         return table
-    return Table(Mark(CHECKOFF, table.blank.max, default=0, upcoming=True), {})
+    return replace(table, blank=replace(table.blank, default=0, upcoming=True))
 
 
 def _is_number(value: Any) -> bool:
     return type(value) in (int, float) and abs(value) < 1e6
 
 
-def _table(name: str, lines: dict[Key, Line]) -> Table:
+def _table(name: str, lines: dict[Key, Line], weight: float = 0) -> Table:
     first_path = next(iter(lines.values())).path
+    if names_lab := (LAB,) in lines and is_lab_id(lines[(LAB,)].value):
+        del lines[(LAB,)]
     points, path = lines.pop((POINTS,), Line(None, first_path))
     if points and not _is_number(points):
         raise GraderError(
@@ -162,6 +181,7 @@ def _table(name: str, lines: dict[Key, Line]) -> Table:
             f"{path}: in [{name}], the marks need a positive maximum; put a line such "
             f"as points = 2 below [{name}]"
         )
+    weight = weight or points
     values, blank = {}, {}
     for key, (value, path) in lines.items():
         where, who = f"{path}: in [{name}],", ".".join(key)
@@ -172,19 +192,21 @@ def _table(name: str, lines: dict[Key, Line]) -> Table:
             raise GraderError(
                 f'{where} a name that contains a dot needs quotes, as in "{who}" = 1'
             )
+        if isinstance(value, str):
+            value = roster_formats.value(value)
         if not _is_number(value):
             raise GraderError(
-                f'{where} the mark of "{who}" must be a number without quotes, or "" '
-                "if it is not marked yet"
+                f'{where} the mark of "{who}" must be a number, or "" if it is not '
+                "marked yet"
             )
         if not 0 <= value <= points:
             raise GraderError(
-                f'{where} the mark of "{who}" is {value}; it must be from 0 to '
+                f'{where} the mark of "{who}" is {value:g}; it must be from 0 to '
                 f"points = {points}. For extra points, use bonus"
             )
         # The mark is rounded, so that the gradebook's columns add up.
-        values[who] = Line(scaled(value), path)
+        values[who] = Line(scaled(value, points, weight), path)
     if OTHERS not in values:  # a blank line is then equivalent to a missing one
-        return Table(Mark(name, scaled(points)), values)
-    default = values.pop(OTHERS).value
-    return Table(Mark(name, scaled(points), default=default), blank | values)
+        return Table(Mark(name, scaled(weight)), values, first_path, names_lab)
+    mark = Mark(name, scaled(weight), default=values.pop(OTHERS).value)
+    return Table(mark, blank | values, first_path, names_lab)

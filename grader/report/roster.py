@@ -25,7 +25,12 @@ from grader.common.errors import GraderError
 from grader.common.students import Platform, Student, composed
 from grader.common.text import FORMULA_STARTS, one_line
 from grader.report.identity import normalize_text
-from grader.report.roster_formats import detect_platform, resembles_worksheet
+from grader.report.roster_formats import (
+    MOODLE_MAX,
+    detect_platform,
+    resembles_worksheet,
+    value,
+)
 from grader.intake.name_patterns import iso_time
 
 NAME, LAST, FIRST = "Student", "LastName", "FirstName"
@@ -104,6 +109,12 @@ class Roster:
             and self.cell(line, STATUS).lower().startswith(words)
             for line in lines
         )
+
+    @property
+    def worksheet_maximum(self) -> float | None:
+        """The maximum grade of a Moodle assignment."""
+        cells = (self.cell(line, MOODLE_MAX) for line in self.students)
+        return next(filter(None, map(value, cells)), None)
 
     @cached_property
     def without_grades(self) -> bytes:

@@ -14,7 +14,7 @@ from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.students import Platform, Student
 from grader.report import sections, stored_roster
-from grader.report.columns import find_column
+from grader.report.columns import find_column, without_checkoffs
 from grader.report.matching import Groups, name_key, names_overlap
 from grader.report.roster import Roster
 from grader.report.sections import SAMPLE, are_comparable, count_new
@@ -109,7 +109,7 @@ def _assignment_numbers(roster: Roster, lab: Lab | None) -> set[str]:
     numbers of all columns if that column is unknown."""
     titles = roster.header
     with suppress(GraderError):
-        if lab and (index := find_column(titles, lab)) is not None:
+        if lab and (index := find_column(without_checkoffs(titles), lab)) is not None:
             titles = [titles[index]]
     return set(re.findall(r"(?m)[(|](\d+)\)?$", "\n".join(titles)))
 

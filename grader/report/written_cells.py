@@ -35,6 +35,11 @@ class WrittenCells:
     def basis(self, key: str, value: str) -> Basis | None:
         return self.bases.get(key, {}).get(value)
 
+    @property
+    def columns(self) -> set[str]:
+        """The titles of the columns that the values were written to."""
+        return {basis.column for each in self.bases.values() for basis in each.values()}
+
 
 def load(out: Path) -> WrittenCells:
     path = out / LEGACY_NAME

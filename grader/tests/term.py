@@ -57,6 +57,8 @@ class Platform:
         self.enrolled = list(PEOPLE)
         self.attempts: dict[int, list[Attempt]] = {lab: [] for lab in LABS}
         self.cells: dict[tuple[int, int], str] = {}  # by lab and student
+        self.maximum = MAXIMUM
+        self.names = [f"Lab {number}" for number in LABS]  # the titles of the columns
 
     def download(self, lab: int) -> Path:
         attempts = self.attempts[lab]
@@ -119,10 +121,17 @@ class Canvas(Platform):
         return {f"{name}{late}_{ids}_{attempt.file}": attempt.script}
 
     def table(self, lab: int) -> list[list[str]]:
-        titles = [f"Lab {number} (77{number})" for number in LABS]
+        titles = [f"{name} (77{n})" for n, name in zip(LABS, self.names)]
         return [
             ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", *titles],
-            ["    Points Possible", "", "", "", "", *[f"{MAXIMUM}.00"] * len(LABS)],
+            [
+                "    Points Possible",
+                "",
+                "",
+                "",
+                "",
+                *[f"{self.maximum}.00"] * len(LABS),
+            ],
         ] + [
             [f"{p.last}, {p.first}", str(8800 + p.number), "", p.login, "A"]
             + self.grades(p)
@@ -176,7 +185,7 @@ class OldMoodle(Platform):
             ]
             + ["Submitted for grading" + " - 2 days late" * (p in late)]
             + [self.group(p)[0], self.grades(p)[lab - 1]]
-            + [f"{MAXIMUM}.00", "Yes", "-", ""]
+            + [f"{self.maximum}.00", "Yes", "-", ""]
             for p in self.enrolled
         ]
 
@@ -210,7 +219,10 @@ class Brightspace(Platform):
         return {f"{folder}/{attempt.file}": attempt.script}
 
     def table(self, lab: int) -> list[list[str]]:
-        titles = [f"Lab {n} Points Grade <Numeric MaxPoints:{MAXIMUM}>" for n in LABS]
+        titles = [
+            f"{name} Points Grade <Numeric MaxPoints:{self.maximum}>"
+            for name in self.names
+        ]
         header = ["OrgDefinedId", "Username", "Last Name", "First Name", *titles]
         return [[*header, "End-of-Line Indicator"]] + [
             [
@@ -249,7 +261,10 @@ class Blackboard(Platform):
         }
 
     def table(self, lab: int) -> list[list[str]]:
-        titles = [f"Lab {n} [Total Pts: {MAXIMUM} Score] |5501{n}" for n in LABS]
+        titles = [
+            f"{name} [Total Pts: {self.maximum} Score] |5501{n}"
+            for n, name in zip(LABS, self.names)
+        ]
         header = "Last Name,First Name,Username,Student ID,Last Access,Availability"
         return [header.split(",") + titles] + [
             [p.last, p.first, p.login, "", "", "Yes", *self.grades(p)]

@@ -7,10 +7,8 @@ from pathlib import Path
 import pytest
 
 from grader.cli import installed
-from grader.cli.checkoffs import prepare_marks
 from grader.cli.parser import main
 from grader.common.options import Options
-from grader.report import class_results
 from grader.results.version import lab_version
 from grader.tests.classes import zipped
 from grader.tests.fake_backend import FakeBackend
@@ -98,44 +96,13 @@ def test_mistakes_in_the_course_file_are_explained(run, fall, old, new, words):
     assert not list(fall.glob("grades/lab*"))
 
 
-def test_code_grades_are_returned_before_the_checkoff(run, fall):
-    def exported():
-        assert "Lowered" not in run("collect", "--lab=lab1", "--roster=roster.csv")
-        (path,) = fall.rglob("import.csv")
-        return {r[3]: r[5] for r in csv.reader(path.read_text().splitlines()[2:])}
-
-    def marks_file():
-        course = course_file.load(fall / "course.toml")
-        found = class_results.read_leniently(course, course.chosen_labs()[0], out)
-        return prepare_marks(found[0], found.everybody)
-
-    out = fall / "grades/lab1"
-    Path("roster.csv").write_text(
-        "Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (77)\n"
-        "    Points Possible,,,,,140\nAda,501,,ada,,\nBob,502,,bob,,\n"
-    )
-    edit(fall / "course.toml", "# checkoff = 40", "checkoff = 40")
-    run("grade", download("first", work("lab1", parts="A,C")))
-    assert exported() == {"ada": "100", "bob": "100"}
-    assert "not held yet" in (out / "gradebook.csv").read_text()
-    marks = marks_file()
-    assert exported() == {"ada": "100", "bob": "100"}
-    edit(marks, '"501" = ""', '"501" = 31')
-    assert marks_file() == marks
-    cells = exported()
-    assert cells["ada"] == "131" and not cells.get("bob")
-    edit(marks, '"502" = ""', '"502" = 0')
-    assert exported() == {"ada": "131", "bob": "100"}
-    edit(marks, "points = 40", "points = 50")
-    assert "has checkoff = 40, but" in run("collect", status=2)
-
-
 def test_the_next_term_keeps_the_checkoff_and_the_agents_file(run, fall):
+    assert (fall / "course.toml").read_text().count("# checkoff = 40") == 3
     edit(fall / "course.toml", "# checkoff = 40", "checkoff = 25")
     (fall / course_file.AGENTS).touch()
     run("init", "../spring", f"--course={fall}")
     spring = course_file.load(Path("../spring/course.toml"))
-    assert (spring.checkoff_points, spring.agents_file()) == ({"lab1": 25}, b"")
+    assert (spring.checkoff_points, spring.agents_file()) == ({"lab2": 25}, b"")
 
 
 def test_the_selection_changes_only_on_request(run, fall):

@@ -22,6 +22,7 @@ NAME = "course.toml"
 AGENTS = "student-AGENTS.md"
 RECOMMENDED = Path(__file__).with_name("recommended")
 DEFAULT = "ten-weeks"
+_CHECKOFF_LABS = ("lab2", "lab3", "lab4")  # the labs for which we recommend one
 _TEXTS = ("name", "term", "policy")
 _TOP = """\
 # Every handout shows these three values. Use triple quotes for several lines.
@@ -37,9 +38,10 @@ timezone = {timezone}
 #   parts     "all", or a list of names or letters, such as "voting,register"
 #   due       optional; later submissions are listed as late, without a penalty
 #   puzzles   optional, in labs 2 to 4; the points for each of the lab's puzzles
-#   checkoff  optional; the points for a supervised five-minute quiz, in addition to the
-#             code's 100. A coding assistant can earn all other points, so we recommend
-#             checkoff = 40.
+#   checkoff  optional; the points for a supervised quiz of about fifteen minutes, in
+#             addition to the code's 100. A coding assistant can earn all other points,
+#             so we recommend checkoff = 40 for labs 2 to 4. Give each check-off its own
+#             column on your platform, with a title such as "Lab 2 check-off".
 """
 _LAB = """
 [{lab}]
@@ -171,6 +173,8 @@ def to_toml(course: Course) -> str:
         text += _LAB.format(lab=lab, track=each.track, parts=parts)
         if lab in course.puzzle_points:
             text += f"puzzles = {course.puzzle_points[lab]}\n"
-        points = course.checkoff_points.get(lab)
-        text += f"checkoff = {points}\n" if points else "# checkoff = 40\n"
+        if points := course.checkoff_points.get(lab):
+            text += f"checkoff = {points}\n"
+        elif lab in _CHECKOFF_LABS:
+            text += "# checkoff = 40\n"
     return text

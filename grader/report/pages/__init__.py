@@ -6,6 +6,7 @@ feedback          packs the student pages for a platform's bulk upload
 report_formats    converts a student page to plain text or an archive
 similar_page      shows similar submissions side by side
 answers_page      shows the class's written answers, question by question
+marks_file        prepares a blank file of check-off marks
 marks_table       formats marks for a marker's file
 overview          the instructor's overview of the class
 class_statistics  per-test and per-submission statistics for the overview

@@ -7,8 +7,9 @@ from collections.abc import Collection, Mapping, Sequence
 from grader.common.students import Student
 from grader.common.text import one_line
 from grader.report.class_results import Row
+from grader.report.decision_files import LAB
 from grader.report.directory import Directory, describe
-from grader.report.marks import OTHERS, POINTS, Mark, join_key
+from grader.report.marks import CHECKOFF, OTHERS, POINTS, Mark, join_key
 from labs.course.syllabus import toml_value
 
 
@@ -19,15 +20,16 @@ def table_to_paste(
     index: int = 0,
     codes: Mapping[str, str] | None = None,
     stale: Collection[str] = (),
+    lab: str = "",
 ) -> str:
     """Formats a table with a line for each student, or for each team if it shares the
     mark. `index` is the lab's position in each row's entries. `codes` identifies the
     answers by student file name. Existing marks are kept, except for the students in
-    `stale`."""
+    `stale`. If `lab` is given, the table is valid only for that lab."""
     lines: dict[str, str] = {}
     teams: set[tuple[str, float | None]] = set()
     directory = Directory([[each] for each in {row.student for row in rows}])
-    for row in _authors_first(rows, index):
+    for row in rows if name == CHECKOFF else _authors_first(rows, index):
         entry, who = row.entries[index], _identifier(row.student, directory)
         mark = next((m for m in entry.marks if m.table == name), Mark(name, points))
         if mark.shared and entry.team and (entry.team, mark.value) in teams:
@@ -39,7 +41,10 @@ def table_to_paste(
         comment = "" if who == row.name else f"  # {one_line(describe(row.student))}"
         key = join_key(who, codes[file] if codes else "")
         lines[who] = f"{toml_value(key)} = {value}{comment}"
-    return "\n".join([f"[{name}]", f"{POINTS} = {points:g}", *lines.values(), ""])
+    owner = [f"{LAB} = {toml_value(lab)}"] if lab else []
+    return "\n".join(
+        [f"[{name}]", *owner, f"{POINTS} = {points:g}", *lines.values(), ""]
+    )
 
 
 def _authors_first(rows: Sequence[Row], index: int) -> list[Row]:
@@ -63,4 +68,6 @@ def _identifier(s: Student, directory: Directory) -> str:
     """Returns the most stable identifier that no other student has."""
     known = filter(None, (s.id, s.canvas, s.login, s.email, s.participant))
     best = next((each for each in known if len(directory.find(each)) == 1), s.file)
-    return best.upper() if best in (POINTS, OTHERS) else best  # lookups ignore the case
+    return (
+        best.upper() if best in (POINTS, OTHERS, LAB) else best
+    )  # lookups ignore case

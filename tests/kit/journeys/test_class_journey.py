@@ -19,11 +19,12 @@ from tests.kit.journeys.same_cases import IS_PORTABLE, OTHER_MACHINE, check_same
 from tests.support import ROOT, git, run
 
 EXPORT = """\
-Student,ID,SIS User ID,SIS Login ID,Section,Lab 1: The ring (71),Lab 2: Quorums (72)
-    Points Possible,,,,,20.00,50.00
-"Arden, Mia",11,S11,marden,A,,
-"Bello, Quinn",12,S12,quinn,A,,
-"Cole, Ivy",13,S13,icole,A,,
+Student,ID,SIS User ID,SIS Login ID,Section,\
+Lab 1: The ring (71),Lab 2: Quorums (72),Lab 2 check-off (73)
+    Points Possible,,,,,20.00,50.00,40.00
+"Arden, Mia",11,S11,marden,A,,,
+"Bello, Quinn",12,S12,quinn,A,,,
+"Cole, Ivy",13,S13,icole,A,,,
 """
 
 
@@ -44,7 +45,7 @@ def commit(folder):
 
 
 def hand_out(instructor):
-    """Releases lab 1, and then lab 2 with a new policy. Returns the website."""
+    """Releases lab 1, and then lab 2 with a policy and a check-off. Returns the site."""
     for start in ("export PATH", "dynamo-labs init", "cd ~"):
         instructor(manual(start))
     # A fixed secret makes the grader's random inputs the same in every run.
@@ -53,7 +54,8 @@ def hand_out(instructor):
     assert ("Warning" not in instructor(handout.replace("lab2", "lab1"))) == IS_PORTABLE
     settings, site = instructor.folder / "course.toml", instructor.folder / "handout"
     policy = 'policy = """You may use:\n- <the paper>\n- your notes"""'
-    settings.write_text(settings.read_text().replace('policy = ""', policy))
+    text = settings.read_text().replace('policy = ""', policy)
+    settings.write_text(text.replace("# checkoff = 40", manual("checkoff = ")))
     assert ("Warning" not in instructor(handout)) == IS_PORTABLE
     for page in ("index.html", "lab1.html", "lab2.html"):
         assert "<br>- &lt;the paper&gt;<br>- your" in (site / page).read_text()
@@ -106,6 +108,25 @@ def take_lab_2(student, site, download):
             archive = re.findall(r"Upload build/(\S+)\. ", student("make handin"))[0]
             canvas.write(student.folder / "build" / archive, f"{prefix}_{archive}")
     assert " passed, 0 failed" in student("make test-lab2")
+
+
+def edit_on_platform(instructor):
+    """Imports the grades, and exports them again with a late penalty for Mia, a zero
+    for Ivy, and two check-off marks."""
+    text = (instructor.folder / "grades/import.csv").read_text()
+    *_, mia, quinn, ivy = rows = list(csv.reader(text.splitlines()))
+    assert (mia[6:], ivy[6:]) == (["50", ""], ["", ""])
+    mia[6], mia[7], quinn[7], ivy[6] = "43", "40", "25", "0"
+    with (instructor.folder / "export.csv").open("w", newline="") as file:
+        csv.writer(file).writerows(rows)
+
+
+def handle_extension(instructor, emailed):
+    with (instructor.folder / "grades/lab2/adjustments.toml").open("a") as file:
+        file.write('["icole"]\ndue = 2030-10-07\n')
+    instructor(f"dynamo-labs grade {emailed} --only icole")
+    overwrite = manual("dynamo-labs collect --roster export.csv --lab")
+    assert "kept 43" in instructor(overwrite.replace("marden", "icole"))
 
 
 def handle_appeal(instructor, kit):
@@ -172,21 +193,22 @@ def test_a_class(tmp_path):
     take_lab_2(student, site, tmp_path / "Downloads/submissions.zip")
     check_programs(student.folder)
     instructor(manual("dynamo-labs grade"))
-    emailed = student.folder / "build/handin-lab2.tar.gz"
-    instructor(f"dynamo-labs grade {emailed} --only icole")
     (instructor.folder / "export.csv").write_text(EXPORT)
-    instructor(manual("dynamo-labs collect"))
+    assert "has its own column" in instructor(manual("dynamo-labs collect"))
+    output = instructor(manual("dynamo-labs checkoffs") + " --only icole")
+    assert "Enter the marks in the column 'Lab 2 check-off" in output
+    edit_on_platform(instructor)
     handle_appeal(instructor, kit)
-    instructor(manual("dynamo-labs collect"))
+    handle_extension(instructor, student.folder / "build/handin-lab2.tar.gz")
 
     grades = instructor.folder / "grades"
     result = json.loads((grades / "lab2/results/canvas-12.json").read_text())
     assert 0 < result["score"] < 95
-    rows = list(csv.reader((grades / "import.csv").read_text().splitlines()))[2:]
+    rows = list(csv.reader((grades / "lab2/import.csv").read_text().splitlines()))[2:]
     assert {row[3]: [cell and float(cell) for cell in row[5:]] for row in rows} == {
-        "marden": [20, 50],
-        "quinn": [20, pytest.approx((result["score"] + 5) / 2, abs=0.006)],
-        "icole": ["", 50],
+        "marden": [20, 43, 40],
+        "quinn": [20, pytest.approx((result["score"] + 5) / 2, abs=0.006), 25],
+        "icole": ["", 50, ""],
     }
     check_gradescope_seeds(instructor)
     check_upcoming_deadline(instructor)

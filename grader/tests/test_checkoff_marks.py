@@ -1,0 +1,155 @@
+"""Tests how check-off marks reach the gradebook: in their own column or from a file."""
+
+import csv
+from datetime import timedelta
+from pathlib import Path
+
+import pytest
+
+from grader.report import class_results, columns
+from grader.report.pages.marks_file import prepare_marks
+from grader.tests import term, test_course_folder
+from grader.tests.test_course_folder import edit
+from grader.tests.test_slips import GOOD, OUT, decide, grade, roster
+from labs.course import course_file
+from labs.course.lab import lab_of
+
+run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
+SETTINGS, IMPORT = Path("course.toml"), Path("../import.csv")
+MARKS = OUT / "marks/checkoff-lab1.toml"
+HEADER = "Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (77)"
+STUDENTS = "Ávila,501,,avila,A,\nBob,502,,bob,A,\n"
+ONE_COLUMN = f"{HEADER}\nPoints Possible,,,,,140\n{STUDENTS}"
+TWO_COLUMNS = f"{HEADER},Lab 1 check-off (78)\nPoints Possible,,,,,100,40\n{STUDENTS}"
+
+
+@pytest.fixture
+def collect(run, fall):
+    """Grades two perfect submissions. Returns a function that exports their cells, and
+    checks that the output contains `says`."""
+
+    def cells(export, *words, says=""):
+        output = run("collect", roster(export), f"--to={IMPORT}", *words)
+        assert says in output and (says or "Warning: the " not in output), output
+        return [row[5] for row in csv.reader(IMPORT.read_text().splitlines()[2:])]
+
+    edit(SETTINGS, "[lab1]", "[lab1]\ncheckoff = 40")
+    grade(run, {"avila/ring.c": GOOD, "bob/ring.c": GOOD})
+    return cells
+
+
+def prepare():
+    course = course_file.load(SETTINGS.resolve())
+    found = class_results.read_leniently(course, course.chosen_labs()[0], OUT)
+    return prepare_marks(found[0], found.everybody)
+
+
+@pytest.mark.parametrize(
+    "kind", [term.Canvas, term.Moodle, term.Brightspace, term.Blackboard]
+)
+def test_a_checkoff_with_a_late_penalty_and_an_extension(run, fall, kind):
+    def submit(person, days):
+        time = term.DUE + timedelta(days=days)
+        attempt = term.Attempt(person, person.number, time, "ring.c", "int good;")
+        platform.attempts[1].append(attempt)
+
+    def pass_on(*words):
+        run("grade", platform.download(1), "--lab=lab1", "--no-report")
+        output = run("collect", "--roster", platform.export(1), "--to", IMPORT, *words)
+        assert "Enter its marks there" in output
+        assert "Raised" not in output and "Lowered" not in output
+        platform.upload(1, IMPORT)
+
+    edit(SETTINGS, "[lab1]", "[lab1]\ncheckoff = 40")
+    platform = kind(fall.parent)
+    platform.names[1], platform.maximum = "Lab 1: Check-off", 100
+    punctual, late, extended = platform.enrolled = term.PEOPLE[:3]
+    submit(punctual, -1)
+    submit(late, 1)
+    pass_on()
+    assert prepare().startswith("the column 'Lab 1")
+    platform.cells |= {(1, late.number): "86.00", (1, extended.number): "0.00"}
+    platform.cells |= {(2, punctual.number): "31.00", (2, late.number): "40.00"}
+    decide(f'["{extended.login}"]\ndue = 2026-10-07')
+    submit(extended, 5)
+    pass_on("--lab=lab1", "--overwrite", extended.login)
+    cells = list(map(platform.grades, platform.enrolled))
+    assert cells == [["100.00", "31.00"], ["86.00", "40.00"], ["100.00", ""]]
+
+
+@pytest.mark.parametrize(
+    "own, other, matches",
+    [
+        ("Lab 2 (1)", "lab02_checkoff (2)", True),
+        ("Lab 2 (1)", "Check Off (Lab 2) (2)", True),
+        ("Lab 2 (1)", "Check-off 2 (3)", True),
+        ("Lab 2 (1)", "Lab 20 check-off (2)", False),
+        ("Lab 2 (1)", "Check-off (2)", False),
+        ("Lab 2 (1)", "Homework 2 check-off (2)", False),
+        ("Lab 2 (1)", "Lab 2 quiz Points Grade <Category:Check-offs>", False),
+        ("Lab 3: Quorums (1)", "Lab 3 check-off (2)", True),
+        ("Lab 3: Quorums (1)", "Lab 2 check-off (2)", False),
+        ("Lab 2: Quorums (without check-off) (1)", "Quorums check-off (2)", True),
+        ("Voting (1)", "Voting check-off (2)", True),
+    ],
+)
+def test_titles_of_the_column(own, other, matches):
+    found = columns.find_checkoff([own, other], lab_of("lab2"), [own])
+    assert found == (other if matches else "")
+    assert not columns.is_checkoff(own)
+
+
+def test_the_two_columns_are_never_confused(run, collect):
+    only = ONE_COLUMN.replace("Lab 1 (77)", "Lab 1: The ring check-off (77)")
+    assert collect(only, says="so one was added") == ["", ""]
+    assert collect(TWO_COLUMNS, says="own column, 'Lab 1 check-off") == ["100", "100"]
+    assert "(78)" in prepare() and not MARKS.exists()
+    assert "code's column" in run("collect", "--column=Lab 1 check-off", status=2)
+    collect(TWO_COLUMNS.replace("100", "140"), says="seems to include the check-off")
+    assert collect(ONE_COLUMN.replace("140", "100")) == ["100", "100"]
+    run("report", "--lab=lab1")
+    assert "checkoffs --lab lab1" in (OUT / "overview.html").read_text()
+    page = (OUT / "students/bob.html").read_text()
+    assert "100 of 100</b>points, without the check-off" in page
+    decide("[checkoff]\nbob = 30")
+    assert collect(TWO_COLUMNS, says="do not count") == ["100", "100"]
+
+
+def test_an_exported_lab_switches_only_on_request(collect):
+    assert collect(ONE_COLUMN, says="create the column 'Lab 1 check-off'")[0] == "100"
+    assert collect(TWO_COLUMNS, says="already exported")[0] == "71.43"
+    decide("[checkoff]\neverybody_else = 26")
+    assert collect(TWO_COLUMNS, "--overwrite=all", says="move the marks")[0] == "90"
+    decide("")
+    assert collect(TWO_COLUMNS, "--overwrite=all")[0] == "100"
+    assert collect(TWO_COLUMNS)[0] == "100"
+
+
+def test_a_checkoff_can_be_removed_and_added_before_it_is_held(collect):
+    decide('[checkoff]\npoints = 40\nbob = ""', "marks/checkoff.toml")
+    assert prepare().endswith("marks/checkoff.toml")
+    edit(SETTINGS, "\ncheckoff = 40", "")
+    assert collect(TWO_COLUMNS) == ["100", "100"]
+    edit(SETTINGS, "[lab1]", "[lab1]\ncheckoff = 40")
+    assert collect(TWO_COLUMNS, says="own column") == ["100", "100"]
+
+
+def test_marks_from_the_prepared_file(run, collect):
+    assert "not held yet" in run("collect", "--to=-")
+    assert collect(ONE_COLUMN) == ["100", "100"]
+    assert prepare() == str(MARKS)
+    assert MARKS.read_text().index("Ávila") < MARKS.read_text().index("Bob")
+    assert collect(ONE_COLUMN) == ["100", "100"]
+    edit(MARKS, '"501" = ""', '"501" = "2,5"')
+    assert prepare() == str(MARKS)
+    assert collect(ONE_COLUMN, says="another scale") == ["102.50", ""]
+    edit(MARKS, '"2,5"', '"40"')
+    edit(MARKS, '"502" = ""', '"502" = 0')
+    assert "Lowered" not in run("collect")
+    assert collect(ONE_COLUMN) == ["140", "100"]
+    edit(SETTINGS, "\ncheckoff = 40", "\ncheckoff = 60")
+    assert collect(ONE_COLUMN, says="the points for marks changed") == ["140", "87.50"]
+    edit(SETTINGS, "\ncheckoff = 60", "")
+    assert collect(ONE_COLUMN, says="do not count") == ["140", "140"]
+    decide(MARKS.read_text().replace('"lab1"', '"lab2"'), "marks/download.toml")
+    assert "has the marks for lab2, not lab1" in run("collect", status=2)
