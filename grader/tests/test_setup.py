@@ -78,6 +78,7 @@ def test_an_image_with_gcc_11_gets_gcc_12(tmp_path: Path) -> None:
     tools = {"apt-get": MAKE, "apt-cache": '#!/bin/sh\necho "Package: $2"\n'}
     source = set_up(tmp_path, package, make=MAKE, gcc="#!/bin/sh\necho 11\n", **tools)
     assert " gcc-12\n" in (source / "make.log").read_text()
+    assert "python3-toml" not in (source / "make.log").read_text()
     assert (tmp_path / "tools/gcc").readlink() == Path("/usr/bin/gcc-12")
 
 
