@@ -63,11 +63,18 @@ def find_outdated(
 def stale_warnings(
     args: argparse.Namespace, course_results: Sequence[LabResults]
 ) -> list[str]:
-    """Returns warnings about unfinished runs, unused input and outdated results."""
-    found = find_outdated(args, course_results)
-    warnings = attention.unfinished_warnings(course_results) + [
-        outdated.warning(old, old.lab_results.folder) for old in found if old.results
-    ]
+    """Returns warnings about unfinished runs, unused input and outdated results. For a
+    lab that was finished before an upgrade, only prints a note."""
+    warnings = attention.unfinished_warnings(course_results)
+    for old in find_outdated(args, course_results):
+        if old.is_finished and args.command != "regrade":
+            print(
+                f"{old.lab.id}: graded with another version of the kit. It needs no "
+                "regrade, unless you have changed its tests or options.",
+                file=sys.stderr,
+            )
+        elif old.results:
+            warnings.append(outdated.warning(old, old.lab_results.folder))
     warnings += attention.deadline_warnings(course_results)
     for each in course_results:
         warnings += checkoff_advice.mark_warnings(each)

@@ -19,6 +19,8 @@ from grader.results.result import Result
 from grader.results.statuses import Status
 from labs.course.lab import Lab
 
+OTHER_POINTS = "different point values"
+
 
 @dataclass(frozen=True)
 class Outdated:
@@ -28,6 +30,9 @@ class Outdated:
     results: list[Result]
     reasons: list[str]
     graded: int  # the total number of grades, including current ones
+    # Whether another version of the kit graded the whole class, with its current points
+    # and --seed. Such a lab needs no regrade.
+    is_finished: bool = False
 
     @property
     def lab(self) -> Lab:
@@ -69,7 +74,7 @@ def _changed(lab: Lab, grades: list[Result], current: str) -> dict[str, str]:
     return {
         lab_version: "different tests or options"
         if _points(lab, result) == points
-        else "different point values"
+        else OTHER_POINTS
         for lab_version, result in one_each.items()
         if lab_version != current
     }
@@ -102,7 +107,11 @@ def find(lab_results: LabResults, options: Options) -> Outdated:
     found = [(r, _reason(r, current, changed, has_class_seed(r))) for r in grades]
     old = [result for result, reason in found if reason]
     reasons = sorted({reason for _, reason in found if reason})
-    return Outdated(lab_results, old, reasons, len(grades))
+    is_finished = OTHER_POINTS not in reasons and all(
+        result.grader != current[0] and (not options.seed or has_class_seed(result))
+        for result in grades
+    )
+    return Outdated(lab_results, old, reasons, len(grades), is_finished)
 
 
 def warning(old: Outdated, out_dir: Path) -> Advice:

@@ -178,11 +178,13 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
     assert not any(map(explicit_seed, lab_results.results))
     call(course, "collect")
     output = capsys.readouterr().err
+    assert "needs no regrade" in output and "are out of date" not in output
+    assert call(course, "regrade") == 1  # nothing could be regraded
+    output = capsys.readouterr().out
     assert "a different version of the grader" in output
     command = f"grader grade --lab {course.lab.path} --out {course.out} FOLDER"
     assert f"run: python3 -m {command}, where FOLDER contains" in output
-    assert call(course, "regrade") == 1  # nothing could be regraded
-    assert "are out of date" in capsys.readouterr().out
+    assert "are out of date" in output
 
 
 def test_a_different_seed_is_reported(course: Course, capsys: Any) -> None:

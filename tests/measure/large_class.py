@@ -198,7 +198,8 @@ def timed(out: Path, *args: str) -> tuple[float, float]:
     start = os.times()
     output = run(*command)
     end = os.times()
-    if "out of date" in output:  # `grade` would then regrade every submission
+    # With outdated results, `grade` would regrade every submission.
+    if "out of date" in output or "another version" in output:
         sys.exit(f"{output}Update the generated results to match the grader's format.")
     cpu_s = end.children_user - start.children_user
     cpu_s += end.children_system - start.children_system

@@ -45,7 +45,7 @@ def commit(folder):
 
 
 def hand_out(instructor):
-    """Releases lab 1, and then lab 2 with a policy and a check-off. Returns the site."""
+    """Releases lab 1, then lab 2 with a policy and a check-off. Returns the site."""
     for start in ("export PATH", "dynamo-labs init", "cd ~"):
         instructor(manual(start))
     # A fixed secret makes the grader's random inputs the same in every run.
