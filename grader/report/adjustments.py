@@ -111,6 +111,13 @@ class Adjustments:
     checkoff: marks.Table | None = None  # whether or not its marks count
     checkoff_column: str = ""  # the check-off's own column on the platform, if any
 
+    @property
+    def sheet_points(self) -> float:
+        """The maximum that check-off marks are entered out of, or 0 if unknown."""
+        if self.checkoff is None:
+            return 0
+        return self.checkoff.blank.max if self.checkoff_column else self.checkoff.scale
+
     def is_late(self, own: Adjustment, submitted: str, flagged: bool) -> bool | None:
         """Returns whether a submission is late, or None if that is unknown. `submitted`
         is in ISO 8601, or empty. `flagged` is the platform's opinion, which does not

@@ -83,6 +83,7 @@ class Table:
 
     blank: Mark
     lines: dict[str, Line]  # by the key in the marker's line
+    scale: float  # the markers' maximum, from which the lines were scaled
     path: Path  # the first file that has the table
     names_lab: bool = False
 
@@ -207,6 +208,6 @@ def _table(name: str, lines: dict[Key, Line], weight: float = 0) -> Table:
         # The mark is rounded, so that the gradebook's columns add up.
         values[who] = Line(scaled(value, points, weight), path)
     if OTHERS not in values:  # a blank line is then equivalent to a missing one
-        return Table(Mark(name, scaled(weight)), values, first_path, names_lab)
+        return Table(Mark(name, scaled(weight)), values, points, first_path, names_lab)
     mark = Mark(name, scaled(weight), default=values.pop(OTHERS).value)
-    return Table(mark, blank | values, first_path, names_lab)
+    return Table(mark, blank | values, points, first_path, names_lab)

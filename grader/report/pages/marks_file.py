@@ -43,7 +43,7 @@ def prepare_marks(lab_results: LabResults, rows: Sequence[Row]) -> str:
     if typed.checkoff is None or not typed.checkoff.blank.upcoming:
         return str(path) if path.exists() and typed.checkoff in typed.tables else ""
     if not path.exists():
-        write_shared(path, _text(lab_results, typed.checkoff.blank.max, rows).encode())
+        write_shared(path, _text(lab_results, typed.sheet_points, rows).encode())
     if typed.checkoff_column or roster is None:
         title = columns.checkoff_title(lab.label)
         return f"the column {title!r} on your platform or, if it has none, in {path}"

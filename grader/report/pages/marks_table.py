@@ -68,6 +68,5 @@ def _identifier(s: Student, directory: Directory) -> str:
     """Returns the most stable identifier that no other student has."""
     known = filter(None, (s.id, s.canvas, s.login, s.email, s.participant))
     best = next((each for each in known if len(directory.find(each)) == 1), s.file)
-    return (
-        best.upper() if best in (POINTS, OTHERS, LAB) else best
-    )  # lookups ignore case
+    reserved = POINTS, OTHERS, LAB
+    return best.upper() if best in reserved else best  # lookups ignore the case
