@@ -48,15 +48,11 @@ FORMER_NAMES = {
     "conformance4": "conformance-lab4",
     "figures-lent": "figures",
 }
-# Grader tests that are slow or need system services. `make test` omits them.
-GRADER_SYSTEM_TESTS = [
+# The grader's tests in `make test`. test_class.py grades real submissions.
+GRADER_BASIC_TESTS = [
     f"grader/tests/test_{name}.py"
-    for name in """answers_file answers_page attacks attempts checkoffs course_folder
-        decisions earlier_packages failure_causes faulty_files known_good lab5_editions
-        legitimate_work markers marks migrate_names mistake_costs plugin provided_code
-        random_terms sandbox scheduler score_properties setup sharding similarity slips
-        slurm special_cases stored_files stored_options term two_terms
-        wrong_step""".split()
+    for name in """build class collect deduction identity matching parse_answers reader
+        statuses version""".split()
 ]
 # `make test` grades the class of forty only from a Canvas download.
 OTHER_PLATFORMS = [
@@ -226,16 +222,14 @@ def steps(jobs: int) -> list[Step]:
     The quick steps come first, followed by the longest ones. The remaining short steps
     come last, to fill idle cores.
     """
-    system = " ".join(GRADER_SYSTEM_TESTS + OTHER_PLATFORMS)
-    without_system = " ".join(
-        [f"--ignore={path}" for path in GRADER_SYSTEM_TESTS]
-        + [f"--deselect={test}" for test in OTHER_PLATFORMS]
-    )
+    basic = GRADER_BASIC_TESTS + [f"--deselect={test}" for test in OTHER_PLATFORMS]
+    files = {str(p.relative_to(ROOT)) for p in ROOT.glob("grader/tests/test_*.py")}
+    system = sorted(files.difference(GRADER_BASIC_TESTS)) + OTHER_PLATFORMS
     return [
         *map(reference, LABS),
         # This step mostly waits, so it starts early and overlaps with the next one.
         gtest("runtime", ["build/judge/runtime-test", "--node=build/dynamo-node"], 0),
-        pytest("grader-basic", f"grader/tests {without_system}", jobs),
+        pytest("grader-basic", " ".join(basic), jobs),
         Step("points", [PYTHON, "-m", "grader", "check", "--strict"], by_status),
         gtest("harness", ["build/judge/harness-test"]),
         gtest("world", ["build/judge/world-test"]),
@@ -246,7 +240,7 @@ def steps(jobs: int) -> list[Step]:
         pytest("journeys", "tests/kit/journeys", jobs),
         pytest("project", "tests/kit/project", 1),
         # Some attacks hang until they time out, so this step needs a second worker.
-        pytest("grader-system", system, max(2, jobs), cores=jobs),
+        pytest("grader-system", " ".join(system), max(2, jobs), cores=jobs),
         pytest("traces", "tests/kit/conformance", jobs),
         pytest("mutants", "tests/verdicts/mutants", jobs),
         Step("lint", ["sh", "tests/kit/project/lint.sh", "check"], by_status),
