@@ -149,7 +149,7 @@ def test_all_experiments_are_drawn(package):
     assert_nothing_is_left(package)
     page = package.read("build/measure/lab5/index.html")
     assert page.count("<svg") == 3 and "of an independent record" in page
-    assert "your <code>load.c" in page and "the provided <code>client.c" in page
+    assert "uses the provided client.c." in page and "Table 2: ratio" in page
     results = results_of(package)
     assert results["open"]["latency"]["count"] == results["open"]["requests"]
     assert results["hedging"]["quorum_stale"] == 0

@@ -1,7 +1,7 @@
 """Implements `make measure-lab5`, which benchmarks lab 5's code on a real cluster.
 
   python3 -m labs.experiments.lab5_measure --program PROGRAM --out DIRECTORY
-      --store DESCRIPTION -- LAUNCHER OPTION...
+      --store DESCRIPTION [--provided FILE]... -- LAUNCHER OPTION...
 
 The program (labs/lab5-tail/measure) generates the load. This script starts the cluster,
 pauses its nodes while the program runs, and writes index.html and measurements.json.
@@ -232,6 +232,12 @@ def parse() -> argparse.Namespace:
         "--store", required=True, help="a description of whose code the nodes run"
     )
     parser.add_argument(
+        "--provided",
+        action="append",
+        default=[],
+        help="a file in the program that the student did not write",
+    )
+    parser.add_argument(
         "--seconds",
         default=str(DEFAULT_SECONDS),
         help="total running time of the experiments",
@@ -243,6 +249,9 @@ def parse() -> argparse.Namespace:
             f"SECONDS must be between 1 and 3600, not {options.seconds!r}"
         )
     options.seconds = int(options.seconds)
+    if options.provided:
+        files = ", ".join(options.provided)
+        options.store += f" The benchmark uses the provided {files}."
     return options
 
 

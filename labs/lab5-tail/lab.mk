@@ -16,16 +16,31 @@ endif
 measure_c := $(wildcard labs/lab5-tail/measure/*.c)
 measure_h := $(wildcard labs/lab5-tail/measure/*.h) labs/lab5-tail/histogram_stubs.h
 
+# The benchmark needs these files, which are side trips in a self-study folder. There it
+# has its own host, in which the reference solution replaces the unmodified starters.
+measure_files := histogram.c load.c client.c hedge.c
+measure_host := lab5
+ifneq ($(and $(self_study),$(filter measure-lab5,$(MAKECMDGOALS))),)
+measure_host := benchmark
+unstarted := $(shell PROVIDED=$(provided) sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_lab5) '' $(measure_files) | cut -d: -f1)
+files_benchmark := $(filter-out $(unstarted),$(files_lab5))
+needs_benchmark := $(needs_lab5) $(unstarted)
+replaced_benchmark := $(replaced_lab5) $(unstarted)
+$(H)/benchmark/host: $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp $(call lab_objects,lab5)
+	@$(call build_host,lab5,$(needs_lab5) $(older_files)) lab5 $(sources)
+endif
+
 # Like the figures, the experiments are built without sanitizers.
-$(H)/lab5-measure: $(H)/%-measure: $(measure_c) $(measure_h) $(H)/%/host $$(plain_o) $(plain_library)
+$(H)/$(measure_host)-measure: $(H)/%-measure: $(measure_c) $(measure_h) $(H)/%/host $$(plain_o) $(plain_library)
 	@$(call plain,$(measure_c) $(wildcard $(F)/base/*.c)) -lcrypto -lm
 $(H)/lab5-figures: labs/lab5-tail/histogram_stubs.h
 
 # Nodes run in a host process even for the reference solution, so that instructors get
 # the same measurements as students.
 .PHONY: measure-lab5
-measure-lab5: $(H)/lab5-measure $(J)/dynamo-cluster $(store_host) | $(B)/deps-figures ## measure a real cluster with the lab's files, and draw the results: SECONDS=50
+measure-lab5: $(H)/$(measure_host)-measure $(J)/dynamo-cluster $(store_host) | $(B)/deps-figures ## measure a real cluster with the lab's files, and draw the results: SECONDS=50
 	@exec $(PY) -m labs.experiments.lab5_measure --program=$< --out=$(B)/measure/lab5 \
+	    $(addprefix --provided=,$(filter $(measure_files),$(needs_$(measure_host)))) \
 	    --store=$(call quoted,$(store_origin)) $(call flag,--seconds=,$(SECONDS)) -- \
 	    $(J)/dynamo-cluster --lab=labs/lab5-tail/lab.toml --host=$(store_lab)=$(store_host) \
 	    $(call flag,--program=,$(PROGRAM))

@@ -139,9 +139,10 @@ suggest_review() {
     [ ! -e "handouts/$current-answers.html" ] ||
         suggest "answer the questions in $(answers_file "$folder" "$current"), and check them in handouts/$current-answers.html"
     suggest "compare your code with the reference in labs/solution/"
-    # Unlike the other experiments, this one works without the optional parts.
+    # Unlike the other experiments, these work without the optional parts.
     if [ -n "$(unfinished_parts "$current" side)" ] && [ "$ended" = shop ]; then
         suggest "see what each lab bought you" "figures-$current ONLY=bought"
+        suggest "measure the paper's Table 2 on your store: handouts/$current.html#table-2" "measure-$current"
     fi
 }
 

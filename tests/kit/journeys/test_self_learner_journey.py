@@ -68,6 +68,8 @@ def follow(learner, output):
                 script = "printf 'put tea green\\nget tea\\nquit\\n'"
                 session = learner(f"{script} | {command} PORT={free_ports(5)}")
                 assert "\ngreen" in session and "error" not in session
+            elif target == "measure-lab5":
+                output = learner(command if THOROUGH else f"{command} SECONDS=1")
             else:
                 do_the_work(learner, target)
                 output = learner(command)
@@ -83,6 +85,9 @@ def test_a_self_learner(tmp_path):
 
     typed = follow(learner, f"Next:\n  {command}")
     assert list(learner.folder.glob("build/figures/lab5/bought/*.svg"))
+    measured = (learner.folder / "build/measure/lab5/index.html").read_text()
+    assert "built from your own" in measured and "Table 2: ratio" in measured
+    assert "provided histogram.c, load.c, client.c, hedge.c." in measured
     for name in ("ring.c", "vclock.c"):  # their optional functions are still stubs
         assert "DYN_ETODO" in (learner.folder / "starter" / name).read_text()
     assert {f"make cluster LAB=lab{n}" for n in range(1, 5)} <= set(typed)
