@@ -9,6 +9,7 @@ import sys
 from pathlib import Path
 
 from handouts.diagrams import (
+    lab1_balance,
     lab1_ring,
     lab2_quorums,
     lab2_runs,
@@ -19,7 +20,7 @@ from handouts.diagrams import (
 
 HERE = Path(__file__).resolve().parent
 # The figures() function of each module returns SVG documents by name.
-MODULES = [lab1_ring, lab2_quorums, lab2_runs, lab3_versions, lab4_failures, lab5_tail]
+MODULES = [lab1_balance, lab1_ring, lab2_quorums, lab2_runs, lab3_versions, lab4_failures, lab5_tail]
 
 
 def main() -> None:

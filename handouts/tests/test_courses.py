@@ -11,7 +11,7 @@ import pytest
 
 from grader.legacy import editions
 from handouts import build
-from handouts.tools import directives, package
+from handouts.tools import directives, omitted_parts, package, steps
 from labs.course import frozen, questions
 from labs.course.lab import Lab, Test, all_labs, lab_of
 from labs.course.syllabus import chosen, parse
@@ -39,12 +39,22 @@ def test_the_handout_has_the_parts_of_the_course(name: str, tmp_path: Path) -> N
     guide = build.to_html(directives.expand_guide(lab), tmp_path / "guide.html", lab)
     build.check_links(lab, handout, guide)
     page = handout.read_text("utf-8")
-    shown = re.findall(r'id="(part-\w)"', page)
+    shown = re.findall(r'id="(part-\w)"[^>]*>\s*<h2>(?!Background)', page)
     assert shown == [part.anchor for part in lab.parts]
     assert "<!-- if" not in page and "<!-- end" not in page
     text = directives.expand(lab)
     assert not re.findall(r"\b[Pp]arts? [A-Z]\b|PART=[A-Z]|\d\.\d+ p(?:oints)?\b", text)
     assert sum(map(int, re.findall(r"(?m)^# .*\((\d+) points?\)", text))) == 100
+
+
+@pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
+def test_only_the_task_of_a_lecture_part_can_be_omitted(lab: Lab) -> None:
+    source = directives.read(directives.text_of(lab))
+    text = omitted_parts.shortened(replace(lab, origin=lab.path, parts=()), source)
+    kept = {each[1]: each[0] for each in steps.SECTION.finditer(text)}
+    for section in steps.SECTION.finditer(source):
+        if "<!-- source: lecture -->" in section[0]:
+            assert not re.search(r"Task|PART=|<!-- (write|check)", kept[section[1]])
 
 
 @pytest.mark.parametrize("edition", [1, 2, 3])

@@ -23,7 +23,9 @@ from handouts.tests import mentions, package_commands, sessions
 from handouts.tests.course_packages import THOROUGH, Package, recommended, unpack
 from handouts.tests.documents import documents, from_html
 from handouts.tests.package_commands import Command
-from handouts.tools.directives import expand
+from handouts.tools.directives import expand, read, text_of
+from handouts.tools.steps import SECTION
+from labs.course.lab import lab_of
 from tests.support import ROOT
 
 COURSES = recommended()
@@ -41,6 +43,21 @@ QUICK_COMMANDS = [
 # The first core course of each lab, chosen because it has the least code to compile.
 SESSION_COURSES = {
     lab.id: lab for lab in reversed(COURSES.values()) if lab.track == "core"
+}
+# Phrases from the explanation of each part of the lecture, by the part's name.
+LECTURE = {
+    "tokens": ["move clockwise"],
+    "partitions": ["Q equal partitions", "table of partition owners", "Figure 8"],
+    "metrics": ["churn", "Figure 6"],
+    "voting": ["every read quorum shares"],
+    "register": ["two phases", "write-back"],
+    "masking": ["R + W − N ≥ 2f + 1"],
+    "clocks": ["no counter in a exceeds"],
+    "siblings": ["keeps the concurrent ones", "returns a context"],
+    "coordinator": ["once R replicas have replied"],
+    "truncation": ["drops the oldest", "false conflict"],
+    "client": ["directly to all N replicas", "Table 2", "68.9", "30.4"],
+    "fanout": ["wait for the slowest", "9.5%"],
 }
 
 documents_of = cache(documents)
@@ -73,6 +90,17 @@ def test_everything_mentioned_exists(package: Package) -> None:
     names = {"README.md", "handouts/guide.html", f"handouts/{package.lab.id}.html"}
     assert names <= {document.name for document in found}
     report({line for each in found for line in mentions.problems(package, each)})
+
+
+def test_the_handout_explains_every_part_of_the_lecture(package: Package) -> None:
+    lab = lab_of(package.lab.id)  # includes the parts that the course omits
+    source = {each[1]: each[0] for each in SECTION.finditer(read(text_of(lab)))}
+    page = package.read(f"handouts/{lab.id}.html")
+    for part in lab.parts:
+        if "<!-- source: lecture -->" in source.get(part.anchor, ""):
+            section = page.split(f'id="{part.anchor}"')[1].split("<h2>")[1]
+            text = " ".join(from_html("", section).paragraphs)
+            assert [each for each in LECTURE[part.name] if each not in text] == []
 
 
 def test_make_accepts_every_command(package: Package) -> None:

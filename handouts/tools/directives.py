@@ -38,8 +38,8 @@ A directive is an HTML comment that is replaced by text generated from another s
 
 A course may use only some parts of a lab, or its core track (see
 labs/course/syllabus.py). The section of an omitted part is found by its anchor and
-removed, and links to it become plain text. Any other text that depends on the course
-needs a condition:
+removed, except for passages between the lines <!-- idea --> and <!-- end-idea -->. Any
+other text that depends on the course needs a condition:
 
     <!-- if: D -->...<!-- end -->
     <!-- if: core and not E -->...<!-- else -->...<!-- end -->
@@ -80,6 +80,7 @@ from string import ascii_uppercase
 from handouts.tools import (
     checkpoints,
     headers,
+    omitted_parts,
     quotes,
     reading,
     side_trips,
@@ -451,20 +452,8 @@ def select(text: str, names: set[str]) -> str:
 
 
 def filter_for_course(lab: Lab, markdown: str) -> str:
-    """Evaluates the conditions, and removes the sections of the parts that the course
-    omits."""
-    text = select(markdown, true_names(lab))
-    if lab.origin is None:
-        return text
-    has = {part.anchor for part in lab.parts}
-    omitted = {p.anchor for p in load_lab(lab.origin).parts} - has
-    text = steps.SECTION.sub(lambda part: "" if part[1] in omitted else part[0], text)
-    anchors = set(re.findall(r"\{#([\w-]+)\}", text))
-    return re.sub(
-        r"\[([^]]+)\]\(#([\w-]+)\)",
-        lambda link: link[0] if link[2] in anchors else link[1],
-        text,
-    )
+    """Evaluates the conditions, and shortens the parts that the course omits."""
+    return omitted_parts.shortened(lab, select(markdown, true_names(lab)))
 
 
 def read(path: Path) -> str:

@@ -10,7 +10,7 @@ from handouts.tools import headers
 from labs.course.lab import Lab
 from labs.course.starter import starter_of
 
-# Lines of finished C code per hour, including testing and debugging.
+# Lines of finished C code per hour. There is no separate allowance for debugging.
 SLOW, QUICK = 40, 50
 WORDS_PER_HOUR = 6000  # a specification is read at less than half the usual speed
 # The anchors of the header sections that core students do not have to read.
