@@ -17,7 +17,8 @@ EVENTS = 1000
 TIMED = """
 const [done] = arguments, start = performance.now();
 const press = (key) =>
-  document.body.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true }));
+  document.activeElement.dispatchEvent(
+    new KeyboardEvent('keydown', { key, bubbles: true }));
 const drag = (value) => Object.assign(document.getElementById('timeline'), { value })
   .dispatchEvent(new Event('change'));
 new MutationObserver((_, observer) => {

@@ -31,7 +31,7 @@ function selectedMessage() {
 function moveSelection(by) {
   const all = waitingMessages();
   selectMessage(all.at((all.indexOf(selectedMessage()) + by) % all.length));
-  document.querySelector(".message.selected")?.scrollIntoView({ block: "nearest" });
+  selectedButton()?.focus();
 }
 
 function actOnMessage(verb, message) {

@@ -3,6 +3,10 @@
 const softLine = (text) => html("p", { class: "soft" }, text);
 const durationText = (microseconds) => `${Number((microseconds / 1000).toFixed(1))} ms`;
 
+// The ID lets the button keep the focus when its card is rendered again.
+const nodeButton = (node, name, title, action, text) =>
+  button({ id: `${name}-${node.id}`, title }, action, text);
+
 function operationLines() {
   const title = "Deliver this operation's messages until it returns. All others keep waiting.";
   const pending = state.pending.map((operation) =>
@@ -71,7 +75,7 @@ function timerLine(node) {
     "p",
     { class: "timer", title: set ? `#${set.fields.i} ${set.what}` : null },
     `${title} in ${durationText(node.timer.in_us)}`,
-    button({ title: "Let time pass until this timer fires" }, () => fireTimer(node), "Fire"),
+    nodeButton(node, "fire", "Let time pass until this timer fires", () => fireTimer(node), "Fire"),
   );
 }
 
@@ -88,7 +92,7 @@ function messageItem(group, index) {
   const count = html("b", { class: "count", title: "Identical messages" }, `×${group.length} `);
   const control = (verb, attributes, ...children) =>
     button({ class: verb, ...attributes }, () => actOnMessage(verb, waiting), ...children);
-  const fault = (verb, title, sign) => control(verb, { title, "aria-label": title }, sign);
+  const label = (verb) => `${verb} ${message.title} from n${message.from}`;
   const item = html(
     "li",
     { class: isLate ? "message late" : "message", "data-waiting": waiting.m },
@@ -103,7 +107,10 @@ function messageItem(group, index) {
     ),
   );
   if (waiting.droppable)
-    item.append(fault("duplicate", "Duplicate (d)", "copy"), fault("drop", "Drop (x)", "✕"));
+    item.append(
+      control("duplicate", { title: "Duplicate (d)", "aria-label": label("copy") }, "copy"),
+      control("drop", { title: "Drop (x)", "aria-label": label("drop") }, "✕"),
+    );
   item.addEventListener("pointermove", () => selectMessage(waiting));
   item.addEventListener("focusin", () => selectMessage(waiting));
   return item;
@@ -113,7 +120,8 @@ function linkButtons(node) {
   const peers = state.nodes.filter((peer) => peer !== node);
   const buttons = [...peers, node].map((peer) => {
     const { isCut, text, toggle } = linkControl(node, peer);
-    const attributes = { title: `${text} (l)`, "aria-pressed": String(isCut) };
+    const id = `link-${node.id}-${peer.id}`;
+    const attributes = { id, title: `${text} (l)`, "aria-pressed": String(isCut) };
     return button(attributes, toggle, peer === node ? "all" : `n${peer.id}`);
   });
   return html("span", { class: "links", hidden: peers.length === 0 }, "Cut", ...buttons);
@@ -128,14 +136,14 @@ function nodeCard(node) {
   const first = waitingMessages().indexOf(node.messages[0]);
   return html(
     "article",
-    { id: `node-${node.id}`, class: node.state },
+    { id: `node-${node.id}`, class: node.state, "aria-label": `Node ${node.id}` },
     html(
       "div",
       { class: "controls" },
       html("h2", {}, `n${node.id}`),
-      button({ title: "Send a put to this node (p)" }, () => sendRequest("put", node), "Put"),
-      button({ title: "Send a get to this node (g)" }, () => sendRequest("get", node), "Get"),
-      button({ title: "Crash or restart (c)" }, () => togglePower(node), powerVerb(node)),
+      nodeButton(node, "put", "Send a put to this node (p)", () => sendRequest("put", node), "Put"),
+      nodeButton(node, "get", "Send a get to this node (g)", () => sendRequest("get", node), "Get"),
+      nodeButton(node, "power", "Crash or restart (c)", () => togglePower(node), powerVerb(node)),
       linkButtons(node),
     ),
     ...faults.filter(Boolean).map((text) => html("p", { class: "fault" }, text)),

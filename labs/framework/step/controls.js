@@ -7,7 +7,15 @@ function notify(text, isError = false) {
   const notice = element("notice");
   notice.textContent = text.trim();
   notice.hidden = text.trim() === "";
+  if (notice.hidden && notice === document.activeElement) focusCards();
   notice.className = isError ? "error" : "";
+}
+
+// Screen readers announce every update of a live region, so unchanged content is left in place.
+function updateLiveRegion(id, ...children) {
+  const updated = html("div", {}, ...children);
+  if (element(id).innerHTML !== updated.innerHTML)
+    element(id).replaceChildren(...updated.childNodes);
 }
 
 function perform(action) {
@@ -70,7 +78,7 @@ function showForm(options, error = "") {
     "form",
     { autocomplete: "off" },
     ...inputs,
-    html("p", { class: error ? "error" : "soft" }, error || hint),
+    html("p", error ? { class: "error", role: "alert" } : { class: "soft" }, error || hint),
     html("button", { class: "primary" }, `${submit} `, keyCap("Enter")),
   );
   form.addEventListener("submit", (event) => {

@@ -16,7 +16,7 @@ function renderPuzzle() {
   const parts = state.puzzle?.solved
     ? [html("b", {}, "✔ Solved!"), ` A client saw the violation below. ${advice}`]
     : [`${flaw} `, html("b", {}, goal), ` ${state.puzzle?.reason ?? ""}`];
-  element("puzzle").replaceChildren(...parts);
+  updateLiveRegion("puzzle", ...parts);
   element("puzzle").hidden = false;
   document.body.classList.toggle("solved", Boolean(state.puzzle?.solved));
   const heading = document.querySelector(".solved .broken .top b");

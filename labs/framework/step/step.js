@@ -44,11 +44,12 @@ function actionOf(name) {
 }
 
 function onKey(key) {
-  if (key.ctrlKey || key.metaKey || key.altKey || element("manual").open) return;
+  if (!isShortcut(key) || element("manual").open) return;
   if (dialog.open) return dialog.querySelector(".menu") ? onMenuKey(key) : undefined;
   if (key.target.matches("#request input"))
-    return ["Enter", "Escape"].includes(key.key) ? key.target.blur() : undefined;
-  if (key.key === " " && key.target.matches("button:not(dialog *)")) return; // presses the button
+    return ["Enter", "Escape"].includes(key.key) ? focusCards() : undefined;
+  if (key.key === " " && key.target.matches("button:not(.deliver)")) return; // presses the button
+  if (/Arrow(Up|Down)/.test(key.key) && !key.target.closest("#cards")) return; // scrolls
   const action = actionOf(key.key);
   if (!action) return;
   key.preventDefault();
@@ -59,7 +60,7 @@ function onKey(key) {
 function onMouseDown(down) {
   if (!down.target.closest("button")) return;
   down.preventDefault();
-  document.querySelector("#request :focus")?.blur();
+  focusCards();
 }
 
 function onRowDoubleClick({ target }) {
@@ -89,6 +90,8 @@ function begin() {
   element("list").addEventListener("dblclick", onRowDoubleClick);
   addEventListener("mousedown", onMouseDown);
   addEventListener("keydown", onKey);
+  refocusAfterClicks(focusCards);
+  focusCards();
   scroller.addEventListener("scroll", onScroll, { passive: true });
   new ResizeObserver(() => state && renderDiagram()).observe(scroller);
   perform(async () => {

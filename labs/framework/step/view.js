@@ -35,7 +35,7 @@ function verdictBox() {
     return brokenBox(violations[0]);
   return html(
     "div",
-    { class: "broken" },
+    { class: "broken", tabindex: 0 },
     html("b", {}, violation.rule ? violatedRuleText(violation.rule) : "✖ Your code failed"),
     html("pre", {}, violation.text.trim()),
   );
@@ -90,7 +90,19 @@ function showsViolation() {
   return state.stopped || state.pending.length === 0 || latestEvents().includes(events[faulty]);
 }
 
+// Describes the last step for screen readers. A step that lets time pass can have hundreds of rows.
+function announcementText() {
+  const maxRows = 12;
+  const rows = new Set(latestEvents().map(({ index }) => layout.rows[layout.rowOf[index]]));
+  const spoken = ({ who, what }) => `${who.replace("←", "receives from")}: ${what}`;
+  const texts = [...rows].filter((row) => row?.what).map(spoken);
+  const skipped = texts.length > maxRows ? [`${texts.length - maxRows} earlier events`] : [];
+  const inFlight = `Messages in flight: ${state.nodes.flatMap((node) => node.messages).length}`;
+  return [`Step ${session.position}`, ...skipped, ...texts.slice(-maxRows), inFlight].join(". ");
+}
+
 function render() {
+  const focused = document.activeElement;
   loadTrace(state.trace, state.links);
   chosen.index = none;
   selectedNumber = null;
@@ -98,9 +110,9 @@ function render() {
   element("settings").textContent = run.program
     ? `${run.program}, ${nodes.length} nodes, N=${run.n} R=${run.r} W=${run.w}`
     : "Settings";
-  element("verdict").replaceChildren(verdictBox());
+  updateLiveRegion("verdict", verdictBox());
   document.body.classList.toggle("violated", showsViolation());
-  element("caption").textContent = captionText();
+  updateLiveRegion("caption", captionText());
   element("caption").hidden = captionText() === "";
   element("welcome").hidden = session.steps.length > 1 || state.stopped;
   element("contexts").hidden = !usesCoordinator();
@@ -112,4 +124,6 @@ function render() {
   renderCards();
   renderTimeline();
   renderDiagram();
+  updateLiveRegion("announcement", announcementText());
+  restoreFocus(focused);
 }

@@ -185,6 +185,23 @@ def test_one_click_sends_a_request_or_toggles_a_link(page: Page) -> None:
     assert page.texts(".links [aria-pressed=true], .fault") == []
 
 
+def test_keeps_the_focus_and_announces_each_step(page: Page) -> None:
+    page.press(Keys.TAB * 4 + Keys.ENTER)
+    assert page.texts("#node-1 :focus") == ["Put"]
+    page.press(Keys.DOWN + Keys.ENTER)
+    assert page.step == 2 and page.texts(".message.selected :focus")
+    assert re.match(r"Step 2\. n2 .*version\?", page.text("[role=status]"))
+    page.press("n")  # delivers the last message
+    assert page.texts("#cards:focus")
+
+    page.browser.find_element(By.ID, "theme").send_keys("w")
+    page.wait()
+    assert page.step == 3
+    page.browser.find_element(By.ID, "title").click()
+    page.press("w")
+    assert page.step == 4
+
+
 def test_steps_through_the_warm_up(chromium: Chrome, package: Unpack) -> None:
     with serving(package("lab2"), "step", "PROGRAM=ping") as link:
         page = Page(chromium, link)

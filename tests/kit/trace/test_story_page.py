@@ -144,6 +144,7 @@ def test_keyboard(chromium: Chrome, make_page: MakePage) -> None:
     press(Keys.ESCAPE)
     assert shown(chromium, ".step-events a") == []
     press("s")
+    chromium.find_element(By.ID, "theme").send_keys("s")  # not a shortcut there
     chromium.refresh()
     assert shown(chromium, "#scroller") and not shown(chromium, "#story")
 

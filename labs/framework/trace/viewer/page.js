@@ -13,9 +13,11 @@ function showView() {
   document.body.classList.toggle("on-story", onStory);
   element("switch").replaceChildren(onStory ? "Full trace " : "Story ", html("kbd", {}, "s"));
   drawView();
-  (onStory ? element("story") : scroller).focus({ preventScroll: true });
+  focusView();
 }
 
+const focusView = () =>
+  element(isStoryShown() ? "story" : "scroller").focus({ preventScroll: true });
 const drawView = () => (isStoryShown() ? drawStory() : arrange());
 
 function switchView() {
@@ -132,11 +134,11 @@ function onClick(pointer) {
 }
 
 function onKey(key) {
-  if (key.ctrlKey || key.metaKey || key.altKey || ["SELECT", "INPUT"].includes(key.target.tagName))
-    return;
+  if (!isShortcut(key) || key.target.matches("select, input")) return;
   const traceKeys = {
     j: () => step(1),
     k: () => step(-1),
+    c: () => choose(chosen.index, highlight.events === null),
     f: () => showBroken(),
     a: () => involved.size > 0 && showOnly(!filter.only),
     u: () => setFolded(!filter.folded),
@@ -287,7 +289,10 @@ function begin() {
   if (hasStory()) buildStory();
   element("switch").hidden = !hasStory();
   element("switch").addEventListener("click", switchView);
-  buildLegend("Hover over a node to see its store. Click an event to highlight its causes.");
+  buildLegend(
+    "Hover over a node to see its store. Click an event to highlight its causes, " +
+      "or select it with j and k, and press c.",
+  );
   element("save-shiviz").addEventListener("click", () => save(`${name}.shiviz.log`, shivizText()));
   element("save-trace").addEventListener("click", () => save(`${name}.jsonl`, traceText));
   element("help").addEventListener("click", () => {
@@ -304,6 +309,7 @@ function begin() {
   });
   element("stage").addEventListener("click", onClick);
   addEventListener("keydown", onKey);
+  refocusAfterClicks(focusView);
   addEventListener("resize", drawView);
   addEventListener("hashchange", showView);
   addEventListener("beforeprint", beforePrint);

@@ -68,7 +68,6 @@ function scrollIntoView(row, where = 0.5) {
 
 function setTheme(dark) {
   document.documentElement.dataset.theme = dark ? "dark" : "light";
-  element("theme").setAttribute("aria-pressed", dark);
   element("theme").textContent = dark ? "Light" : "Dark";
 }
 
