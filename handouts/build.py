@@ -54,6 +54,7 @@ from labs.course.merged_source import EDITION_COMMENT
 HANDOUTS = Path(__file__).resolve().parent
 ROOT = HANDOUTS.parent
 GUIDE = "guide.html"
+TAGGED_PDF = "--pdf-variant=pdf/ua-1"
 DEFAULT_NOTE = """\
 Without a course folder, the default is the full track with all parts. To set up the
 recommended course instead, run: make init DIR=~/fall COURSE=six-weeks"""
@@ -284,7 +285,16 @@ def build_pdf(lab: Lab, out: Path, metadata: Sequence[str] = ()) -> Path:
     weasyprint = tool("weasyprint", "weasyprint")
     page = build_html(lab, out, metadata)
     pdf = page.with_suffix(".pdf")
-    run([weasyprint, "--quiet", "-", str(pdf)], stdin=for_print(page))
+    arguments, text = ["--quiet", "-", str(pdf)], for_print(page)
+    try:
+        run([weasyprint, TAGGED_PDF, *arguments], stdin=text)
+    except HandoutError:  # tagging is experimental, and needs WeasyPrint 57 or later
+        run([weasyprint, *arguments], stdin=text)
+        print(
+            f"Warning: {pdf.name} is not tagged for screen readers. To tag it, upgrade "
+            "WeasyPrint.",
+            file=sys.stderr,
+        )
     return pdf
 
 

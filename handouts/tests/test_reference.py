@@ -34,7 +34,7 @@ def test_only_the_table_in_a_comment_is_preformatted() -> None:
     comment = "/* Before:\n *     4   size\n *     16  hash\n * After. */"
     header = replace(HEADERS["ring.h"], text=comment)
     page = reference.Reference({"ring.h": header}).files()["reference/ring.html"]
-    table = '<pre class="aligned">4   size\n16  hash</pre>'
+    table = '<pre class="aligned" tabindex="0">4   size\n16  hash</pre>'
     assert f"<p>Before:</p>\n{table}\n<p>After.</p>" in page.decode()
 
 

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 import sys
 import tarfile
+import zlib
 from pathlib import Path
 
 import pytest
@@ -95,6 +97,20 @@ def test_files_of_an_unassigned_lab_are_reported(site: Path, capsys) -> None:
     (site / "lab2.pdf").touch()
     assert release(site, "lab1") == 1
     assert "delete lab2.pdf" in capsys.readouterr().err
+
+
+@pytest.mark.parametrize("can_tag", [True, False])
+def test_the_pdf_is_tagged_if_possible(tmp_path, monkeypatch, capsys, can_tag) -> None:
+    """Uses a short page, because a handout takes several seconds to render."""
+    monkeypatch.setattr(build, "expand", lambda _: "# Tokens\n\nSee [above](#tokens).")
+    if not can_tag:
+        monkeypatch.setattr(build, "TAGGED_PDF", "--unknown-option")
+    pdf = build.build_pdf(lab_of("lab1"), tmp_path).read_bytes()
+    # Recent versions of WeasyPrint compress the PDF's objects.
+    for stream in re.findall(rb"(?s)stream\n(x[\x9c\xda].*?)\nendstream", pdf):
+        pdf += zlib.decompress(stream)
+    assert (b"/StructTreeRoot" in pdf) == can_tag
+    assert ("not tagged" in capsys.readouterr().err) != can_tag
 
 
 def test_a_handout_shows_its_author_and_date(tmp_path: Path) -> None:

@@ -125,7 +125,8 @@ class Reference:
         introduction, *pieces = LIST_ITEM.split(text)
         labels, items = pieces[::2], pieces[1::2]
         if re.search(r"\S  +\S", text) or re.search(r"(?m)^ ", introduction):
-            return f'<pre class="aligned">{self._linked(textwrap.dedent(text))}</pre>'
+            table = self._linked(textwrap.dedent(text))
+            return f'<pre class="aligned" tabindex="0">{table}</pre>'
         # Do not mistake wrapped prose for a list just because one of its lines starts
         # with "-" or a number.
         if not items or introduction and not introduction.endswith((":\n", ".\n")):
@@ -182,7 +183,8 @@ class Reference:
                 for name, value, message in ERROR_CODE.findall(header.text)
             ]
         blocks = ["<dl>", *entries, "</dl>", '<h2 id="errors">Error codes</h2>']
-        blocks += ["<table>", *codes, "</table>"]
+        head = "<thead><tr><th>code</th><th>value</th><th>meaning</th></tr></thead>"
+        blocks += ['<table tabindex="0">', head, *codes, "</table>"]
         subtitle = (
             '<a href="#errors">Error codes</a> · <a href="../guide.html">Guide</a>'
         )

@@ -165,7 +165,7 @@ def omission(results: Result, out: Path) -> dict[str, str]:
     rows = [[label, *latency_cells(histogram)] for label, histogram, *_ in curves]
     return {
         "omission": save(figure, out / "omission", "Closed and open loop"),
-        "omission_table": table(["", "requests", *LATENCY_HEAD], rows),
+        "omission_table": table(["generator", "requests", *LATENCY_HEAD], rows),
         "omission_verdict": load_verdict(opened),
         "omission_warning": overload_warning(opened, {"latency": 3, "service": 0.5}),
         "omission_pause": pause_ms(opened),
@@ -198,7 +198,7 @@ def routing(results: Result, out: Path) -> dict[str, str]:
                     f"{paper[0] / paper[1]:.1f}",
                 ]
             rows.append([f"{kind}s, {statistic}", *cells, *[""] * (6 - len(cells))])
-    head = ["", "server-driven (ms)", "client-driven (ms)", "ratio"]
+    head = ["latency", "server-driven (ms)", "client-driven (ms)", "ratio"]
     head += ["Table 2: server-driven", "Table 2: client-driven", "Table 2: ratio"]
     return {
         "routing": save(figure, out / "routing", "Server- and client-driven requests"),
@@ -232,7 +232,13 @@ def hedging(results: Result, out: Path) -> dict[str, str]:
         rows.append([label, *latency_cells(result[name]), *cells])
     set_up_axis(right, "y", "stale reads (%)", (0, max(*shares, 0.1) * 1.15))
     right.grid(False, axis="x")
-    head = ["", "reads", *LATENCY_HEAD, "replicas contacted per read", "stale reads"]
+    head = [
+        "method",
+        "reads",
+        *LATENCY_HEAD,
+        "replicas contacted per read",
+        "stale reads",
+    ]
     return {
         "hedging": save(figure, out / "hedging", "Latency and staleness of reads"),
         "hedging_table": table(head, rows),

@@ -168,7 +168,7 @@ def advice(card: Scorecard) -> str:
 
 def comparison(card: Scorecard, previous: Scorecard | None) -> str:
     cards = [card, previous] if previous else [card]
-    titles = ["", "This run", "Previous run"][: 1 + len(cards)]
+    titles = ["Metric", "This run", "Previous run"][: 1 + len(cards)]
     rows: list[list[str | Cell]] = [
         [escape(rule["rule"]), *(rule_cell(each, name) for each in cards)]
         for name, rule in card["goal"].items()

@@ -57,6 +57,8 @@ def with_section_skipped(template: str, name: str) -> str:
 def render_page(template: str, values: Mapping[str, object]) -> str:
     """Fills in the template, and returns the complete page."""
     head, h1, rest = Template(template).substitute(values).partition("<h1>")
+    # Plots and tables scroll in a narrow window, so the keyboard must reach them.
+    rest = re.sub(r"<(figure|table)>", r"<\1 tabindex=0>", rest)
     skeleton = Template((HERE / "page.html").read_text("utf-8"))
     return skeleton.substitute(head=head, main=h1 + rest)
 

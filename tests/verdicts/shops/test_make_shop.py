@@ -241,7 +241,7 @@ def test_the_part_that_makes_a_store_expensive_is_named(part):
     print(done.stdout, done.stderr)
     last_lines = " ".join(done.stdout.splitlines()[-14:])
     page = (ROOT / "build/shop/scorecard.html").read_text()
-    for text in (last_lines, page.partition("<figure>")[0]):
+    for text in (last_lines, page.partition("<figure")[0]):
         assert f"The largest difference is in {part}:" in " ".join(text.split())
     assert "Reference store" in last_lines and "Reference store" in page
 
