@@ -31,6 +31,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # when run as a script
 
+from handouts.diagrams import catalog
 from handouts.tools import (
     directives,
     headers,
@@ -223,19 +224,26 @@ def to_html(
     return page
 
 
+def read_svg(image: str) -> bytes:
+    """Reads an image, or generates it if there is no such file."""
+    try:
+        return (HANDOUTS / image).read_bytes()
+    except OSError as error:
+        if document := catalog.generated().get(os.path.normpath(image)):
+            return document.encode()
+        raise HandoutError(
+            f"cannot read the image handouts/{image} ({error.strerror}): add the "
+            "file, or correct its name in the text"
+        ) from None
+
+
 def data_url(image: str, lab: Lab | None) -> str:
     """Returns an SVG file as a data URL, so that pandoc keeps it in an <img> element.
 
     Debian 13's pandoc would otherwise inline the file as an <svg> element, which has no
     alt text and gets no light background in dark mode.
     """
-    try:
-        content = (HANDOUTS / image).read_bytes()
-    except OSError as error:
-        raise HandoutError(
-            f"cannot read the image handouts/{image} ({error.strerror}): add the "
-            "file, or correct its name in the text"
-        ) from None
+    content = read_svg(image)
     if lab is not None:
         content = directives.select(
             content.decode(), directives.true_names(lab)

@@ -1,4 +1,4 @@
-"""Checks that the diagrams in handouts/figures/ are current."""
+"""Checks that the handouts' diagrams are current."""
 
 from __future__ import annotations
 
@@ -7,31 +7,27 @@ import subprocess
 import sys
 from pathlib import Path
 
-from handouts.diagrams import lab2_runs
+from handouts.diagrams import catalog, lab2_runs
 
 HANDOUTS = Path(__file__).resolve().parents[1]
 FIGURES = HANDOUTS / "figures"
-# These figures have no generator. Their SVG source is edited directly.
-NOT_GENERATED = {"lab3-dots.svg", "lab3-race.svg", "lab5-shop.svg"}
 
 
 def comparable(path: Path) -> list[str]:
-    """Returns the lines of a figure. For a Graphviz figure, returns only its labels
-    and the names of its nodes and edges, because the layout varies between versions."""
-    document = path.read_text("utf-8")
-    if (HANDOUTS / f"diagrams/{path.stem}.dot").exists():
-        return sorted(re.findall(r">([^<]+)</(?:text|title)>", document))
-    return document.splitlines()
+    """Returns the labels of a Graphviz figure, and the names of its nodes and edges.
+    The layout varies between versions."""
+    return sorted(re.findall(r">([^<]+)</(?:text|title)>", path.read_text("utf-8")))
 
 
 def test_figures_are_up_to_date(tmp_path: Path) -> None:
     command = [sys.executable, "-m", "handouts.diagrams", f"--out={tmp_path}"]
     subprocess.run(command, cwd=HANDOUTS.parent, check=True)
-    generated = {path.name for path in tmp_path.iterdir()}
-    assert generated | NOT_GENERATED == {path.name for path in FIGURES.glob("*.svg")}
+    graphs = {f"{path.stem}.svg" for path in HANDOUTS.glob("diagrams/*.dot")}
+    others = {path.name for path in tmp_path.iterdir()} - graphs
+    assert others and not [name for name in others if (FIGURES / name).exists()]
     outdated = [
         name
-        for name in sorted(generated)
+        for name in sorted(graphs)
         if comparable(tmp_path / name) != comparable(FIGURES / name)
     ]
     assert outdated == [], "run python3 -m handouts.diagrams"
@@ -39,7 +35,7 @@ def test_figures_are_up_to_date(tmp_path: Path) -> None:
 
 def test_trace_diagrams_mark_the_anomaly() -> None:
     for excerpt in lab2_runs.EXCERPTS:
-        document = (FIGURES / f"{excerpt.name}.svg").read_text("utf-8")
+        document = catalog.generated()[f"figures/{excerpt.name}.svg"]
         assert excerpt.remarks
         assert all(remark in document for remark in excerpt.remarks.values())
 
