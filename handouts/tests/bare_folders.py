@@ -8,7 +8,7 @@ import subprocess
 from dataclasses import replace
 from pathlib import Path
 
-from handouts.tests.course_packages import shortcuts, solution
+from handouts.tests.course_packages import solution, write_unchecked
 from handouts.tests.test_class_folder import LABS
 from handouts.tools import package
 from tests.support import ROOT, make
@@ -26,8 +26,7 @@ def bare_folder(home: Path, *labs: str, self_study: bool = False) -> Path:
             make(ROOT, "kit", *(f"build/reference/{n[:-2]}.o" for n in lab.needs))
             objects |= package.reference_objects(lab, reference)
             objects |= package.borrowed_store(lab, reference, platform.machine())
-        with shortcuts():
-            archive = package.write(lab, objects, home.parent)
+        archive = write_unchecked(lab, objects, home.parent)
         script = ROOT / "labs/framework/scripts/add-lab.sh"
         subprocess.run(["sh", script, archive], cwd=home, check=True)
     make(home, "help")

@@ -16,6 +16,7 @@ from pathlib import Path
 from unittest import mock
 
 from handouts import build
+from handouts.tools import package
 from labs.course import course_file, starter
 from labs.course.lab import Lab, read_toml, with_split
 from labs.course.merged_source import whole
@@ -101,6 +102,13 @@ def shortcuts() -> Iterator[None]:
         "gzip.compress", lambda data, **_: compress(data, 0)
     ):
         yield
+
+
+def write_unchecked(lab: Lab, generated: dict[str, bytes], folder: Path) -> Path:
+    """Writes a package without the leak checks, which take a third of a build.
+    test_mentions.py runs them on the package of every recommended course."""
+    with shortcuts(), mock.patch.object(package, "check_nothing_leaks"):
+        return package.write(lab, generated, folder)
 
 
 def unpack(lab: Lab, folder: Path) -> Package:

@@ -13,6 +13,7 @@ from pathlib import Path
 
 import pytest
 
+from handouts.tests.course_packages import write_unchecked
 from handouts.tools import package
 from handouts.tools.directives import HandoutError
 from labs.course.lab import lab_of, with_split
@@ -29,7 +30,7 @@ def unpacked(
     """Builds and unpacks a package, and installs the reference solution in it."""
     lab = chosen(lab_of(lab_id), parse(track, None))
     binaries = package.compiled(lab, ROOT / "build", machine)
-    with tarfile.open(package.write(lab, binaries, folder)) as tar:
+    with tarfile.open(write_unchecked(lab, binaries, folder)) as tar:
         tar.extractall(folder)
     home = folder / f"dynamo-{lab_id}"
     (home / "starter").mkdir()

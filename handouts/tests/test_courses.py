@@ -11,6 +11,7 @@ import pytest
 
 from grader.legacy import editions
 from handouts import build
+from handouts.tests.course_packages import shortcuts
 from handouts.tools import directives, omitted_parts, package, steps
 from labs.course import frozen, questions
 from labs.course.lab import Lab, Test, all_labs, lab_of
@@ -35,14 +36,17 @@ def test_nothing_leaks(name: str) -> None:
 @pytest.mark.parametrize("name", CHOICES)
 def test_the_handout_has_the_parts_of_the_course(name: str, tmp_path: Path) -> None:
     lab: Lab = CHOICES[name]
-    handout = build.to_html(directives.expand(lab), tmp_path / "page.html", lab)
-    guide = build.to_html(directives.expand_guide(lab), tmp_path / "guide.html", lab)
+    text = directives.expand(lab)
+    with shortcuts():
+        handout = build.to_html(text, tmp_path / "page.html", lab)
+        guide = build.to_html(
+            directives.expand_guide(lab), tmp_path / "guide.html", lab
+        )
     build.check_links(lab, handout, guide)
     page = handout.read_text("utf-8")
     shown = re.findall(r'id="(part-\w)"[^>]*>\s*<h2>(?!Background)', page)
     assert shown == [part.anchor for part in lab.parts]
     assert "<!-- if" not in page and "<!-- end" not in page
-    text = directives.expand(lab)
     assert not re.findall(r"\b[Pp]arts? [A-Z]\b|PART=[A-Z]|\d\.\d+ p(?:oints)?\b", text)
     assert sum(map(int, re.findall(r"(?m)^# .*\((\d+) points?\)", text))) == 100
 

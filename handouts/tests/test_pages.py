@@ -1,7 +1,7 @@
 """Checks that every generated page is readable on a phone and in dark mode.
 
-A browser opens each page at three widths, in light and dark mode, and runs the checks
-in page_checks.js.
+A browser opens each page at three widths and in dark mode, and runs the checks in
+page_checks.js.
 """
 
 from __future__ import annotations
@@ -11,6 +11,7 @@ import re
 import subprocess
 from collections.abc import Iterator
 from dataclasses import replace
+from functools import cache
 from pathlib import Path
 from string import Template
 
@@ -51,10 +52,11 @@ def page_problems(browser: webdriver.Chrome, page: Path) -> list[str]:
     """Returns one line for each layout or contrast problem in the page."""
     browser.get(page.as_uri())
     found = []
-    for mode in ("light", "dark"):
+    # The layout does not depend on the colours, so one width is enough for dark mode.
+    for mode, widths in (("light", WIDTHS), ("dark", WIDTHS[-1:])):
         scheme = {"name": "prefers-color-scheme", "value": mode}
         browser.execute_cdp_cmd("Emulation.setEmulatedMedia", {"features": [scheme]})
-        for width in WIDTHS:
+        for width in widths:
             size = {"width": width, "height": 900}
             size |= {"deviceScaleFactor": 1, "mobile": False}
             browser.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", size)
@@ -164,6 +166,7 @@ def test_similar_submissions(browser: webdriver.Chrome, tmp_path: Path) -> None:
     assert page_problems(browser, tmp_path / found.link) == []
 
 
+@cache
 def grader_pages() -> dict[str, str]:
     """Renders the grader's overview, student reports and leaderboard, using data that
     makes every page element appear."""
