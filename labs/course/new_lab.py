@@ -33,7 +33,6 @@ DESTINATIONS = {
     "unit_public.cc": "tests/@LAB@-@NAME@/unit_public.cc",
     "unit_hidden.cc": "tests/@LAB@-@NAME@/hidden/unit_hidden.cc",
     "handout.md": "handouts/@LAB@.md",
-    "failure.txt": "handouts/examples/@LAB@-failure.txt",
     "mutants.toml": f"{MUTANTS}/@LAB@/@NAME@.c.toml",
     "attack.c": f"{ATTACKS}/@NAME@-never-returns.c",
     "attacks.toml": f"{ATTACKS}/@LAB@.toml",
@@ -46,7 +45,10 @@ Next:
      judge in tests/{lab}-{name}/student_{name}.cc. Write the tests in that folder.
   3. List the tests and their points in labs/{lab}-{name}/lab.toml. Each graded test
      must catch at least one mutant in {mutants}/{lab}/{name}.c.toml.
-  4. Write handouts/{lab}.md. Generate its sample failure report with:
+     Adapt {attacks}/{name}-never-returns.c to your API, and
+     run make test-{lab} again.
+  4. Write handouts/{lab}.md. For its sample failure report, set handout = "always"
+     in one mutant that a public test catches, and run:
      ANEW=1 {python} -m pytest tests/verdicts/mutants/test_examples.py -k {lab}
   5. Record the finished starter's hash, or make test will fail. This command prints
      the line to add to grader/intake/released_starters.txt:
@@ -91,6 +93,7 @@ def create_lab(name: str) -> list[Path]:
             lab=f"lab{number}",
             name=name,
             mutants=MUTANTS,
+            attacks=ATTACKS,
             python=sys.executable,
         )
     )

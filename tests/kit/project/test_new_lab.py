@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -19,6 +20,7 @@ from tests.support import PYTHON, ROOT, make, run
 # Build outputs that are shared by all labs.
 BUILT = ["kit", "confine"]
 BUILT += [f"judge/{name}" for name in "c cluster judge simulator units".split()]
+STEPS = "build/steps.txt"  # the output of make new-lab
 
 
 def files_of(project: Path) -> dict[str, str]:
@@ -48,10 +50,13 @@ def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
         else:
             shutil.copy2(source, target)
     before = files_of(copy)
-    make(copy, "new-lab", "NAME=leases")
+    (copy / STEPS).write_text(make(copy, "new-lab", "NAME=leases"))
     after = files_of(copy)
     assert {name: after[name] for name in before} == before, "an existing file changed"
     assert 15 <= len(after) - len(before) <= 20
+    for name in after.keys() - before.keys():  # a real lab replaces the sample test
+        text = (copy / name).read_text()
+        (copy / name).write_text(text.replace("IsMoreThanHalf", "Overlaps"))
     make(copy, "-j2", "build/judge/lab6-public", "build/judge/lab6-hidden")
     return copy
 
@@ -93,9 +98,22 @@ def test_mutants_of_new_lab_are_caught(project: Path) -> None:
     pytest_ = [PYTHON, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-k", "lab6"]
     output = run(*pytest_, f"{mutants}/test_mutants.py", cwd=project)
     assert "passed" in output
-    run("env", "ANEW=1", *pytest_, f"{mutants}/test_examples.py", cwd=project)
-    failure = (project / "handouts/examples/lab6-failure.txt").read_text()
-    assert "Expected  2\n" in failure
+
+
+def test_the_printed_commands_work(project: Path) -> None:
+    report, starter = re.findall(r".* -m pytest .*", (project / STEPS).read_text())
+    example = project / "handouts/examples/lab6-failure.txt"
+    make(project, "test-lab6")
+    run("sh", "-c", report, cwd=project)
+    text = example.read_text()
+    assert text.startswith("  FAIL  majority  Majority.Overlaps\n")
+    assert "Expected  2\n" in text
+    example.write_text(text.replace("Overlaps", "FormerName"))
+    run("sh", "-c", report, cwd=project)
+    assert example.read_text() == text
+
+    output = run("sh", "-c", starter, cwd=project, status=1)
+    assert re.search(r"leases\.c [0-9a-f]{16}\n", output)
 
 
 def test_new_lab_can_be_packaged(project: Path) -> None:

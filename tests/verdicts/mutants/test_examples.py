@@ -22,14 +22,24 @@ RERUN_COMMAND = re.compile(r"T=(\S+)(?: SEED=(\S+) CASE=(\d+))?\n")
 SHRINK_TIMEOUT_S = 60  # long enough to finish shrinking on any machine
 
 
+def case_to_show(name: str, shown: str) -> tuple[str, str | None, str | None]:
+    """Returns the test, seed and case of the existing report if that test still catches
+    the mutant. Otherwise, selects the first public test that does."""
+    mutant = load(name)
+    public = [t for t in mutant.caught_by if mutant.lab.suites.get(t) == "public"]
+    assert public, f"{mutant.origin}: add a public test from lab.toml to caught_by"
+    command = RERUN_COMMAND.search(shown)
+    if command and command[1] in public:
+        return command[1], command[2], command[3]
+    return public[0], None, None
+
+
 @pytest.mark.parametrize("name", EXAMPLES)
 def test_example_matches_the_judge_output(name: str, tmp_path: Path) -> None:
     lab = load(name).lab
     example = ROOT / f"handouts/examples/{lab.id}-failure.txt"
-    shown = example.read_text()
-    command = RERUN_COMMAND.search(shown)
-    assert command is not None, example
-    test, seed, case = command.groups()
+    shown = example.read_text() if example.exists() else ""
+    test, seed, case = case_to_show(name, shown)
 
     for file, text in edited(load(name)).items():
         (tmp_path / file).write_text(text)
@@ -43,7 +53,9 @@ def test_example_matches_the_judge_output(name: str, tmp_path: Path) -> None:
     message = result.message.replace(
         f"file://{tmp_path}/steps", f"file:///home/you/dynamo-{lab.id}/{folder}"
     ).replace(f"{tmp_path}/steps", folder)
-    current = shown.split("\n\n", 1)[0] + "\n\n" + message.rstrip() + "\n"
+    part = lab.part_name(lab.by_name[test].part)
+    width = max(len(each.name) for each in lab.parts)
+    current = f"  FAIL  {part:{width}}  {test}\n\n{message.rstrip()}\n"
     if os.environ.get("ANEW") == "1":
         example.write_text(current)
         return
