@@ -41,6 +41,7 @@ from handouts.tools import (
     package,
     policy,
     reference,
+    release,
     solutions,
     tour,
     website,
@@ -365,7 +366,13 @@ def without_course(lab: Lab, options: argparse.Namespace) -> Lab:
     return syllabus.chosen(lab, new)
 
 
-def build(lab: Lab, options: argparse.Namespace, metadata: Sequence[str] = ()) -> None:
+def build(
+    lab: Lab,
+    options: argparse.Namespace,
+    metadata: Sequence[str] = (),
+    staging: Path | None = None,
+) -> None:
+    """Writes a lab's pages and package. The package goes to `staging`, if set."""
     if options.what == "html":
         print(build_html(lab, options.out, metadata))
         return
@@ -385,24 +392,34 @@ def build(lab: Lab, options: argparse.Namespace, metadata: Sequence[str] = ()) -
         for pair in options.compiled:
             machine, _, folder = pair.partition("=")
             generated |= package.compiled(lab, Path(folder), machine)
-        print(package.write(lab, generated, options.out))
+        package.write(lab, generated, staging or options.out)
+
+
+def build_labs(options: argparse.Namespace, staging: Path) -> list[Lab]:
+    built = []
+    for lab_id in options.lab.split(","):
+        lab = load_lab(find_lab(lab_id))
+        if options.course:
+            lab, metadata = of_course(lab, options.course)
+        else:
+            lab, metadata = without_course(lab, options), []
+        print(lab.label + syllabus.describe_selection(lab), file=sys.stderr)
+        build(lab, options, metadata, staging)
+        built.append(lab)
+    return built
 
 
 def main(argv: list[str] | None = None) -> int:
     options = parse(argv)
-    built = []
     if not (options.course or options.track or options.parts):
         print(DEFAULT_NOTE, file=sys.stderr)
+    options.out.mkdir(parents=True, exist_ok=True)
     try:
-        for lab_id in options.lab.split(","):
-            lab = load_lab(find_lab(lab_id))
-            if options.course:
-                lab, metadata = of_course(lab, options.course)
-            else:
-                lab, metadata = without_course(lab, options), []
-            print(lab.label + syllabus.describe_selection(lab), file=sys.stderr)
-            build(lab, options, metadata)
-            built.append(lab)
+        # If one package fails to build, the website keeps all of its old packages.
+        with tempfile.TemporaryDirectory(dir=options.out, prefix=".") as staging:
+            built = build_labs(options, Path(staging))
+            if options.what == "tarball":
+                release.publish(built, Path(staging), options.out)
         build_website(built, options.out, options.course)
     except UserError as error:
         print(f"handouts: {error}.", file=sys.stderr)

@@ -57,16 +57,6 @@ def write_package(lab: Lab, out: Path) -> Path:
     return package.write(lab, build.package_documents(lab, page), out)
 
 
-def remove_unedited_starters(folder: Path) -> None:
-    """Makes way for the current starters. An outdated one would otherwise count as the
-    student's work, and later labs would use its stubs."""
-    templates = [*folder.glob("labs/starter/*"), *folder.glob("labs/*/answers.md.in")]
-    texts = {path.read_bytes() for path in templates}
-    for path in [*folder.glob("starter/*.c"), *folder.glob("starter/answers-*.md")]:
-        if path.is_file() and not path.is_symlink() and path.read_bytes() in texts:
-            path.unlink()
-
-
 def fill(folder: Path, labs: list[Lab]) -> None:
     print(f"Writing {len(labs)} labs to {folder}.", flush=True)
     paths = (path for each in PROGRESS for path in (folder / "build").glob(each))
@@ -74,7 +64,6 @@ def fill(folder: Path, labs: list[Lab]) -> None:
     with tempfile.TemporaryDirectory() as scratch:
         with ThreadPoolExecutor(min(len(labs), default_jobs())) as pool:
             archives = list(pool.map(partial(write_package, out=Path(scratch)), labs))
-        remove_unedited_starters(folder)
         for each in reversed(archives):  # the last lab to be added is the current one
             subprocess.run(["sh", SCRIPTS / "add-lab.sh", each], cwd=folder, check=True)
     set_up = ["sh", str(SCRIPTS / "after-unpack.sh"), "build", "--quiet"]

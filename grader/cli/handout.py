@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import argparse
 import json
+import os
 import shlex
 import sys
 from hashlib import sha256
@@ -20,9 +21,13 @@ from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab, lab_of
 
 FOLDER = "handout"
-# The website's file that stores a fingerprint of each lab's build settings.
+# The website's file that stores a fingerprint of each lab's settings and sources.
 FINGERPRINTS = ".fingerprints.json"
 HOME = "index"  # the key of the home page in that file
+# Glob patterns that cover all of the kit's files that a lab's package is built from.
+SOURCES = """Makefile LICENSE .clang-format .gitattributes .devcontainer/* labs/**/*
+    starter/**/* solution/**/* handouts/**/* tests/nemesis/* tests/scenarios/{lab.id}-*
+    tests/{lab.slug}/* tests/solutions/mutants/{lab.id}/*"""
 
 
 def warn_without_course(args: argparse.Namespace) -> None:
@@ -57,6 +62,20 @@ def _fingerprint(course: Course, lab_id: str) -> str:
     if (agents := course.agents_file()) is not None:
         shown.append(agents.hex())
     return sha256(json.dumps(shown).encode()).hexdigest()[:16]
+
+
+def sources(lab: Lab) -> list[Path]:
+    patterns = SOURCES.format(lab=lab).split()
+    paths = (path for pattern in patterns for path in lab.root.glob(pattern))
+    return sorted(path for path in paths if path.is_file() and path.suffix != ".pyc")
+
+
+def _package_fingerprint(lab: Lab, out: Path) -> str:
+    """Returns a hash of a lab's package on the website and of its current sources."""
+    digest = sha256()
+    for path in (*sources(lab), *out.glob(f"dynamo-{lab.id}.tar.gz")):
+        digest.update(os.fsencode(path.name) + sha256(path.read_bytes()).digest())
+    return digest.hexdigest()[:16]
 
 
 def _released(course: Course, out: Path) -> dict[str, str]:
@@ -100,12 +119,23 @@ def warnings(course: Course) -> list[str]:
 
 
 def _release(labs: list[Lab], course: Course, out: Path) -> None:
-    """Adds labs to the website, and rebuilds released labs that are out of date."""
-    for lab_id in sorted(set(_outdated(course, out)) - {lab.id for lab in labs}):
-        print(f"Rebuilding {lab_id} too, with the current settings.", flush=True)
-        labs.append(class_setup.stored_lab(lab_of(lab_id), course.results(lab_id)))
+    """Adds labs to the website, and rebuilds released labs that are out of date, so
+    that all packages come from the same sources."""
+    built, outdated = _built(out), _outdated(course, out)
+    for lab_id in sorted(_released(course, out).keys() - {lab.id for lab in labs}):
+        lab = lab_of(lab_id)
+        if lab_id in outdated:
+            print(f"Rebuilding {lab_id} too, with the current settings.", flush=True)
+        elif built.get(f"{lab_id}-package") != _package_fingerprint(lab, out):
+            print(f"Rebuilding {lab_id} too, from the current kit.", flush=True)
+        else:
+            continue
+        labs.append(class_setup.stored_lab(lab, course.results(lab_id)))
     installed.packages(labs, out, f"COURSE={course.folder}")
-    built = _released(course, out) | {HOME: _home_fingerprint(course)}
+    built = {HOME: _home_fingerprint(course)}
+    for lab_id, settings in _released(course, out).items():
+        built[lab_id] = settings
+        built[f"{lab_id}-package"] = _package_fingerprint(lab_of(lab_id), out)
     write_shared(out / FINGERPRINTS, json.dumps(built).encode())
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.cli import installed
+from grader.cli import handout, installed
 from grader.tests import test_course_folder
 from grader.tests.conftest import call
 from grader.tests.test_course_folder import download, edit, work
@@ -280,6 +280,16 @@ def test_a_moved_due_date_rebuilds_the_released_handout(run, fall, monkeypatch):
         edit(fall / "course.toml", old, new)
         run("handout", "--lab=lab2")
     assert built == [1, 1, 2, 2]
+
+
+def test_a_changed_kit_rebuilds_the_released_labs(run, fall, monkeypatch):
+    monkeypatch.setattr(handout, "sources", lambda _: [fall / "ring.h"])
+    write_files(fall, {"handout/lab1.html": b"", "ring.h": b""})
+    run("handout", "--lab=lab1")
+    for name in ("ring.h", "handout/dynamo-lab1.tar.gz"):
+        write_files(fall, {name: b"changed"})
+        assert "Rebuilding lab1" in run("handout", "--lab=lab2")
+        assert "Rebuilding" not in run("handout", "--lab=lab2")
 
 
 def test_misplaced_marks_are_named(run, fall):

@@ -65,7 +65,7 @@ def targets(lab: Lab) -> set[str]:
     listed = re.findall(r"^ +make (\S+)", directives.commands(lab, ""), re.MULTILINE)
     return {
         *listed,
-        *"test help deps clean handin progress add-lab serve export".split(),
+        *"test help deps clean handin progress add-lab serve export version".split(),
     }
 
 

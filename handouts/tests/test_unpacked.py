@@ -127,8 +127,10 @@ def test_a_lab_from_another_version_is_disabled_until_it_is_added_again(
     (home / "starter/ring.c").write_text("mine")
     (home / "labs/lab1-ring/framework-version").write_text("older")
 
-    assert "lab1 are from another version" in make(home, "add-lab", f"PACKAGE={second}")
+    assert "version of the course: lab1." in make(home, "add-lab", f"PACKAGE={second}")
     assert "labs/lab1-ring" not in make(home, "-n", "kit")
+    for words in (["test-lab1"], ["handin", "LAB=lab1"]):
+        assert "Download those packages again" in make(home, *words, status=2)
 
     make(home, "add-lab", f"PACKAGE={packed}")
     assert "one of: lab1 lab2" in make(home, "help")

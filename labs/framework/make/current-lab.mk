@@ -1,6 +1,10 @@
 # Narrows `labs` in a student's folder with several labs, so that every command behaves as
 # it does in the package of one lab.
 
+package_versions := . $(F)/scripts/student-files.sh && . $(F)/scripts/package-versions.sh &&
+$(shell $(package_versions) check_enabled $(call quoted,$(MAKECMDGOALS) $(LAB)) >&2)
+$(if $(filter 0,$(.SHELLSTATUS)),,$(error This command needs a disabled lab))
+
 all_labs := $(labs)
 ifneq ($(and $(labs),$(filter command,$(origin LAB)),$(filter-out $(labs),$(LAB))),)
 $(error This folder has no lab '$(LAB)'. Set LAB to one of: $(labs))
@@ -30,7 +34,7 @@ labs := $(or $(named_lab),$(current_lab))
 remember_lab := yes
 ifneq ($(named_lab),)
 $(if $(remember_lab),$(file >$(B)/current-lab,$(lastword $(labs))))
-else ifeq ($(filter progress add-lab clean deps serve export,$(MAKECMDGOALS)),)
+else ifeq ($(filter progress add-lab clean deps serve export version,$(MAKECMDGOALS)),)
 $(info The current lab is $(labs). LAB= selects one of: $(all_labs).)
 endif
 endif

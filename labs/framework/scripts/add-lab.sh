@@ -5,7 +5,7 @@
 #
 # Packages have no starter/ folder. If the student has edited any other file that the
 # package replaces, that file is first moved to older-package/. Unedited files that no
-# package has any more are deleted.
+# package has any more are deleted, and unedited starters are updated.
 set -u
 package=$1
 # shellcheck source=labs/framework/scripts/student-files.sh
@@ -34,6 +34,21 @@ fi
 if [ -e .self-study ] && [ ! -d "$new/labs/solution" ]; then
     fail "This folder already has all labs, and make start updates it. Unpack $package in a folder of its own."
 fi
+# A manifest without paths is from version 2.3.0 or earlier.
+if grep -qs labs/framework labs/*/framework-version && ! grep -q labs/framework "${1%/*}/framework-version"; then
+    fail "$package is older than this folder's labs, so nothing was changed." \
+        "Download it again from the course's website, or unpack it in a folder of its own."
+fi
+
+# An outdated starter would count as the student's work, and later labs would use its stubs.
+for template in labs/starter/* labs/*/answers.md.in; do
+    [ -f "$new/$template" ] && ! cmp -s "$template" "$new/$template" || continue
+    for file in "starter/${template##*/}.c" starter/answers*.md; do
+        [ ! -L "$file" ] && cmp -s "$template" "$file" || continue
+        cp "$new/$template" "$file" || exit
+        echo "$file was updated, because you had not edited it."
+    done
+done
 
 before=$(cat labs/*/checksums 2>/dev/null)
 unedited=$(cat "$1" labs/*/checksums older-package/labs/*/checksums 2>/dev/null | cut -d ' ' -f 1 | sort -u)

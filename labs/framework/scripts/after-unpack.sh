@@ -12,17 +12,16 @@ build=$1 quiet=${2:-}
 [ -f labs/packed ] || exit 0
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "${0%/*}/student-files.sh"
+# shellcheck source=labs/framework/scripts/package-versions.sh
+. "${0%/*}/package-versions.sh"
 
-# Disables labs that need a different framework version from the one just unpacked.
+# Disables the labs whose code the latest package has replaced with another version.
 disable_incompatible_labs() {
-    latest=$(grep '/framework-version$' labs/packed)
     for toml in labs/*/lab.toml; do
         home=${toml%/*}
-        cmp -s "$home/framework-version" "$latest" && continue
+        is_compatible "$home/framework-version" && continue
+        touch "$home/framework-version" # the earliest packages had no manifest
         set_aside "$toml" "$home/checksums" "$home/lab.mk" "$home/answers.md.in" || exit
-        echo "The tests of $(lab_in "$home") are from another version of the course and were removed." \
-            "Your files in starter/ are unchanged. To test that lab again, download its" \
-            "package and run make add-lab PACKAGE=file."
     done
 }
 
@@ -102,3 +101,4 @@ if has_several_labs && [ -d labs/all-labs ]; then
     done
     rm -r labs/all-labs
 fi
+[ -z "$unpacked" ] || print_advice
