@@ -7,11 +7,14 @@ from pathlib import Path
 
 from tests.support import ROOT, git, run
 
-# `make start` empties build/, so compiled objects cannot be copied there in advance.
+# Adding a package empties build/, so objects cannot be copied there in advance.
 _CACHING_COMPILER = """#!/bin/sh
 for output; do :; done
 case "$*" in
 *'.unit -o build/judge/'*) exec cp {root}/"$output" "$output" ;;
+*'.c -o build/kit/obj/'* | *'.c -o build/judge/c/'*)
+    {compiler} -E "$@" || exit # checks that the folder has all of the sources
+    [ ! -f {root}/"$output" ] || exec cp {root}/"$output" "$output" ;;
 *' -x c++-header '*) exec touch "$output" ;;
 esac
 exec {compiler} "$@"
@@ -40,17 +43,21 @@ def add_compiled_objects(clone: Path) -> None:
             if inputs.with_suffix(".o").exists():
                 for path in inputs.parent.glob(f"{inputs.stem}.*"):
                     _copy(path, clone)
+    for path in ROOT.glob("build/judge/**/*.gch/*"):
+        _copy(path, clone)
     for pattern in ("*/tools", "*/bin/*", "*/root/**/*.[ah]"):
         for path in (ROOT / "build/cross").glob(pattern):
             _copy(path, clone)
 
 
 def compiler_cache(folder: Path) -> Path:
-    """Returns a folder for PATH, whose g++ reuses the repository's C++ objects."""
+    """Returns a folder for PATH, whose compilers reuse the repository's objects of the
+    kit and the judges. They still compile students' files."""
     folder.mkdir()
-    paths = {"root": shlex.quote(str(ROOT)), "compiler": shutil.which("g++")}
-    (folder / "g++").write_text(_CACHING_COMPILER.format(**paths))
-    (folder / "g++").chmod(0o755)
+    for name in ("gcc", "g++"):
+        paths = {"root": shlex.quote(str(ROOT)), "compiler": shutil.which(name)}
+        (folder / name).write_text(_CACHING_COMPILER.format(**paths))
+        (folder / name).chmod(0o755)
     return folder
 
 

@@ -10,11 +10,17 @@ import re
 import shutil
 import tarfile
 import zipfile
+from functools import partial
 
 import pytest
 
 from labs.course.lab import lab_of
-from tests.kit.journeys.clone import Shell, add_compiled_objects, clean_clone
+from tests.kit.journeys.clone import (
+    Shell,
+    add_compiled_objects,
+    clean_clone,
+    compiler_cache,
+)
 from tests.kit.journeys.same_cases import IS_PORTABLE, OTHER_MACHINE, check_same_cases
 from tests.support import ROOT, git, run
 
@@ -28,9 +34,9 @@ Lab 1: The ring (71),Lab 2: Quorums (72),Lab 2 check-off (73)
 """
 
 
-def manual(start):
+def manual(start, page="README.md"):
     """Returns the first command in the manual's examples that begins with `start`."""
-    text = (ROOT / "grader/README.md").read_text()
+    text = (ROOT / "grader" / page).read_text()
     return re.findall(rf"(?m)^{re.escape(start)}.*", text)[0]
 
 
@@ -51,7 +57,11 @@ def hand_out(instructor):
     # A fixed secret makes the grader's random inputs the same in every run.
     (instructor.folder / "grades/.checkoff-secret").write_text("0" * 64)
     handout = manual("dynamo-labs handout")
-    assert ("Warning" not in instructor(handout.replace("lab2", "lab1"))) == IS_PORTABLE
+    output = instructor("(cd ~/kit && make handout COURSE=~/cs244b-fall LAB=lab1)")
+    assert ("Warning" not in output) == IS_PORTABLE
+    # The student's download of lab 1 must keep working after a contract is reworded.
+    instructor("cp handout/dynamo-lab1.tar.gz ~")
+    instructor("echo '/* A clarification. */' >>~/kit/labs/include/dynamo/fanout.h")
     settings, site = instructor.folder / "course.toml", instructor.folder / "handout"
     policy = 'policy = """You may use:\n- <the paper>\n- your notes"""'
     text = settings.read_text().replace('policy = ""', policy)
@@ -75,8 +85,8 @@ def check_programs(folder):
             assert run(*emulator, program, "--version").startswith("dynamo-labs ")
 
 
-def take_lab_1(student, site, repositories):
-    student(f"tar xf {site}/dynamo-lab1.tar.gz && cd dynamo-lab1")
+def take_lab_1(student, repositories):
+    student("tar xf dynamo-lab1.tar.gz && cd dynamo-lab1")
     assert "not written yet" in student("make test-lab1", status=2)
     git(student.folder, "init")
     commit(student.folder)
@@ -165,15 +175,43 @@ def check_upcoming_deadline(instructor):
     assert "earlier settings for upcoming labs" in instructor("dynamo-labs report")
 
 
-def check_native_fallback(instructor, kit):
-    """If a library of the other architecture is missing, packages are still written."""
+def break_cross_compiler(kit):
     cross = kit / "build/cross" / OTHER_MACHINE
     for path in (*cross.glob("root/**/libedit.*"), cross / "judge/dynamo-cluster"):
         path.unlink()
-    output = Shell(instructor.home, kit)("make handout COURSE=~/cs244b-fall LAB=lab1")
-    assert f"no {OTHER_MACHINE} binaries" in output and "Rebuilding" not in output
+
+
+def check_native_fallback(instructor, output):
+    """If a library of the other architecture is missing, packages are still written."""
+    assert f"no {OTHER_MACHINE} binaries" in output
     listing = instructor("tar tf handout/dynamo-lab1.tar.gz | grep lab1-public")
     assert platform.machine() in listing and OTHER_MACHINE not in listing
+
+
+def correct_a_test(instructor, student):
+    """Widens a tolerance that Ivy's code exceeds. Returns the output of `handout`."""
+    documented = partial(manual, page="course-folder.md")
+    test = "LoadImbalance.CountsNodesBeyondThreshold"
+    student("sed -i 's/(double)imbalanced/1.0001 * &/' starter/ring.c")
+    assert "FAIL" in student(f"make test-lab1 T={test}", status=2)
+    instructor(f"dynamo-labs grade {student.folder}/starter/ring.c --only icole")
+    original = student("make version")
+
+    instructor("sed -i s/1e-6/1e-3/ ~/kit/tests/lab1-ring/measures_public_test.cc")
+    output = instructor(documented("dynamo-labs handout"))
+    assert "make add-lab: lab1.\n" in output and "Rebuilding" not in output
+    instructor(documented("dynamo-labs regrade"))
+    changes = instructor(documented("dynamo-labs diff"))
+    assert re.search(rf"(?s)(?i:cole).* 100\b.*{test}", changes)
+
+    student(f"cp {instructor.folder}/handout/dynamo-lab1.tar.gz ~/Downloads")
+    assert "disabled" not in student(documented("make add-lab"))
+    (version,) = re.findall(r"lab1: package \w+", output)
+    assert version in student(documented("make version")) and version not in original
+    for words in (f"test-lab1 T={test}", "test-lab2 PART=voting"):
+        report = student(f"make {words}")
+        assert " passed, 0 failed" in report and "modified" not in report
+    return output
 
 
 def test_a_class(tmp_path):
@@ -182,7 +220,8 @@ def test_a_class(tmp_path):
     instructor, student = Shell(tmp_path, kit), Shell(tmp_path, tmp_path)
     site = hand_out(instructor)
 
-    take_lab_1(student, site, tmp_path / "repositories")
+    student.path = f"{compiler_cache(tmp_path / 'cache')}:{student.path}"
+    take_lab_1(student, tmp_path / "repositories")
     output = instructor("dynamo-labs grade ~/repositories")
     assert re.search(r"(?s)^Lab 1.*marden +100/100", output, re.MULTILINE)
     assert re.search(r"quinn +0/100", output) and "lab5" not in output
@@ -215,5 +254,8 @@ def test_a_class(tmp_path):
     if IS_PORTABLE:
         check_same_cases(kit, lab_of("lab1"), "public")
         check_same_cases(kit, lab_of("lab2"), "public", "--case=1")
-        check_native_fallback(instructor, kit)
+        break_cross_compiler(kit)
+    output = correct_a_test(instructor, student)
+    if IS_PORTABLE:
+        check_native_fallback(instructor, output)
     shutil.rmtree(kit)

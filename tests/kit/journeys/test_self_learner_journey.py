@@ -2,7 +2,7 @@
 
 The learner types only the commands that the kit prints. The code comes from the
 alternative solutions, so that the journey does not depend on the reference's design.
-Only `make test-more` compiles the C++ files again.
+Only `make test-more` compiles the kit and the judges again.
 """
 
 import re
