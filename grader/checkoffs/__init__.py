@@ -8,7 +8,5 @@ printouts        writes the pages to print from those records
 folder           the secret from which the seeds are derived, and merging of folders
 workbench        builds and runs a submission and its variants in the sandbox
 removal          searches for lines whose removal makes a test fail
-candidates       ranks the statements that a student wrote
-wrong_step       runs the flawed stores of flaws.toml, and finds the first wrong step
-schedules        generates the scenarios for those runs
+candidates       lists the statements that a student wrote
 """

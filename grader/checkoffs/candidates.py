@@ -1,4 +1,4 @@
-"""Ranks the statements that a student wrote, excluding the provided code."""
+"""Lists the statements that a student wrote, excluding the provided code."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ def lab_file(lab: Lab, name: str) -> str | None:
 
 
 def ranked(lab: Lab, files: Mapping[str, bytes], seed: int) -> list[Candidate]:
-    """Returns the candidates in the student's files for this lab, best first."""
+    """Returns the candidates in the student's files for this lab, shuffled."""
     found = []
     for name, source in sorted(files.items()):
         parent = lab_file(lab, name)

@@ -12,15 +12,17 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from queue import SimpleQueue
 
-from grader.checkoffs import folder, wrong_step
+from grader.checkoffs import folder
+from grader.checkoffs.printouts import section_of
 from grader.checkoffs.records import Record, Records, submission_of
 from grader.checkoffs.student_sheet import Drawn, draw_sheet
-from grader.checkoffs.workbench import Tools, Workbench, workbench
+from grader.checkoffs.workbench import Tools, workbench
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
 from grader.report.class_results import Row
+from grader.report.roster import Roster
 from grader.run.backend import Backend
 from grader.run.scheduler import check_tools, report_progress
 from grader.results.folders import work_folder
@@ -28,8 +30,7 @@ from grader.results.seeds import NAME as SEEDS_FILE
 from grader.results.statuses import BuildStatus
 from grader.sandbox.slot import Level, SlotConfig
 from labs.framework.checkoff_questions.page import key_page, sheet_page
-from labs.framework.checkoff_questions.questions import has_wrong_step, topics_of
-from labs.framework.checkoff_questions.sheet import WrongStep
+from labs.framework.checkoff_questions.questions import topics_of
 from labs.course.lab import ROOT, Lab
 from labs.course.merged_source import whole
 from labs.course.syllabus import describe_selection
@@ -45,6 +46,8 @@ class Plan:
     seed: int
     jobs: int
     backend: Backend
+    points: float
+    roster: Roster | None
 
 
 def draw_class(
@@ -84,9 +87,6 @@ class _Drawing:
             self.slots.put(SlotConfig(plan.options.confine, level, index, work))
         host = self._build_reference(SlotConfig(plan.options.confine, level, 0, work))
         self.reference_flags = [f"--host={host}"]
-        self.stores = host.parent
-        self.flawed_hosts: dict[wrong_step.Flaw, Path] = {}  # built on first use
-        self.building = threading.Lock()
 
     def _build_reference(self, slot_config: SlotConfig) -> Path:
         """Builds the reference solution, and copies its host to a folder that student
@@ -143,7 +143,13 @@ class _Drawing:
             drawn, _ = self._draw(row, redraws)
         # Record no submission after an error, so that the next run retries.
         submission = submission_of(None if drawn.error else row.entries[0].result)
-        sheet = replace(drawn.sheet, submission=submission)
+        sheet = replace(
+            drawn.sheet,
+            submission=submission,
+            login=row.student.login or row.student.email or row.student.id,
+            section=section_of(row, self.plan.roster),
+            points=self.plan.points,
+        )
         record = Record(
             number=len(records.by_student[file]),
             file=file,
@@ -153,22 +159,9 @@ class _Drawing:
             fingerprint=sheet.fingerprint,
             sheet=sheet_page(sheet),
             key=key_page(sheet),
+            points=sheet.points,
         )
         return records.add(record), drawn
-
-    def _wrong_step(self, bench: Workbench, seed: int) -> WrongStep | None:
-        lab = self.plan.lab
-        if not has_wrong_step(lab):
-            return None
-        flaw = wrong_step.choose_flaw(lab.id, seed)
-        with self.building:
-            if flaw not in self.flawed_hosts:
-                self.flawed_hosts[flaw] = wrong_step.build_store(
-                    lab.id, flaw, self.plan.options, self.stores / flaw.mutant
-                )
-        flawed = bench.runner("flawed", [f"--host={self.flawed_hosts[flaw]}"])
-        reference = bench.runner("reference", self.reference_flags)
-        return wrong_step.draw(flaw, seed, flawed, reference)
 
     def _draw(self, row: Row, redraws: int) -> tuple[Drawn, float]:
         plan, started = self.plan, time.monotonic()
@@ -178,10 +171,7 @@ class _Drawing:
         slot_config = self.slots.get()
         try:
             with workbench(self.tools, slot_config) as bench:
-                run = self._wrong_step(bench, seed)
-                drawn = draw_sheet(
-                    bench, plan.out, row, seed, self.reference_flags, run
-                )
+                drawn = draw_sheet(bench, plan.out, row, seed, self.reference_flags)
         finally:
             self.slots.put(slot_config)
         return drawn, time.monotonic() - started

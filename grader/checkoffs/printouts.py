@@ -8,12 +8,30 @@ from pathlib import Path
 from grader.checkoffs.folder import FOLDER
 from grader.checkoffs.records import Record, Records, submission_of
 from grader.report.class_results import Row
+from grader.report.roster import SECTION, Roster
 from grader.results.result import write_shared
 from labs.framework.checkoff_questions.page import document, with_notice
 
 OUTDATED = "This key is not based on the student's current submission."
 FORMER = "This student is no longer listed in the class."
 SEVERAL = "Check that the sheet has the number {serial}."
+EARLIER_STYLE = Path(__file__).with_name("earlier_pages.css")
+
+
+def section_of(row: Row, roster: Roster | None) -> str:
+    lines = row.entries[0].lines
+    return roster.cell(lines[0], SECTION) if roster and lines else ""
+
+
+def by_section(rows: Iterable[Row], roster: Roster | None) -> list[Row]:
+    """Groups students by section, in the roster's order. Students who are not on the
+    roster come last."""
+
+    def position(row: Row) -> tuple[bool, str, tuple[int, ...]]:
+        lines = row.entries[0].lines
+        return not lines, section_of(row, roster), lines
+
+    return sorted(rows, key=position)
 
 
 def write(
@@ -27,9 +45,12 @@ def write(
     requested sheets, and all keys. Returns the requested paths, each sheet followed by
     its key."""
 
-    def write_page(kind: str, suffix: str, subject: str, pages: Iterable[str]) -> Path:
+    def write_page(kind: str, suffix: str, subject: str, pages: list[str]) -> Path:
         path = records.out / FOLDER / f"{kind}{suffix}.html"
-        write_shared(path, document(kind, subject, pages).encode("utf-8", "replace"))
+        has_earlier = any(page.startswith("<article>") for page in pages)
+        style = EARLIER_STYLE.read_text("utf-8") if has_earlier else ""
+        text = document(kind, subject, pages, style)
+        write_shared(path, text.encode("utf-8", "replace"))
         return path
 
     submissions = {r.student.file: submission_of(r.entries[0].result) for r in rows}

@@ -37,6 +37,7 @@ class Record:
     # The rendered pages, which do not change when the kit is updated.
     sheet: str
     key: str
+    points: float = 0  # the total that the pages show, or 0 if they show none
 
 
 def submission_of(result: Result | None) -> str:

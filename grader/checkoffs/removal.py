@@ -18,9 +18,9 @@ from grader.run.judge_process import JudgeDied, JudgeTimeout, TestOutcome
 from grader.results.result import Result
 from grader.results.statuses import Kind, Verdict
 from labs.framework.checkoff_questions.missing_lines import code_question
-from labs.framework.checkoff_questions.ranking import Candidate, attempts
+from labs.framework.checkoff_questions.ranking import ATTEMPTS, Candidate
 from labs.framework.checkoff_questions.sheet import CodeQuestion
-from labs.framework.checkoff_questions.statements import without_lines
+from labs.framework.checkoff_questions.statements import without_statement
 from labs.course.lab import Lab
 from labs.course.starter import to_write
 
@@ -47,7 +47,9 @@ def find_question(bench: Workbench, result: Result, seed: int) -> CodeQuestion |
     tests = {name: usable_tests(lab, result, name) for name in files or bench.files}
     tested = {name: bench.files[name] for name in tests if tests[name]}
     crash: _Failure | None = None
-    for attempt, candidate in enumerate(attempts(candidates.ranked(lab, tested, seed))):
+    for attempt, candidate in enumerate(
+        candidates.ranked(lab, tested, seed)[:ATTEMPTS]
+    ):
         if bench.is_over() or (crash and attempt >= ATTEMPTS_FOR_WRONG_RESULT):
             break
         failure = _attempt(bench, candidate, tests[candidate.file], result.seed)
@@ -80,7 +82,7 @@ def _attempt(
     bench: Workbench, candidate: Candidate, tests: Mapping[str, int], seed: str
 ) -> _Failure | None:
     """Removes a candidate, and returns the resulting failure if a sheet can use it."""
-    edited = without_lines(bench.files[candidate.file], candidate.statement.lines)
+    edited = without_statement(bench.files[candidate.file], candidate.statement)
     flags = bench.build_variant({candidate.file: edited})
     if flags is None:
         return None

@@ -17,9 +17,9 @@ from grader.report.class_results import Row
 from grader.run import reference_files
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
-from labs.framework.checkoff_questions.questions import PER_SHEET, draw
+from labs.framework.checkoff_questions.questions import PER_SHEET, draw, flawed_run
 from labs.framework.checkoff_questions.runner import Runner
-from labs.framework.checkoff_questions.sheet import CodeQuestion, Sheet, WrongStep
+from labs.framework.checkoff_questions.sheet import CodeQuestion, Sheet
 
 NOTICE = (
     "This sheet is based on the reference solution, because {reason}. Predict what a "
@@ -36,24 +36,18 @@ class Drawn:
 
 
 def draw_sheet(
-    bench: Workbench,
-    out: Path,
-    row: Row,
-    seed: int,
-    reference_flags: Sequence[str],
-    wrong_step: WrongStep | None,
+    bench: Workbench, out: Path, row: Row, seed: int, reference_flags: Sequence[str]
 ) -> Drawn:
     """Returns a student's sheet. `out` is the lab's results folder."""
     result = row.entries[0].with_tests().result
     lab, name = old_scoring.assigned(bench.lab, result), one_line(row.name)
     reference = bench.runner("reference", reference_flags)
+    run = flawed_run(lab, seed)
 
     def sheet(own: Runner | None, code: CodeQuestion | None, notice: str) -> Sheet:
-        count = PER_SHEET - bool(code) - bool(wrong_step)
+        count = PER_SHEET - bool(code) - bool(run)
         questions = draw(lab, seed, own, reference, count)
-        return Sheet(
-            lab.label, name, seed, questions, code, notice, wrong_step=wrong_step
-        )
+        return Sheet(lab.label, name, seed, questions, code, notice, run=run)
 
     def from_reference(reason: str, error: str = "") -> Drawn:
         drawn = sheet(None, None, NOTICE.format(reason=reason))
@@ -103,7 +97,7 @@ def _build(bench: Workbench, out: Path, result: Result) -> bool:
 
 def _remark(sheet: Sheet) -> str:
     code, questions = sheet.code, sheet.questions
-    notes = [f"{code.file}:{code.removed.start}" if code else "no code question"]
+    notes = [f"{code.file}:{code.line}" if code else "no code question"]
     if differing := sum(bool(question.reference) for question in questions):
         notes.append(f"differs from the reference in {differing} of the scenarios")
     if failed := sum(bool(question.failure) for question in questions):

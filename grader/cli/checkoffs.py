@@ -20,6 +20,7 @@ def checkoffs(args: argparse.Namespace) -> int:
     from grader.checkoffs import class_sheets, folder, printouts
     from grader.checkoffs.records import Records
     from grader.report.pages.marks_file import prepare_marks
+    from labs.framework.checkoff_questions.sheet import DEFAULT_POINTS
 
     options, seed = arguments.options(args), _seed(args.sheet_seed)
     _, course_results = arguments.stored(args)
@@ -31,14 +32,17 @@ def checkoffs(args: argparse.Namespace) -> int:
     enrolled = [row for row in everybody if row.student.name != TEST_STUDENT]
     rows = class_results.named(everybody, args.only) if args.only else enrolled
     installed.build(args.course, [lab], options, "checkoff-tools")
-    plan = class_sheets.Plan(lab, out, options, seed, args.jobs, args.backend)
+    points, roster = lab_results.adjustments.sheet_points or DEFAULT_POINTS, lab_results.roster
+    plan = class_sheets.Plan(
+        lab, out, options, seed, args.jobs, args.backend, points, roster
+    )
     with out_folder(out):
         if backup := folder.back_up_legacy_pages(out):
             print(
                 "Warning: the existing sheets are from an earlier release, and new "
                 f"ones may differ. If you have printed them, use the keys in {backup}."
             )
-        records = Records(out, everybody)
+        records = Records(out, printouts.by_section(everybody, roster))
         kept = {r.student.file: own for r in rows if (own := records.current(r, seed))}
         if kept:
             print(f"Keeping {counted(len(kept), 'existing sheet')}.")
@@ -51,6 +55,11 @@ def checkoffs(args: argparse.Namespace) -> int:
         print(
             f"New sheets to print for {format_names(again)}. The earlier sheets and "
             "keys are kept; match them by the number in the top right corner."
+        )
+    if other := {record.points for record in kept.values()} - {0, points}:
+        print(
+            f"Warning: existing sheets are worth {min(other):g} points instead of "
+            f"{points:g}. Scale their marks, or draw new sheets with --seed {seed + 1}."
         )
     for label, path in zip(cycle(("Sheets", "Keys")), paths):
         print(f"{label}: {file_url(path)}")

@@ -27,6 +27,7 @@ from labs.framework.checkoff_questions.ranking import Candidate
 from labs.framework.checkoff_questions.runner import Runner
 from labs.framework.checkoff_questions.statements import functions
 from tests.support import write_files
+from tests.verdicts.workbench import THOROUGH
 
 pytestmark = pytest.mark.xdist_group("checkoffs")  # grade the class only once
 BUILD = ROOT / "build"
@@ -37,8 +38,9 @@ MARKUP = "</pre><script>alert(1)</script>"
 ROSTER = f"""\
 Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (1)
     Points Possible,,,,,100
-"Zz Absent {MARKUP}",1,s1,absent,A,
-"Aa Naive",2,s2,naive,A,
+"Zz Absent {MARKUP}",1,s1,absent,Thu,
+"Bb Broken",4,s4,broken,Tue,
+"Aa Naive",2,s2,naive,Thu,
 "Student, Test",3,,0a1b,A,
 """
 
@@ -94,7 +96,6 @@ def graded(tmp_path_factory: pytest.TempPathFactory) -> Path:
     naive = (ALTERNATIVES / "lab1-naive/ring.c").read_text("utf-8")
     files = {
         "naive/ring.c": naive,
-        "twin/ring.c": naive,
         "markup/ring.c": with_markup(whole("ring.c")),
         "partial/ring.c": partial_solution(),
         "broken/ring.c": naive + "this is not C\n",
@@ -119,7 +120,7 @@ def place(graded: Path, tmp_path: Path) -> Path:
 def articles(place: Path, name: str) -> list[str]:
     """Returns the pages in a file, without their notices."""
     text = re.sub(r'\n<p class="notice">.*', "", page(place, name))
-    return re.findall(r"(?s)<article>.*?</article>", text)
+    return re.findall(r"(?s)<article.*?</article>", text)
 
 
 def scenarios(place: Path) -> set[str]:
@@ -178,23 +179,23 @@ def check_key(lab: Lab, place: Path, student: str, work: Path) -> str:
     own = Runner(lab, BUILD / "judge", [f"--host={host}"], work)
     seed = folder.sheet_seed(SECRET, lab.id, student, 0, 0)
     has_run = lab.id in ("lab2", "lab3", "lab4")
-    assert ("<ol>" in sheet) == ('"answer step"' in key) == has_run
-    assert ("The shop</h2>" in sheet) == (lab.id == "lab5")
+    assert ("The flaw: " in sheet) == ("The flaw: " in key) == has_run
+    assert ("The shop <span>" in sheet) == (lab.id == "lab5")
     drawn = questions.draw(lab, seed, own, None, 2 - has_run)
     answers = map(text_of, re.findall(r'<p class="answer">(.*?)</p>', key))
     assert list(answers) == [" ".join(q.prediction.answer.split()) for q in drawn]
 
-    (file,) = re.findall(r"<h2>3\. .* in (\w+\.c)\?</h2>", sheet)
+    (file,) = re.findall(r"<h2>3\. .* in (\w+\.c)\? ", sheet)
     lines = (source / file).read_text("utf-8").split("\n")
-    marked = re.findall(r"<mark>▶ *(\d+)(.*?)</mark>", key)
-    listing = re.findall(r"(?s)<pre>(.*?)</pre>", sheet)[0]
-    assert marked and not {n for n, _ in marked} & set(
-        re.findall(r"(?m)^ *(\d+)", listing)
-    )
-    assert "/*" not in listing and "//" not in listing and "Seen  " in sheet
-    for number, text in reversed(marked):
-        line = lines.pop(int(number) - 1)
-        assert text_of(text).strip() == line.strip().removesuffix("\x1b[2J")
+    marked = text_of("".join(re.findall(r"<mark>(.*?)</mark>", key)))
+    shown, complete = (re.findall(r"(?s)<pre>(.*?)</pre>", p)[0] for p in (sheet, key))
+    assert re.sub(r"<mark>.*\n", "", shown) == re.sub(r"<mark>.*\n", "", complete)
+    assert marked not in text_of(re.findall("<mark>.*", shown)[0])
+    assert "/*" not in shown and "//" not in shown and "Result: " in sheet
+    first = int(re.findall(r"marked code \(line (\d+)", key)[0]) - 1
+    pattern = r"(?:\s|//.*|/\*[^/]*/)*".join(map(re.escape, "".join(marked.split())))
+    stub = "return 0;" if "missing expression" in shown else ";"
+    lines[first:] = [re.sub(pattern, stub, "\n".join(lines[first:]), count=1)]
     (command,) = re.findall(r"(?s)\nAgain +(make test-.*?)</pre>", key)
     verdict = judge(lab, host, command)
     assert verdict["verdict"] == "passed"
@@ -211,7 +212,7 @@ def check_key(lab: Lab, place: Path, student: str, work: Path) -> str:
     return test.name
 
 
-@pytest.mark.parametrize("student", ["naive", "twin", "markup", "partial"])
+@pytest.mark.parametrize("student", ["naive", "markup", "partial"])
 def test_a_key_agrees_with_an_independent_run(
     graded: Path, student: str, tmp_path: Path
 ) -> None:
@@ -220,15 +221,16 @@ def test_a_key_agrees_with_an_independent_run(
     assert student != "partial" or lab.by_name[test].part == "A"
 
 
-@pytest.mark.parametrize(
-    "name, track",
-    [
-        ("lab2-list", "full"),
-        ("lab3-lists", "core"),
-        ("lab4-ordered", "core"),
-        ("lab5-sparse", "core"),
-    ],
-)
+OTHER_LABS = [
+    ("lab2-list", "full"),
+    ("lab5-sparse", "core"),
+    ("lab3-lists", "core"),
+    ("lab4-ordered", "core"),
+]
+
+
+# Sheets for labs 3 and 4 are drawn in the same way as those for lab 2.
+@pytest.mark.parametrize("name, track", OTHER_LABS if THOROUGH else OTHER_LABS[:2])
 def test_keys_of_the_other_labs(name: str, track: str, tmp_path: Path) -> None:
     lab = chosen(lab_of(name), Syllabus(track))
     paths = {file: ALTERNATIVES / name / file for file in lab.files}
@@ -259,12 +261,12 @@ def test_an_earlier_package_is_not_asked_about_added_parts(
     topics = questions.TOPICS[lab.id]
     (added, *_) = (topic for topic in topics if topic.part == "E")
     older_topic = next(topic for topic in topics if topic.part == "A")
-    monkeypatch.delitem(questions.STORE_PARTS, lab.id)  # lets both topics fit
+    monkeypatch.delitem(questions.STORES, lab.id)  # lets both topics fit
     monkeypatch.setitem(questions.TOPICS, lab.id, [added, older_topic])
     assert run("checkoffs", lab.id, tmp_path) == 0
     sheet = page(tmp_path, "sheets/student")
-    assert " in vclock.c?</h2>" in sheet and "based on the reference" not in sheet
-    assert f". {added.title}</h2>" not in sheet
+    assert " in vclock.c? " in sheet and "based on the reference" not in sheet
+    assert f". {added.title} <span>" not in sheet
 
 
 # ---- The class ----
@@ -285,20 +287,23 @@ def test_a_student_without_working_code_gets_only_scenarios(
     for kind in ("sheets", "keys"):
         text = page(graded, f"{kind}/{student}")
         assert f"based on the reference solution, because {reason}" in text
-        assert text.count('<section class="scenario">') == 3 and "<pre>" not in text
+        assert text.count('<section class="prediction">') == 3 and "<pre>" not in text
 
 
-def test_the_class_pages_are_sorted_and_distinct(graded: Path) -> None:
+def test_the_class_pages_are_grouped_by_section_and_distinct(graded: Path) -> None:
     for kind in ("sheets", "keys"):
         names = re.findall(r"<h1>(.*?)</h1>", page(graded, kind))
-        assert len(names) == 8 and names == sorted(names, key=str.casefold)
-        assert names[0] == "Aa Naive"
-    assert len(scenarios(graded)) == 8
+        assert len(names) == 7 and names[3:] == sorted(names[3:])  # not on the roster
+        assert re.findall(r"Login: (\w+) · Section: (\w+)", page(graded, kind)) == [
+            ("absent", "Thu"),
+            ("naive", "Thu"),
+            ("broken", "Tue"),
+        ]
+    assert len(scenarios(graded)) == 7
 
 
 def test_names_and_code_stay_text(graded: Path) -> None:
-    for name in ("sheets/absent", "keys/markup"):
-        assert MARKUP in text_of(page(graded, name))
+    assert MARKUP in text_of(page(graded, "sheets/absent"))
     for data in contents(graded / "out/checkoffs").values():
         assert b"<script" not in data and b"\x1b" not in data
 
@@ -314,7 +319,7 @@ def test_every_attempt_survives_later_runs(place: Path) -> None:
     assert run("checkoffs", "lab1", place) == 0
     del after["keys.html"]
     assert after.items() < contents(place / "out/checkoffs").items()
-    assert len(set(articles(place, "keys"))) == 8 + 2
+    assert len(set(articles(place, "keys"))) == 7 + 2
 
 
 def test_keys_survive_a_kit_update_and_a_dropped_student(
@@ -322,10 +327,10 @@ def test_keys_survive_a_kit_update_and_a_dropped_student(
 ) -> None:
     keys = set(articles(place, "keys"))
     monkeypatch.setitem(questions.TOPICS, "lab1", questions.TOPICS["lab1"][:1])
-    (place / "out/results/twin.json").unlink()
+    (place / "out/results/markup.json").unlink()
     assert run("checkoffs", "lab1", place) == 0
-    assert set(articles(place, "keys")) == keys and len(articles(place, "sheets")) == 7
-    assert printouts.FORMER in page(place, "keys/twin")
+    assert set(articles(place, "keys")) == keys and len(articles(place, "sheets")) == 6
+    assert printouts.FORMER in page(place, "keys/markup")
 
 
 @pytest.mark.parametrize(
@@ -341,7 +346,7 @@ def test_a_new_submission_adds_a_sheet_and_flags_the_old_key(
     assert student in outdated(place).lower() and "Naive" not in outdated(place)
     assert run("checkoffs", "lab1", place) == 0
     assert "New sheets to print" in capsys.readouterr().out
-    assert keys < set(articles(place, "keys")) and len(articles(place, "sheets")) == 8
+    assert keys < set(articles(place, "keys")) and len(articles(place, "sheets")) == 7
     assert text_of(page(place, "keys")).count(printouts.OUTDATED) == 1
     assert printouts.OUTDATED in text_of(page(place, f"keys/{student}"))
     assert not outdated(place)
@@ -394,6 +399,29 @@ def test_pages_of_an_earlier_release_are_backed_up(place: Path) -> None:
         assert list(map(contents, root.glob("earlier-*"))) == [old]
 
 
+def test_a_stored_page_keeps_its_earlier_style(place: Path) -> None:
+    (path,) = (place / "out" / records.RECORDS).glob("broken.*")
+    record = json.loads(path.read_bytes()) | {"sheet": "<article>old</article>"}
+    del record["points"]
+    path.write_text(json.dumps(record))
+    assert run("checkoffs", "lab1", place) == 0
+    text = page(place, "sheets")
+    assert record["sheet"] in text and printouts.EARLIER_STYLE.read_text() in text
+
+
+def test_changed_points_affect_only_new_sheets(
+    place: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    write_files(place / "out", {"marks/ta.toml": b"[checkoff]\npoints = 12"})
+    next((place / "out" / records.RECORDS).glob("absent.*")).unlink()
+    assert run("checkoffs", "lab1", place) == 0
+    assert "40 points instead of 12" in capsys.readouterr().out
+    assert "Total: of 40" in text_of(page(place, "keys/naive"))
+    for text in (page(place, "sheets/absent"), page(place, "keys/absent")):
+        assert re.findall(r"<span>(\S+) points", text) == ["4.8", "4.8", "2.4"]
+        assert "Total: of 12" in text_of(text)
+
+
 def test_a_damaged_record_changes_nothing(
     place: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
@@ -432,7 +460,7 @@ def test_a_damaged_stored_file_affects_only_its_student(
     assert run("checkoffs", "lab1", place) == 1
     assert "grade the download again" in capsys.readouterr().out
     assert "could not be run" in page(place, "sheets/partial")
-    assert page(place, "sheets").count("<article>") == 3
+    assert page(place, "sheets").count("<article") == 4
     (place / "files").rename(place / "out/files")
     assert run("checkoffs", "lab1", place) == 0
     assert "could not be run" not in page(place, "sheets")
@@ -505,8 +533,7 @@ def test_the_search_prefers_a_wrong_result_and_skips_a_hang(
     (function,) = (each for each in functions(source) if each.name == "settle")
     by_text = {"".join(each.tokens): each for each in function.statements}
     order = [
-        Candidate("ring.c", function, by_text[line.replace(" ", "")], -index)
-        for index, line in enumerate(lines)
+        Candidate("ring.c", function, by_text[line.replace(" ", "")]) for line in lines
     ]
     monkeypatch.setattr(candidates, "ranked", lambda *_: order)
     kinds: set[Kind] = set()
@@ -520,7 +547,7 @@ def test_the_search_prefers_a_wrong_result_and_skips_a_hang(
     shutil.rmtree(settling / "out/checkoffs", ignore_errors=True)
     assert run("checkoffs", "lab1", settling) == 0
     key = page(settling, "keys/student")
-    marked = re.findall(r"<mark>▶ *\d+ *(.*?)</mark>", key)
+    marked = re.findall(r"<mark> *(.*?)</mark>", key)
     assert marked == ([expected] if expected else [])
     assert key.count("<section") == 3
     assert Kind.HANG not in kinds  # the search did not wait for the judge's timeout

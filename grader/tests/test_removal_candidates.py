@@ -1,6 +1,7 @@
 """Tests how check-offs choose and present lines of a student's code. Nothing is built
 here; test_checkoffs.py runs the whole command."""
 
+import re
 import time
 from dataclasses import replace
 
@@ -18,15 +19,15 @@ from labs.course.merged_source import whole
 from labs.course.starter import starter_of, to_write
 from labs.course.syllabus import Syllabus, chosen
 from labs.framework.checkoff_questions.failure_summary import Report, story, summary
-from labs.framework.checkoff_questions.missing_lines import quoted_range
+from labs.framework.checkoff_questions.missing_lines import excerpt
 from labs.framework.checkoff_questions.statements import (
     functions,
     tokens_of,
-    without_lines,
+    without_statement,
 )
 
 LABS = all_labs()[:5]  # a lab from make new-lab has too little code to choose from
-# The lines that end in // + begin a statement that can be removed.
+# Each + in a trailing comment stands for a statement that begins on that line.
 SOURCE = b"""\
 #define TWICE(x) \\
     do { x; x; } while (0)
@@ -39,31 +40,31 @@ static int walk(struct point *p, int (*visit)(int))
     struct point copy = {0};
     size_t *sizes[2];
     if (p->x > 1) // +
-        sum++;
+        sum++; // +
     else if (p->x) {
         sum--; // +
     }
-    sum++; sum++;
+    sum++; sum++; // ++
     visit(sizeof "; } /*"); // +
     /* a comment
-       that ends here */ sum++;
-    sum++; /* and one that
-              starts here */
+       that ends here */ sum++; // +
 #if 0
     if (sum) {
+#else
+    unset = 1; // +
 #endif
     switch (sum) { // +
     case 1:
         sum += (struct point){1}.x; // +
         break; // +
-    default: sum = 2;
+    default: sum = 2; // +
     }
     HASH_ITER(hh, a, b, c) { // +
         visit(1, // +
               2);
     }
     do // +
-        sum--;
+        sum--; // +
     while (sum);
 done:
     return sum; // +
@@ -72,18 +73,42 @@ done:
 
 
 @pytest.mark.parametrize("newline", [b"\n", b"\r\n"])
-def test_only_whole_statements_on_their_own_lines_are_found(newline: bytes) -> None:
+def test_all_statements_are_found(newline: bytes) -> None:
     (function,) = functions(SOURCE.replace(b"\n", newline))
     lines = enumerate(SOURCE.split(b"\n"), 1)
-    marked = [number for number, line in lines if line.endswith(b"// +")]
+    marked = [number for number, line in lines for _ in line.partition(b"// ")[2]]
     assert sorted(each.lines.start for each in function.statements) == marked
-    assert (function.name, function.lines) == ("walk", range(6, 41))
-    assert function.uninitialized == {"unset", "sizes"}
+    assert function.name == "walk"
+    assert [s.tokens[0] for s in function.statements if s.initializes] == ["unset"]
     assert range(11, 16) in [each.lines for each in function.statements]
 
 
 def test_a_removal_keeps_the_line_numbers() -> None:
-    assert without_lines(b"a\n\fb\nc\nd", range(2, 4)) == b"a\n\n\nd"
+    source = b"int f() { a(); b(1,\n2); return x < y; }"
+    _, call, result = functions(source)[0].statements
+    assert without_statement(source, call) == b"int f() { a(); {}\n return x < y; }"
+    assert without_statement(source, result) == b"int f() { a(); b(1,\n2); return 0; }"
+
+
+@pytest.mark.parametrize(
+    "old, new",
+    [
+        (";\n", f"; // {'long ' * 30}\n"),
+        (";\n", "; /* two\nlines */\n"),
+        ("\n ", " "),
+        (", ", "," + "\r\n" * 7 + "\t" * 30),
+        (" = ", " = \\\n"),
+        (";\n    if", ";\n#if 1\n#endif\nif"),
+    ],
+)
+def test_comments_and_layout_do_not_affect_the_question(old: str, new: str) -> None:
+    def questions(text: str) -> list[object]:
+        found = ranked(lab_of("lab2"), {"register.c": text.encode()}, 1)
+        return [excerpt(candidate, text.encode()) for candidate in found[:20]]
+
+    text = whole("register.c")
+    changed = re.sub(r"(?s)/\*.*?\*/", "", text).replace(old, new)
+    assert questions(f"#if 1\n{changed}\n#endif") == questions(text) != []
 
 
 WORDS = 'f ( ) { } [ ] ; : if else do while case x = * /* */ " \n #if #endif \\'
@@ -93,7 +118,8 @@ WORDS = 'f ( ) { } [ ] ; : if else do while case x = * /* */ " \n #if #endif \\'
 @given(st.lists(st.sampled_from(WORDS.split(" ")), max_size=30))
 def test_any_text_can_be_ranked(words: list[str]) -> None:
     text = "int f() {\n" + " ".join(words) + "\n}\n"
-    ranked(lab_of("lab1"), {"ring.c": text.encode()}, 1)
+    for candidate in ranked(lab_of("lab1"), {"ring.c": text.encode()}, 1):
+        assert excerpt(candidate, text.encode())[1]
 
 
 @pytest.mark.parametrize(
@@ -105,7 +131,7 @@ def test_pathological_code_is_ranked_quickly(body: str) -> None:
     assert time.process_time() - started < 5
 
 
-def test_rules_of_the_algorithm_are_preferred_to_chores() -> None:
+def test_error_handling_and_memory_management_are_skipped() -> None:
     source = b"""
 int count_vote(struct tally *tally, int voter)
 {
@@ -125,10 +151,8 @@ int count_vote(struct tally *tally, int voter)
     return 1;
 }
 """
-    for seed in range(20):
-        found = ranked(lab_of("lab2"), {"quorum.c": source}, seed)
-        assert found[0].statement.lines == range(15, 17)
-        assert {each.statement.lines for each in found[1:]} <= {range(11, 14)}
+    (found,) = ranked(lab_of("lab2"), {"quorum.c": source}, 1)
+    assert found.statement.lines == range(15, 17)
 
 
 @pytest.mark.parametrize("track", ["core", "full"])
@@ -152,7 +176,8 @@ def test_only_code_that_students_write_is_a_candidate(lab: Lab, track: str) -> N
 def test_identical_code_gets_varied_questions(lab: Lab) -> None:
     files = {name: whole(name).encode() for name in lab.files}
     first = (ranked(lab, files, seed)[0] for seed in range(10))
-    assert len({(each.file, each.statement.lines) for each in first}) >= 4
+    assert len({(each.file, each.statement.lines) for each in first}) >= 8
+    assert {each.file for each in ranked(lab, files, 1)} == set(files)
 
 
 def result_with_failures(lab: Lab, *failed: str) -> Result:
@@ -180,36 +205,28 @@ def test_only_public_simulated_tests_of_working_parts_are_used() -> None:
     assert weak.keys() == usable.keys() - {a, b, c}
 
 
-@pytest.mark.parametrize(
-    "removed, function, quoted",
-    [
-        (range(50, 52), range(1, 100), range(40, 56)),
-        (range(3, 4), range(1, 100), range(1, 17)),
-        (range(92, 98), range(1, 100), range(84, 100)),
-        (range(12, 13), range(10, 15), range(10, 15)),
-    ],
-)
-def test_the_quote_stays_inside_the_function(
-    removed: range, function: range, quoted: range
-) -> None:
-    assert quoted_range(removed, function) == quoted
+@pytest.mark.parametrize("index, counts", [(0, [1, 10]), (15, [8, 3]), (29, [10, 1])])
+def test_the_excerpt_stays_inside_the_function(index: int, counts: list[int]) -> None:
+    calls = "".join(f"step{n}();" for n in range(30))
+    source = f"int x; void f() {{{calls}}} int y;".encode()
+    found = ranked(lab_of("lab1"), {"ring.c": source}, 1)
+    (candidate,) = (each for each in found if f"step{index}" in each.statement.tokens)
+    before, removed, after = excerpt(candidate, source)
+    assert removed == [f"  step{index}();"] and [len(before), len(after)] == counts
 
 
 def test_a_long_report_is_shortened_to_its_findings() -> None:
     long = "word " * 200
     report = Report(
         rule=f"Votes count once. {long}",
-        calls=[f"vote({n})  -> yes" for n in range(1, 30)],
         expected="one vote",
         seen=f"\x1b[31mtwo votes {long}",
         again="make test-lab2 T=A.B SEED=0x1 CASE=7",
     )
     lines = summary(report, "unused").split("\n")
-    assert len(lines) == 14 and max(map(len, lines)) <= 100
+    assert len(lines) == 6 and max(map(len, lines)) <= 100
     assert lines[0].startswith("Rule      Votes count once.")
-    assert lines[2].split() == ["Steps", "..."]
-    assert [line[:24] for line in lines[7:10]] == [
-        "          vote(29) -> ye",
+    assert [line[:24] for line in lines[2:4]] == [
         "Expected  one vote",
         "Seen      two votes word",
     ]
@@ -217,16 +234,16 @@ def test_a_long_report_is_shortened_to_its_findings() -> None:
     assert summary({"seen": "a crash"}, "make") == "Seen      a crash\nAgain     make"
 
 
-def test_a_sheet_shows_the_last_steps_without_hints() -> None:
+def test_a_sheet_shows_the_first_and_last_steps_without_hints() -> None:
     report = Report(
+        rule="the repair",
         expected="the repair",
-        seen="a stale value",
+        seen="version 1099511627776.2 after 5.4294967295; expected the repair",
         setting="3 nodes",
-        story=[*(f"{n}. A put." for n in range(1, 30)), "30. A long\nget."],
+        story=[*(f"{n}. A put." for n in range(1, 99)), "99. A long\nget."],
     )
-    assert story(report).split("\n") == [
-        "(3 nodes)",
-        *(f"{n}. A put." for n in range(21, 30)),
-        "30. A long get.",
-        "Seen      a stale value",
-    ]
+    *steps, result = story(report).split("\n")
+    assert steps[::3] == ["(3 nodes) 1. A put.", "…", "99. A long get."]
+    assert result == "Result: version BIG2.2 after 5.BIG1 (BIG1 < BIG2 < …)"
+    report = Report(calls=["vote(1) -> 0"], expected="the repair", seen="0. Save it.")
+    assert story(report) == "vote(1) -> 0\nResult: 0"

@@ -5,7 +5,6 @@ about clusters are answered by running their scenario on real processes.
 """
 
 import ctypes
-import json
 import re
 import subprocess
 from ctypes import byref, c_bool, c_char_p, c_double, c_size_t
@@ -80,13 +79,14 @@ class Functions:
         return f"{round(64 * shares[node - 1])}/64"
 
     def deciding_vote(self, needed, votes):
-        quorum, voters = pointer(), array(u32, range(1, 6))
-        self.c.quorum_open(byref(quorum), voters, c_size_t(5), c_size_t(needed))
+        quorum, voters = pointer(), array(u32, range(1, 8))
+        self.c.quorum_open(byref(quorum), voters, c_size_t(7), c_size_t(needed))
         for number, (node, yes) in enumerate(votes, 1):
             self.c.quorum_vote(quorum, node, c_bool(yes))
             if (decision := self.c.quorum_decision(quorum)) != 1:
                 name = "REACHED" if decision == 2 else "IMPOSSIBLE"
-                return f"QUORUM_{name}, after message {number}"
+                ayes, noes = (self.c.quorum_count(quorum, vote) for vote in (1, 0))
+                return f"message {number}; QUORUM_{name}; {ayes} yes, {noes} no"
 
     def vouched_value(self, replies):
         Reply = struct(u32, struct(u64, u32), Slice)
@@ -238,47 +238,31 @@ class RealRun:
         command += [f"--lab={lab.path}", f"--host={lab.id}={host}", f"--root={ROOT}"]
         command += [f"--scenario={path}", f"--out={folder}"]
         self.output = subprocess.check_output(command, text=True)
-        trace = (folder / "rerun.jsonl").read_text().splitlines()
-        self.last_step = prediction.inputs["steps"][-1]
+        self.steps = prediction.inputs["steps"]
         self.order = prediction.inputs["cluster"].order
-        self.events = []  # those of the last request's coordinator
-        for event in map(json.loads, trace[1:]):
-            if event["e"] == "request":
-                self.events = []
-            if event.get("n") == self.last_step.at:
-                self.events.append(event)
 
     def shown(self, node):
         """Returns what the scenario's final `show` prints for a node."""
         text = self.output.rpartition("> show")[2].replace("   (down)", "")
         return re.findall(rf"(?m)^node {node} +(?!nothing)(\S.*)$", text)
 
-    def get_result(self):
-        printed = re.findall(r"(?m)^> \w+ get .*\n(?:\d siblings: )?(.*)", self.output)
-        return joined(sorted(printed[-1].split(" | ")))
+    def weak_quorums(self):
+        first, second = re.findall(r"(?m)^> \w+ get .*\n(.*)", self.output)
+        unread = set(self.order).difference(*(get.up for get in self.steps[-2:]))
+        return f"{first}, then {second}; {self.holdings(unread)}"
 
-    def holdings(self):
+    def holdings(self, nodes=None):
         def describe(line):
-            values = joined(sorted(re.findall(r"\b[a-d]\b", line)))
+            values = joined(sorted(re.findall(r"\b[a-e]\b", line)))
             hint = re.match(r"hint for node \d+", line)
             return f"a {hint[0]} ({values})" if hint else values
 
-        held = {n: joined(map(describe, self.shown(n))) for n in self.order}
+        held = {n: joined(map(describe, self.shown(n))) for n in nodes or self.order}
         return joined((f"node {n}: {held[n] or 'nothing'}" for n in held), "; ")
 
-    weak_quorums = siblings = shared_coordinator = get_result
     replicas = hinted_handoff = anti_entropy = holdings
 
-    def stored_clocks(self):
-        return self.shown(self.last_step.at)[0]
+    def siblings(self):
+        return self.shown(self.steps[-1].at)[0]
 
-    def next_message(self):
-        event = next(e for e in self.events if e.get("kind") == "store" or "code" in e)
-        if "code" in event:
-            return f"the reply to the client, with {event['values'][0]}"
-        return f'a "store" message, with {event["value"]}'
-
-    def read_repair(self):
-        merges = [event for event in self.events if event.get("kind") == "merge"]
-        sent = {f"to node {merge['to']}: {merge['versions']}" for merge in merges}
-        return joined(sorted(sent), "; ") or "to no node"
+    shared_coordinator = siblings

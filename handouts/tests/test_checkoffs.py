@@ -17,15 +17,18 @@ from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
 from labs.course.syllabus import chosen, parse
-from labs.framework.checkoff_questions import lab5_shop, page, questions, runner
-from labs.framework.checkoff_questions.runner import NoAnswer, Runner
-from labs.framework.checkoff_questions.sheet import (
-    CodeQuestion,
-    Question,
-    Sheet,
-    WrongStep,
+from labs.framework.checkoff_questions import (
+    lab5_shop,
+    missing_lines,
+    page,
+    questions,
+    runner,
 )
+from labs.framework.checkoff_questions.failure_summary import story, summary
+from labs.framework.checkoff_questions.runner import NoAnswer, Runner
+from labs.framework.checkoff_questions.sheet import CodeQuestion, Question, Sheet
 from tests.kit.browser import headless_chromium
+from tests.measure import memorizer
 from tests.support import PYTHON
 from tests.verdicts import workbench
 from tests.verdicts.mutants import mutant
@@ -37,8 +40,8 @@ TOPICS = [
     for topic in topics
 ]
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
-# The headers leave part of these answers to the implementation.
-OPEN_TOPICS = ("The next message", "Stored clocks", "Read repair")
+SMALLEST_FONT_PX = """return Math.min(...[...document.querySelectorAll("article *")]
+    .map((e) => parseFloat(getComputedStyle(e).fontSize)))"""
 
 
 def runner_for(lab, host, folder):
@@ -86,7 +89,7 @@ def functions(lab, folder):
 @pytest.mark.parametrize("lab, topic", TOPICS)
 def test_keys_match_an_independent_run(lab, topic, tmp_path):
     solution, answers = reference(lab, tmp_path), set()
-    for seed in range(30):
+    for seed in range(30 if THOROUGH else 8):
         prediction = topic.predict(Random(seed), solution)
         assert prediction.answer == rerun(lab, topic, prediction, solution, tmp_path)
         answers.add(prediction.answer)
@@ -99,9 +102,9 @@ def test_keys_match_an_independent_run(lab, topic, tmp_path):
 @pytest.mark.parametrize(
     "name, title",
     [
-        ("lab2-register-no-write-back", "The next message"),
+        ("lab2-register-no-write-back", "What the replicas hold"),
         ("lab3-clock-merge-adds", "Clocks of a history"),
-        ("lab3-coordinator-no-read-repair", "Read repair"),
+        ("lab3-coordinator-no-read-repair", "Siblings"),
     ],
 )
 def test_the_key_follows_a_bug_and_shows_the_reference(
@@ -111,13 +114,13 @@ def test_the_key_follows_a_bug_and_shows_the_reference(
     topic = next(each for each in questions.TOPICS[lab.id] if each.title == title)
     monkeypatch.setitem(questions.TOPICS, lab.id, [topic])
     own = with_files(lab, mutant.edited(mutant.load(name)), tmp_path)
-    drawn = questions.draw(lab, 1, own, reference(lab, tmp_path))
+    drawn = questions.draw(lab, 1, own, reference(lab, tmp_path), count=5)
     wrong = next(question for question in drawn if question.reference)
     assert wrong.prediction.answer == rerun(lab, topic, wrong.prediction, own, tmp_path)
     assert wrong.prediction.answer != wrong.reference
     sheets = [Sheet(lab.label, "quinn", 1, [wrong])]
-    assert "Reference: " in page.render_keys(sheets)
-    assert "Reference" not in page.render_sheets(sheets)
+    assert "accept the reference" in page.render_keys(sheets)
+    assert "accept the reference" not in page.render_sheets(sheets)
 
 
 FOLDERS = sorted(path for path in ALTERNATIVES.glob("lab*-*") if path.is_dir())
@@ -126,15 +129,14 @@ FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values(
 
 @pytest.mark.parametrize("source", FOLDERS if THOROUGH else FIRST, ids=lambda p: p.name)
 def test_correct_solutions_agree(source, tmp_path):
-    """Otherwise an answer would depend on something that the picture does not show."""
+    """Otherwise an answer would depend on something that the sheet does not show."""
     lab = lab_of(source.name)
     solutions = built(lab, source, tmp_path), reference(lab, tmp_path)
     for topic in questions.TOPICS[lab.id]:
         for seed in range(25 if THOROUGH else 2):
             own, expected = (topic.predict(Random(seed), each) for each in solutions)
             assert own.inputs == expected.inputs
-            if topic.title not in OPEN_TOPICS:
-                assert own.answer == expected.answer, (topic.title, seed)
+            assert own.answer == expected.answer, (topic.title, seed)
 
 
 @pytest.mark.parametrize("name", recommended())
@@ -156,11 +158,29 @@ def test_a_seed_determines_the_questions(tmp_path):
     assert len({sheet.fingerprint for sheet in sheets}) == len(sheets)
 
 
+@pytest.mark.parametrize("lab_id", questions.STORES if THOROUGH else ["lab3"])
+def test_memorized_runs_earn_few_points(lab_id):
+    """`make bench-checkoffs` measures whole sheets, which takes many builds."""
+    lab = lab_of(lab_id)
+
+    def answers(seeds):
+        runs = (questions.flawed_run(lab, seed) for seed in seeds)
+        return [answer for run in runs for answer in memorizer.run_answers(run, 1)]
+
+    def share(known, asked):
+        earned = sum(memorizer.recalled_points(known, asked).values())
+        return earned / sum(answer.points for answer in asked)
+
+    practice = answers(memorizer.PRACTICE)
+    assert share(practice, practice) == 1
+    assert share(practice, answers(memorizer.GRADED)) <= 0.3
+
+
 def test_a_single_topic_gives_three_different_questions(tmp_path):
     lab = chosen(lab_of("lab4"), parse("full", "A"))
     drawn = questions.draw(lab, 1, reference(lab, tmp_path), None)
     assert {question.title for question in drawn} == {"Suspicion"}
-    assert len({question.prediction.picture for question in drawn}) == 3
+    assert len({question.prediction.figure for question in drawn}) == 3
 
 
 def test_a_lab_without_topics_names_the_fix():
@@ -215,21 +235,13 @@ def test_a_broken_sandbox_is_not_blamed_on_the_student(tmp_path):
 def test_every_sheet_and_key_prints_on_one_page(tmp_path):
     """Repeats each topic on a sheet, with the longest texts that are allowed."""
     hostile = "<script>alert(1)</script> " * 40
-    line = "<b>" + "x" * 97
-    code = CodeQuestion(
-        "a.c",
-        "f",
-        1000,
-        [line] * 16,
-        range(1003, 1004),
-        "A.B",
-        f"{line}\n" * 14,
-        [line] * 16,
-        f"{line}\n" * 12,
-    )
-    run = WrongStep(
-        hostile[:360], [hostile[:130]] * 6 + [hostile[:73]] * 3, 2, *[line] * 3
-    )
+    line = "<b>".ljust(missing_lines.COLUMNS, "x")
+    report = {"setting": hostile, "calls": [hostile] * 20}
+    report |= dict.fromkeys(("rule", "expected", "event", "seen", "again"), hostile)
+    before = [line] * missing_lines.CONTEXT_LINES
+    removed = [line] * missing_lines.REMOVED_LINES_MAX
+    texts = summary(report, ""), story(report)
+    code = CodeQuestion("a.c", hostile, 1000, before, removed, [], False, *texts)
     sheets = []
     for lab, topic in (
         *(each.values for each in TOPICS),
@@ -239,21 +251,25 @@ def test_every_sheet_and_key_prints_on_one_page(tmp_path):
         prediction = replace(prediction, answer=hostile)
         wrong = Question(topic.title, topic.rule, prediction, reference=hostile[:100])
         failed = replace(wrong, reference="", failure=hostile)
-        sheets.append(Sheet(lab.label, hostile, 1, [wrong] * 2, code))
-        if questions.has_wrong_step(lab):
-            sheets.append(Sheet(lab.label, hostile, 1, [wrong], code, wrong_step=run))
-        sheets.append(Sheet(lab.label, "quinn", 1, [failed] * 3, notice=hostile[:250]))
+        run = questions.flawed_run(lab, len(sheets))
+        blank = Sheet(lab.label, hostile, 1, [], login="<script>", section=hostile)
+        for each in (run, None) if run else (None,):
+            asked = [wrong] * (1 if each else 2)
+            sheets.append(replace(blank, questions=asked, code=code, run=each))
+        asked = [failed] * (2 if run else 3)
+        sheets.append(replace(blank, questions=asked, notice=hostile[:200], run=run))
     with headless_chromium() as browser:
         for render in (page.render_sheets, page.render_keys):
             path = tmp_path / f"{render.__name__}.html"
             path.write_text(render(sheets), "utf-8")
             browser.get(path.as_uri())
             assert not browser.find_elements("css selector", "script, pre b")
-            for width, height in (8.5, 11), (8.27, 11.69):  # US Letter and A4
-                paper = {"paperWidth": width, "paperHeight": height}
-                printed = browser.execute_cdp_cmd("Page.printToPDF", paper)
-                pdf = base64.b64decode(printed["data"])
-                assert len(re.findall(rb"/Type /Page\b", pdf)) == len(sheets)
+            assert not browser.find_elements("xpath", "//figure[not(table)]")
+            assert browser.execute_script(SMALLEST_FONT_PX) >= 12  # 9 pt
+            paper = {"paperWidth": 8.27, "paperHeight": 11}  # within A4 and US Letter
+            printed = browser.execute_cdp_cmd("Page.printToPDF", paper)
+            pdf = base64.b64decode(printed["data"])
+            assert len(re.findall(rb"/Type /Page\b", pdf)) == len(sheets)
 
 
 def practice(lab_id, host, out, *arguments):
@@ -273,13 +289,21 @@ def test_practice_writes_a_sheet_a_key_and_the_scenarios(tmp_path):
     files = {name: whole(name) for name in lab.sources}
     with_files(lab, files, tmp_path)
     sources, out = sorted((tmp_path / "source").iterdir()), tmp_path / "practice"
-    done = practice("lab2", tmp_path / "out/host", out, "--seed=0x10", *sources)
+    done = practice("lab2", tmp_path / "out/host", out, "--seed=0x12", *sources)
     assert done.returncode == 0, done.stderr
     names = ["-1.scenario", "-key.html", ".html"]
-    assert sorted(p.name for p in out.iterdir()) == [f"lab2-16{n}" for n in names]
-    sheet, key = ((out / f"lab2-16{n}.html").read_text() for n in ("", "-key"))
-    assert re.findall(r'<section class="(\w+)', sheet) == ["scenario", "run", "missing"]
-    assert 'class="answer' not in sheet and key.count('class="answer') == 2
+    assert sorted(p.name for p in out.iterdir()) == [f"lab2-18{n}" for n in names]
+    sheet, key = ((out / f"lab2-18{n}.html").read_text() for n in ("", "-key"))
+    assert re.findall(r'<section class="(\w+)', sheet) == [
+        "prediction",
+        "run",
+        "missing",
+    ]
+    assert 'class="answer' not in sheet and key.count('class="answer') == 1
+    for ask, answer in questions.flawed_run(lab, 18).blanks.items():
+        assert f"{ask}: <b>{answer}</b>" in key and f">{answer}<" not in sheet
+    for text in (sheet, key):
+        assert re.findall(r"<span>(\d+) points", text) == ["8", "24", "8"]
     assert {path.name: path.read_text() for path in sources} == files
 
 

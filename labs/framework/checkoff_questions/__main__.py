@@ -1,13 +1,11 @@
 """Implements `make practice-LAB`, which writes a practice sheet and its key.
 
-It has the same kinds of questions as the grader's sheets (grader/checkoffs/). Packages
-cannot build flawed stores, so their runs come from practice_runs.json.
+It draws from the same questions as the grader (grader/checkoffs/).
 """
 
 from __future__ import annotations
 
 import argparse
-import json
 import secrets
 import sys
 import tempfile
@@ -15,14 +13,9 @@ from pathlib import Path
 
 from labs.framework.checkoff_questions.page import render_keys, render_sheets
 from labs.framework.checkoff_questions.practice_removal import find_question
-from labs.framework.checkoff_questions.questions import (
-    PER_SHEET,
-    PRACTICE_RUNS,
-    draw,
-    has_wrong_step,
-)
+from labs.framework.checkoff_questions.questions import PER_SHEET, draw, flawed_run
 from labs.framework.checkoff_questions.runner import NoAnswer, Runner
-from labs.framework.checkoff_questions.sheet import Sheet, WrongStep
+from labs.framework.checkoff_questions.sheet import Question, Sheet
 from labs.course.errors import UserError
 from labs.course.file_url import file_url
 from labs.course.lab import Lab, load_lab
@@ -40,17 +33,14 @@ def parse_seed(text: str | None) -> int:
 def practice_sheet(
     lab: Lab, seed: int, runner: Runner, host: Path, sources: list[Path]
 ) -> Sheet:
+    run = flawed_run(lab, seed)
     try:
-        questions = draw(lab, seed, runner, None, PER_SHEET - has_wrong_step(lab))
+        questions = draw(lab, seed, runner, None, PER_SHEET - bool(run))
     except NoAnswer as error:
         raise UserError(
             "the key comes from your code, which completes no scenario yet. Make more "
             f"tests of make test-{lab.id} pass first.\n{str(error).strip()}"
         ) from None
-    wrong_step = None
-    if has_wrong_step(lab):
-        runs = json.loads(PRACTICE_RUNS.read_bytes())[lab.id]
-        wrong_step = WrongStep(**runs[seed % len(runs)])
     print("Testing a copy of your code with a few lines removed.", flush=True)
     with tempfile.TemporaryDirectory(dir=host.parent) as work:
         code = find_question(lab, seed, runner.judges, host, sources, Path(work))
@@ -59,7 +49,7 @@ def practice_sheet(
     else:
         print("No removal made a passing test fail, so you get another prediction.")
     name = f"Practice, SEED={seed}"
-    return Sheet(lab.label, name, seed, questions, code, wrong_step=wrong_step)
+    return Sheet(lab.label, name, seed, questions, code, run=run)
 
 
 def write_practice(lab: Lab, sheet: Sheet, out: Path) -> None:
@@ -73,8 +63,8 @@ def write_practice(lab: Lab, sheet: Sheet, out: Path) -> None:
         path = Path(f"{stem}{suffix}.html")
         path.write_text(render([sheet]), "utf-8")
         print(f"{label + ':':6} {file_url(path)}")
-    for number, question in enumerate(sheet.questions, 1):
-        if question.prediction.scenario:
+    for number, (question, _) in enumerate(sheet.items, 1):
+        if isinstance(question, Question) and question.prediction.scenario:
             path = out / f"{stem.name}-{number}.scenario"
             path.write_text(question.prediction.scenario, "utf-8")
             print(f"To watch question {number}: make scenario SCENARIO={path}")

@@ -6,10 +6,12 @@ import re
 import textwrap
 from typing import TypedDict
 
-from labs.framework.checkoff_questions.ranking import COLUMNS_MAX
-
-LINES_MAX = 14
-STORY_LINES_MAX, STORY_COLUMNS = 12, 120
+COLUMNS_MAX = 96
+# The space for the steps on a sheet. A step or a result takes at most two rows.
+STORY_ROWS, STORY_COLUMNS = 7, 105
+# After the outcome, a report may continue with the expected result or with advice.
+_AFTER_OUTCOME = re.compile(r"; expected | instead of |\. [A-Z]|(?<!:)\n")
+_LARGE_NUMBER = re.compile(r"\b(?<!\b0\.)\d{10,}\b")
 _MARGIN = 10
 
 
@@ -32,39 +34,49 @@ def plain(text: str) -> str:
 
 
 def story(report: Report) -> str:
-    """Returns the excerpt shown to the student: the last steps of the failed run, and
-    its outcome. For cluster tests, the violated rule is omitted because it often gives
-    away the fix."""
-    seen = _wrapped("Seen", report.get("seen", ""), 3)
-    if not report.get("story"):
-        seen = _wrapped("Expected", report.get("expected", ""), 2) + seen
-        calls = _last_steps(report.get("calls", []), STORY_LINES_MAX - len(seen))
-        return "\n".join(calls + seen)
-    lines: list[str] = []
-    for step in reversed(report["story"]):
-        text = " ".join(plain(step).split())
-        wrapped = textwrap.wrap(
-            text, STORY_COLUMNS, subsequent_indent="   ", max_lines=3
-        )
-        if len(wrapped + lines + seen) >= STORY_LINES_MAX:
-            break
-        lines = wrapped + lines
-    setting = f"({report.get('setting', '')})"
-    return "\n".join([setting[:STORY_COLUMNS], *lines, *seen])
+    """Returns the excerpt shown to the student: the steps of the failed run, and its
+    outcome. The rule and the expected result would give away the answer."""
+    seen = _AFTER_OUTCOME.split(report.get("seen", ""))[0]
+    steps = list(map(_one_line, report.get("story") or report.get("calls", [])))
+    if steps and report.get("setting"):
+        steps[0] = _one_line(f"({report['setting']}) {steps[0]}")
+    first, last = steps[: len(steps) // 2], steps[len(steps) // 2 :]
+    gap: list[str] = []
+    while _rows(first + gap + last) > STORY_ROWS:
+        gap = ["…"]  # omit steps from the middle
+        if len(first) <= len(last):
+            last.pop(0)
+        else:
+            first.pop()
+    lines = [*first, *gap, *last, f"Result: {_one_line(seen)}"]
+    return _with_small_numbers("\n".join(lines))
+
+
+def _rows(lines: list[str]) -> int:
+    return sum(1 + (len(line) > STORY_COLUMNS) for line in lines)
+
+
+def _one_line(text: str) -> str:
+    return textwrap.shorten(plain(text), 2 * STORY_COLUMNS, placeholder=" …")
+
+
+def _with_small_numbers(text: str) -> str:
+    """Replaces numbers that are too long to compare at a glance with names."""
+    large = sorted(set(map(int, _LARGE_NUMBER.findall(text))))
+    names = {number: f"BIG{index}" for index, number in enumerate(large, 1)}
+    text = _LARGE_NUMBER.sub(lambda match: names[int(match[0])], text)
+    return text + (" (BIG1 < BIG2 < …)" if len(names) > 1 else "")
 
 
 def summary(report: Report, command: str) -> str:
     """Returns the rule, the expected and actual results, and the command that repeats
-    the failure. Any remaining space shows the last calls that the test made. `command`
-    is used if the report has no command of its own."""
+    the failure. `command` is used if the report has no command of its own."""
     rule = _wrapped("Rule", report.get("rule", ""), 2)
-    finding = _wrapped("Expected", report.get("expected", ""), 3)
-    finding += _wrapped("Event", report.get("event", ""), 2)
-    finding += _wrapped("Seen", report.get("seen", ""), 4)
+    finding = _wrapped("Expected", report.get("expected", ""), 2)
+    finding += _wrapped("Event", report.get("event", ""), 1)
+    finding += _wrapped("Seen", report.get("seen", ""), 2)
     again = _wrapped("Again", report.get("again", command), 3, " \\")
-    spare = LINES_MAX - len(rule) - len(finding) - len(again)
-    calls = _last_steps(report.get("calls", []), spare)
-    return "\n".join([*rule, *calls, *finding, *again])
+    return "\n".join([*rule, *finding, *again])
 
 
 def _wrapped(label: str, text: str, limit: int, continuation: str = "") -> list[str]:
@@ -78,14 +90,3 @@ def _wrapped(label: str, text: str, limit: int, continuation: str = "") -> list[
         placeholder=" ...",
     )
     return [line + continuation for line in lines[:-1]] + lines[-1:]
-
-
-def _last_steps(steps: list[str], limit: int) -> list[str]:
-    """Formats as many of the last steps as fit. The final step may take two lines."""
-    if not steps or limit < 3:
-        return []
-    lines = [line for step in steps[:-1] for line in _wrapped("", step, 1)]
-    lines += _wrapped("", steps[-1], 2)
-    if len(lines) > limit:
-        lines = [" " * _MARGIN + "...", *lines[1 - limit :]]
-    return ["Steps".ljust(_MARGIN) + lines[0][_MARGIN:], *lines[1:]]

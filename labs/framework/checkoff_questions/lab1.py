@@ -6,15 +6,15 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from random import Random
 
-from labs.framework.checkoff_questions import pictures
 from labs.framework.checkoff_questions.runner import Call, Runner
 from labs.framework.checkoff_questions.sheet import Prediction, Topic
 from labs.framework.checkoff_questions.steps import listed
+from labs.framework.checkoff_questions.tables import table
 from labs.framework import svg
 from labs.framework.svg import BLACK, DARK_GREY, WHITE, Point
 
 SIZE, PARTITIONS, NODES = 64, 8, (1, 2, 3, 4, 5)
-CENTRE, RADIUS = (150, 110), 80
+CENTRE, RADIUS = (92, 88), 62
 SETTING = (
     f"The circle is scaled down to the positions 0 to {SIZE - 1}, which increase "
     "clockwise. Each token shows the node that it belongs to."
@@ -62,7 +62,7 @@ def at(position: float, radius: float, down: float = 0) -> Point:
     return x + radius * math.sin(angle), y - radius * math.cos(angle) + down
 
 
-def picture(tokens: Tokens, keys: Mapping[str, int], partitioned: bool = False) -> str:
+def figure(tokens: Tokens, keys: Mapping[str, int], partitioned: bool = False) -> str:
     elements = [svg.circle(CENTRE, RADIUS, "none", stroke=BLACK)]
     for start in range(0, SIZE, SIZE // PARTITIONS) if partitioned else ():
         ends = at(start, 12), at(start, RADIUS)
@@ -71,24 +71,23 @@ def picture(tokens: Tokens, keys: Mapping[str, int], partitioned: bool = False) 
         elements += [
             svg.circle(at(position, RADIUS), 9, WHITE, stroke=BLACK),
             svg.text(*at(position, RADIUS, 4), str(node), bold=True),
-            pictures.remark(*at(position, RADIUS + 20, 4), str(position)),
+            svg.text(*at(position, RADIUS + 19, 4), str(position)),
         ]
-    legend = ["circles: tokens", "outside: their positions", ""]
     for key, position in keys.items():
         tip = at(position, RADIUS - (10 if position in tokens else 1))
         elements.append(svg.arrow(at(position, RADIUS - 28), tip, BLACK))
         elements.append(svg.outlined_text(*at(position, RADIUS - 37, 4), key))
-        legend.append(f"key {key} is at {position}")
-    for row, text in enumerate(legend):
-        elements.append(svg.text(275, 70 + 18 * row, text, "start"))
-    return pictures.document("A ring with tokens and keys", 220, elements)
+    ring = svg.document("The ring that the table lists", 184, 176, 12, elements)
+    rows = [("position", *tokens), ("node", *tokens.values())]
+    caption = " ".join(f"Key {key} is at {position}." for key, position in keys.items())
+    return f"{ring}{table('The tokens', rows)}{caption}"
 
 
 def preference_lists(random: Random, runner: Runner) -> Prediction:
     tokens, keys = draw_tokens(random), draw_keys(random)
     return Prediction(
         f"A ring uses strategy 1. {SETTING}",
-        picture(tokens, keys),
+        figure(tokens, keys),
         "What does ring_preference_list return for each key, with n = 3?",
         lists_of(runner, open_ring(0, tokens), keys),
         {"tokens": tokens, "keys": keys},
@@ -101,7 +100,7 @@ def after_leaving(random: Random, runner: Runner) -> Prediction:
     setup = [*open_ring(0, tokens), ("ring_leave", 0, leaving)]
     return Prediction(
         f"A ring uses strategy 1. {SETTING} Now node {leaving} leaves.",
-        picture(tokens, keys),
+        figure(tokens, keys),
         "What does ring_preference_list then return for each key, with n = 3?",
         lists_of(runner, setup, keys),
         {"tokens": tokens, "keys": keys, "leaving": leaving},
@@ -113,7 +112,7 @@ def with_partitions(random: Random, runner: Runner) -> Prediction:
     return Prediction(
         f"A ring uses strategy 2 with Q = {PARTITIONS}, so its partitions begin at 0, "
         f"8, 16 and so on (dashed lines). {SETTING}",
-        picture(tokens, keys, partitioned=True),
+        figure(tokens, keys, partitioned=True),
         "What does ring_preference_list return for each key, with n = 3?",
         lists_of(runner, open_ring(0, tokens, strategy=2), keys),
         {"tokens": tokens, "keys": keys},
@@ -126,7 +125,7 @@ def share(random: Random, runner: Runner) -> Prediction:
     shares = runner.calls(calls)[-1][1]
     return Prediction(
         f"A ring uses strategy 1, and stores every key on two nodes. {SETTING}",
-        picture(tokens, {}),
+        figure(tokens, {}),
         f"What share does ring_shares report for node {node}, with n = 2? Give it as a "
         f"multiple of 1/{SIZE}.",
         f"{shares[NODES.index(node)] * SIZE:.3g}/{SIZE}",

@@ -4,38 +4,42 @@ from __future__ import annotations
 
 from random import Random
 
-from labs.framework.checkoff_questions import pictures
 from labs.framework.checkoff_questions.runner import Call, Runner, succeeded
 from labs.framework.checkoff_questions.sheet import Prediction, Topic
+from labs.framework.checkoff_questions.tables import table
 
 NODES = [1, 2, 3, 4, 5]
+VOTERS = [1, 2, 3, 4, 5, 6, 7]
 DECISIONS = {2: "QUORUM_REACHED", 3: "QUORUM_IMPOSSIBLE"}
 
 
 def deciding_vote(random: Random, runner: Runner) -> Prediction:
-    needed = random.choice((3, 4))
-    votes = [(node, random.random() < 0.6) for node in random.sample(NODES, 5)]
-    for index in (1, 3):
+    needed = random.choice((3, 4, 5))
+    votes = [(node, random.random() < 0.6) for node in random.sample(VOTERS, 7)]
+    for index in sorted(random.sample(range(1, 7), 2)):
         votes.insert(index, random.choice(votes[:index]))
-    calls: list[Call] = [("quorum_open", 0, NODES, len(NODES), needed)]
+    calls: list[Call] = [("quorum_open", 0, VOTERS, len(VOTERS), needed)]
     for node, yes in votes:
         calls += [("quorum_vote", 0, node, int(yes)), ("quorum_decision", 0)]
+        calls += [("quorum_count", 0, 1), ("quorum_count", 0, 0)]
     replies = runner.try_calls(calls)  # duplicate votes return an error
     succeeded(calls[0], replies[0])
     answer = "never"
-    for number, (decision,) in enumerate(replies[2::2], 1):
+    states = zip(replies[2::4], replies[3::4], replies[4::4])
+    for number, ((decision,), (ayes,), (noes,)) in enumerate(states, 1):
         if decision in DECISIONS:
-            answer = f"{DECISIONS[decision]}, after message {number}"
+            answer = f"message {number}; {DECISIONS[decision]}; {ayes} yes, {noes} no"
             break
     rows = [
         ["message", *(str(index + 1) for index in range(len(votes)))],
-        ["from node", *(str(node) for node, _ in votes)],
+        ["node", *(str(node) for node, _ in votes)],
         ["vote", *("yes" if yes else "no" for _, yes in votes)],
     ]
     return Prediction(
-        f"A quorum needs {needed} of 5 voters. Each message is passed to quorum_vote.",
-        pictures.table("Votes in order of arrival", rows),
-        "After which message does the result of quorum_decision change, and to what?",
+        f"A quorum needs {needed} of 7 voters. Each message is passed to quorum_vote.",
+        table("Votes in order of arrival", rows),
+        "After which message does the result of quorum_decision change, and to what? "
+        "How many yes and no votes have been counted by then?",
         answer,
         {"needed": needed, "votes": votes},
     )
@@ -62,7 +66,7 @@ def vouched_value(random: Random, runner: Runner) -> Prediction:
     return Prediction(
         "These replies arrive during a put, and one replica is Byzantine (f = 1). A "
         "version is written as counter.writer.",
-        pictures.table("The replies of five replicas", rows),
+        table("The replies of five replicas", rows),
         "Which value does masking_choose select, and what does masking_counter find?",
         f"value {pairs[chosen[1]][1]}; counter {highest[1]}",
         {"replies": replies},
@@ -86,7 +90,7 @@ def time_until_fresh(random: Random, runner: Runner) -> Prediction:
     rows += [[str(node), *map(str, own)] for node, own in zip(NODES, delays)]
     return Prediction(
         f"N = 3, R = {r} and W = 1. The table shows the delays in microseconds.",
-        pictures.table("The delays of three replicas", rows),
+        table("The delays of three replicas", rows),
         "What does staleness_once give for put_us and fresh_after_us?",
         f"put_us {put_us}; fresh_after_us {fresh_after_us}",
         {"r": r, "delays": delays},

@@ -6,20 +6,16 @@ import itertools
 from collections.abc import Mapping, Sequence
 from random import Random
 
-from labs.framework.checkoff_questions import pictures
 from labs.framework.checkoff_questions.runner import Call, Runner
 from labs.framework.checkoff_questions.sheet import Prediction, Topic
 from labs.framework.checkoff_questions.steps import listed
-from labs.framework import svg
-from labs.framework.svg import BLACK, WHITE
+from labs.framework.checkoff_questions.tables import table
 
 NODES = (1, 2, 3, 4)
 BEFORE = 2
 ORDERS = {1: "equal", BEFORE: "before", 3: "after", 4: "concurrent"}  # see vclock.h
 NOTATION = "Write a clock as <node:counter ...>."
-# The columns of a history's picture.
-LEVELS = ("A", "BC", "DEF", "G")
-# The alternative sets of versions that each put may have read. No two arrows can cross.
+# The alternative sets of versions that each put may have read.
 PARENTS = {
     "A": [""],
     "B": ["A"],
@@ -60,31 +56,10 @@ def draw_history(random: Random) -> dict[str, Write]:
             return history
 
 
-def history_picture(history: Mapping[str, Write]) -> str:
-    centres = {
-        name: (40 + 117 * column, 95 + 68 * (row - (len(level) - 1) / 2))
-        for column, level in enumerate(LEVELS)
-        for row, name in enumerate(level)
-    }
-    elements = []
-    for name, (node, read) in history.items():
-        x, y = centres[name]
-        for index, parent in enumerate(read):
-            start = centres[parent][0] + 30, centres[parent][1]
-            tip = x - 30, y + 12 * (index - (len(read) - 1) / 2)
-            elements.append(svg.arrow(start, tip, BLACK))
-        elements += [
-            svg.rect(x - 30, y - 18, 60, 36, WHITE, rx=4, stroke=BLACK),
-            svg.text(x, y - 3, name, bold=True),
-            svg.text(x, y + 12, f"node {node}"),
-        ]
-    return pictures.document("A history of versions", 190, elements)
-
-
 def clocks_of_history(random: Random, runner: Runner) -> Prediction:
     history = draw_history(random)
     slots = {name: slot for slot, name in enumerate(history)}
-    other = random.choice(LEVELS[2])
+    other = random.choice("DEF")
     calls: list[Call] = []
     for name, (node, read) in history.items():
         calls.append(("vclock_open", slots[name]))
@@ -92,11 +67,12 @@ def clocks_of_history(random: Random, runner: Runner) -> Prediction:
         calls.append(("vclock_increment", slots[name], node, 1))
     calls += [("vclock_pairs", slots[name], len(NODES)) for name in (other, "G")]
     *_, first, last = runner.calls(calls)
+    rows = [["version", "coordinator", "its put had read"]]
+    rows += [[name, f"node {n}", listed(read)] for name, (n, read) in history.items()]
     return Prediction(
-        "Each box is a version, with the node that coordinated its put. An arrow leads "
-        "from each version that the put had read. A version's clock starts empty, gets "
-        "vclock_merge for each incoming arrow, and then vclock_increment for its node.",
-        history_picture(history),
+        "A version's clock starts empty. It gets vclock_merge for each version that "
+        "its put had read, and then vclock_increment for its coordinator.",
+        table("A history of versions", rows),
         f"What are the clocks of {other} and G? {NOTATION}",
         f"{other}: {clock_text(first)}; G: {clock_text(last)}",
         {"history": history, "other": other},
@@ -129,7 +105,7 @@ def ancestors(random: Random, runner: Runner) -> Prediction:
     return Prediction(
         "A replica receives five versions of a key. The table shows the counters in "
         "their clocks. An empty cell means that the clock has no entry for that node.",
-        pictures.table("Five vector clocks", rows),
+        table("Five vector clocks", rows),
         "The replica discards a version if vclock_compare finds it to be before "
         "another. Which versions remain?",
         listed(name for slot, name in enumerate(clocks) if slot not in obsolete),
@@ -149,14 +125,14 @@ def truncation(random: Random, runner: Runner) -> Prediction:
         calls += [*open_clock(slot, clock), ("vclock_truncate", slot, most)]
     calls += [("vclock_pairs", slot, len(NODES)) for slot in (0, 1)]
     *_, a, b, order = runner.calls([*calls, ("vclock_compare", 0, 1)])
-    rows = [["", *(f"node {node}" for node in NODES)]]
+    rows = [["entry", *(f"node {node}" for node in NODES)]]
     for name, clock in (("A", first), ("B", second)):
         rows.append([f"{name}: counter", *(str(c) for c, _ in clock.values())])
         rows.append([f"{name}: time_ms", *(str(t) for _, t in clock.values())])
     return Prediction(
         f"Version B descends from version A, through a put at node {writer}. "
         f"vclock_truncate then reduces each of the two clocks to {most} entries.",
-        pictures.table("Two vector clocks with timestamps", rows),
+        table("Two vector clocks with timestamps", rows),
         "What are the truncated clocks, and what does vclock_compare(A, B) return? "
         + NOTATION,
         f"A: {clock_text(a)}; B: {clock_text(b)}; {ORDERS.get(order[0], order[0])}",

@@ -1,6 +1,6 @@
 """Lab 3's questions about a store with N = 3 and R = W = 2.
 
-One owner is down in every step but the first, so the picture determines which replicas
+One owner is down in every step but the first, so the table determines which replicas
 reply.
 """
 
@@ -9,7 +9,6 @@ from __future__ import annotations
 from collections.abc import Mapping
 from random import Random
 
-from labs.framework.checkoff_questions import steps
 from labs.framework.checkoff_questions.lab3_clocks import NOTATION
 from labs.framework.checkoff_questions.runner import Runner
 from labs.framework.checkoff_questions.sheet import Prediction, Topic
@@ -51,21 +50,19 @@ def draw_writes(
     return plan
 
 
-def own_coordinators(random: Random, cluster: Cluster, count: int) -> dict[str, int]:
-    """Gives each client its own coordinator, as plain vector clocks require."""
-    return dict(zip(CLIENTS, random.sample(cluster.owners, count)))
-
-
-def last_get(
-    random: Random, runner: Runner, cluster: Cluster, writes: list[Step]
+def after_a_get(
+    random: Random, runner: Runner, cluster: Cluster, writes: list[Step], details: str
 ) -> Prediction:
-    plan = [*writes, draw_step(random, cluster, "dave", random.choice(NODES))]
+    """Asks about the coordinator of a final get. What it holds before read repair
+    depends on whether an implementation sends whole sets."""
+    node = random.choice(NODES)
+    plan = [*writes, draw_step(random, cluster, "dave", node)]
     script = cluster.script(plan)
     return Prediction(
         setting(cluster),
-        cluster.picture(plan),
-        "Which values does the last get return?",
-        steps.last_result(runner.scenario(script)),
+        cluster.table(plan),
+        f"Which values does node {node} hold at the end, and {details}",
+        runner.scenario(script).nodes[node]["text"] or "nothing",
         {"cluster": cluster, "steps": plan},
         script,
     )
@@ -73,53 +70,10 @@ def last_get(
 
 def siblings(random: Random, runner: Runner) -> Prediction:
     cluster = Cluster("vclock", NODES, 3, 2, 2)
-    plan = draw_writes(random, cluster, own_coordinators(random, cluster, 3), gets=2)
-    return last_get(random, runner, cluster, plan)
-
-
-def stored_clocks(random: Random, runner: Runner) -> Prediction:
-    cluster = Cluster("vclock", NODES, 3, 2, 2)
-    coordinators = own_coordinators(random, cluster, 2)
-    plan = draw_writes(random, cluster, coordinators, gets=random.choice((1, 2, 2)))
-    node = plan[-1].at
-    script = cluster.script(plan)
-    return Prediction(
-        setting(cluster),
-        cluster.picture(plan),
-        f"Which versions does node {node} hold at the end? Give each value and its "
-        f"clock. {NOTATION}",
-        runner.scenario(script).nodes[node]["text"] or "nothing",
-        {"cluster": cluster, "steps": plan},
-        script,
-    )
-
-
-def read_repair(random: Random, runner: Runner) -> Prediction:
-    # The coordinator is not a replica, so all replies to it are messages.
-    cluster = Cluster("vclock", steps.preference_list(runner, "vclock", 4), 3, 2, 2)
-    coordinators = own_coordinators(random, cluster, 2)
-    plan = draw_writes(random, cluster, coordinators, gets=random.choice((1, 2)))
-    at = cluster.order[-1]
-    get = Step((*random.sample(cluster.owners, 2), at), "dave", at)
-    plan.append(get)
-    script = cluster.script(plan)
-    replies, later = steps.split_at_replies(runner.scenario(script), get, "versions")
-    merges = {
-        event["to"]: event["versions"]
-        for event in later
-        if event["e"] == "send" and event["kind"] == "merge"
-    }
-    sent = [f"to node {node}: {merges[node]}" for node in sorted(merges)]
-    return Prediction(
-        f"{setting(cluster)} The picture stops when node {at} has received the "
-        '"versions" replies shown.',
-        cluster.picture(plan, replies),
-        f'To which nodes, if any, does node {at} then send a "merge", and with which '
-        "versions?",
-        "; ".join(sent) or "to no node",
-        {"cluster": cluster, "steps": plan},
-        script,
-    )
+    # Each client has its own coordinator, as plain vector clocks require.
+    coordinators = dict(zip(CLIENTS, random.sample(NODES, len(NODES))))
+    plan = draw_writes(random, cluster, coordinators, gets=2)
+    return after_a_get(random, runner, cluster, plan, f"with which clocks? {NOTATION}")
 
 
 def shared_coordinator(random: Random, runner: Runner) -> Prediction:
@@ -127,7 +81,8 @@ def shared_coordinator(random: Random, runner: Runner) -> Prediction:
     shared = random.choice(NODES)
     coordinators = dict(zip(CLIENTS, (shared, shared, random.choice(NODES))))
     plan = draw_writes(random, cluster, coordinators, gets=2)
-    return last_get(random, runner, cluster, plan)
+    details = "with which dots (node, counter)? What is the clock of its set?"
+    return after_a_get(random, runner, cluster, plan, details)
 
 
 TOPICS = [
@@ -135,22 +90,9 @@ TOPICS = [
         "Siblings",
         "C",
         siblings,
-        "Since R + W > N, each get sees all earlier puts. A put supersedes exactly the "
-        "values that its client's get returned, and all other values survive.",
-    ),
-    Topic(
-        "Stored clocks",
-        "C",
-        stored_clocks,
-        "A new clock is the put's context, with the coordinator's counter raised. The "
-        "node also keeps any concurrent version that reached it while it was up.",
-    ),
-    Topic(
-        "Read repair",
-        "C",
-        read_repair,
-        "The coordinator merges the replies, and must send each replica that replied "
-        "the versions that it lacks. Sending more is harmless.",
+        "Since R + W > N, each get sees all earlier puts, and it repairs its "
+        "coordinator. A new clock is the put's context, with the coordinator's counter "
+        "raised.",
     ),
     Topic(
         "Dots",

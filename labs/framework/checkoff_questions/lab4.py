@@ -7,10 +7,11 @@ from collections.abc import Iterator, Sequence
 from hashlib import md5
 from random import Random
 
-from labs.framework.checkoff_questions import pictures, steps
+from labs.framework.checkoff_questions import steps
 from labs.framework.checkoff_questions.runner import Call, Runner
 from labs.framework.checkoff_questions.sheet import Prediction, Topic
 from labs.framework.checkoff_questions.steps import BETWEEN_STEPS, Cluster, Step, listed
+from labs.framework.checkoff_questions.tables import table
 
 PEER = 2
 
@@ -35,19 +36,17 @@ def suspicion(random: Random, runner: Runner) -> Prediction:
     calls += [("detector_due", 0, time, 1, 0) for time in probes]
     replies = runner.calls([*calls, ("detector_next", 0, 0)])[setup:]
     suspected = [f"{time} ms" for time, reply in zip(scan, replies) if reply[0]]
-    chart = pictures.Timeline("Requests, replies and probes", probes[-1])
-    for label, times in (
-        ("detector_asked", requests),
-        ("detector_heard", [answered + 5]),
-        ("detector_due", probes),
-    ):
-        chart.row(label)
-        for time in times:
-            chart.point(time)
+    rows = [
+        ["call", "times in ms"],
+        ["detector_asked", listed(requests)],
+        ["detector_heard", str(answered + 5)],
+        ["detector_due", listed(probes)],
+    ]
     return Prediction(
         f"A detector has patience_ms = {timeout}, probe_ms = {probe} and probe_most_ms "
-        f"= {cap}. The picture shows all calls, which concern a single peer.",
-        chart.finish(),
+        f"= {cap}. The table shows all calls, which concern a single peer. Assume "
+        "the suggested design of detector.h, with a timeout of patience_ms.",
+        table("Requests, replies and probes", rows),
         "From what time on is the peer suspected? What time does detector_next give "
         "after the last call?",
         f"suspected from {suspected[0] if suspected else 'no time before the probes'}; "
@@ -69,7 +68,7 @@ def fallback_nodes(random: Random, runner: Runner) -> Prediction:
     ]
     return Prediction(
         "The table shows a key's preference list from left to right, with N = 3.",
-        pictures.table("A preference list with suspected nodes", rows, 90),
+        table("A preference list with suspected nodes", rows),
         "Which node does sloppy_targets choose for each of the three owners?",
         "; ".join(f"node {n} for {o}" for n, o in zip(reply[1][::2], reply[1][1::2])),
         {"order": order, "suspected": flags},
@@ -90,9 +89,9 @@ def hinted_handoff(random: Random, runner: Runner) -> Prediction:
     script = cluster.script(plan)
     return Prediction(
         f"A store has {cluster.quorums}, with sloppy quorums and without anti-entropy. "
-        "The columns follow the preference list. The put tries fallback nodes until it "
-        f"succeeds. {BETWEEN_STEPS}",
-        cluster.picture(plan),
+        f"The preference list is {listed(order)}. The put tries fallback nodes until "
+        f"it succeeds. {BETWEEN_STEPS}",
+        cluster.table(plan),
         "Which owners hold the value at the end? Who holds a hint, and for whom?",
         steps.holdings(runner.scenario(script), order),
         {"cluster": cluster, "steps": plan},
@@ -114,7 +113,7 @@ def anti_entropy(random: Random, runner: Runner) -> Prediction:
     return Prediction(
         f"A store has {cluster.quorums}, with strict quorums and anti-entropy. All "
         f"puts use the same key and an empty context. {BETWEEN_STEPS}",
-        cluster.picture(plan),
+        cluster.table(plan),
         "Which values does each node hold at the end?",
         steps.holdings(runner.scenario(script), nodes),
         {"cluster": cluster, "steps": plan},
@@ -186,7 +185,7 @@ def merkle_descent(random: Random, runner: Runner) -> Prediction:
         "positions. The trees are equal, except for three keys that only B has. The "
         "last row shows their positions. MERKLE_LEAF_MAX is 16, and no subtree with a "
         "two-digit path has more keys than that.",
-        pictures.table("The keys of two Merkle trees", rows),
+        table("The keys of two Merkle trees", rows),
         "A compares B's description of the root with its own tree, and then descends "
         "as merkle_compare directs. List the paths of all subtrees that it requests.",
         listed(sorted(requested[1:])),
@@ -201,7 +200,7 @@ TOPICS = [
         suspicion,
         "The timeout runs from the oldest unanswered request. In the suggested design, "
         "it is patience_ms, and the interval since the last probe doubles up to its "
-        "cap. Other schedules within the limits of detector.h are also correct.",
+        "cap.",
     ),
     Topic(
         "Fallback nodes",

@@ -9,12 +9,10 @@ from __future__ import annotations
 from collections.abc import Mapping
 from random import Random
 
-from labs.framework.checkoff_questions import pictures
 from labs.framework.checkoff_questions.runner import Call, Runner, succeeded
 from labs.framework.checkoff_questions.sheet import Prediction, Topic
 from labs.framework.checkoff_questions.steps import listed
-from labs.framework import svg
-from labs.framework.svg import BLACK
+from labs.framework.checkoff_questions.tables import table
 
 MS = 1000  # in microseconds
 ROUNDED = "Round to whole milliseconds."
@@ -39,31 +37,14 @@ def percentiles(runner: Runner, setup: list[Call], *percents: float) -> list[str
     return [f"{round(reply[1] / MS)} ms" for reply in replies]
 
 
-def bars(counts: Counts) -> str:
-    """Draws a bar chart, on a scale that keeps small counts visible."""
-    base = 120
-    elements = [
-        pictures.remark(2, base - 6, "requests", "start"),
-        pictures.remark(2, base + 14, "latency", "start"),
-        svg.line((0, base), (pictures.WIDTH, base), BLACK),
-    ]
-    for index, (ms, count) in enumerate(counts.items()):
-        x, height = 120 + 66 * index, 100 * (count / 1000) ** 0.3
-        elements += [
-            svg.rect(x - 20, base - height, 40, height, pictures.SHADE, stroke=BLACK),
-            svg.text(x, base - height - 4, str(count)),
-            svg.text(x, base + 14, f"{ms} ms"),
-        ]
-    return pictures.document("Numbers of requests by latency", base + 20, elements)
-
-
 def tail_percentiles(random: Random, runner: Runner) -> Prediction:
     tail = [random.randint(20, 90), random.randint(4, 12), random.randint(1, 8)]
     counts = draw_counts(random, [*tail, random.randint(1, 2)], 1000)
     p99, p999 = percentiles(runner, record(0, counts), 99, 99.9)
+    rows = [("latency in ms", *counts), ("requests", *counts.values())]
     return Prediction(
         "A histogram has recorded these 1,000 requests.",
-        bars(counts),
+        table("Numbers of requests by latency", rows),
         "What does histogram_percentile give for the 99th and the 99.9th percentile? "
         + ROUNDED,
         f"99th: {p99}; 99.9th: {p999}",
@@ -82,7 +63,7 @@ def merged_percentile(random: Random, runner: Runner) -> Prediction:
     return Prediction(
         "Node 1 has recorded 900 requests, and node 2 has recorded 100. The table "
         "counts them by latency. histogram_merge combines the two histograms.",
-        pictures.table("Numbers of requests by latency", rows, 70),
+        table("Numbers of requests by latency", rows),
         f"What is the 99th percentile of the merged histogram? {ROUNDED}",
         percentiles(runner, setup, 99)[0],
         {"counts": (busy, slow)},
@@ -94,19 +75,17 @@ def stall(random: Random, runner: Runner) -> Prediction:
     service = [random.randint(1, 3) for _ in range(7)]
     service[random.randrange(1, 3)] = random.randint(20, 35)
     calls: list[Call] = [("load_open", 0, 0, 0, interval * MS, len(service), 1)]
-    chart, free = pictures.Timeline("Service times", 65), 0
+    spans, free = [], 0
     for request, ms in enumerate(service):
         sent = max(free, request * interval)
         free = sent + ms
         calls += [("load_due", 0, sent * MS, 0, 0), ("load_answered", 0, 0, free * MS)]
-        chart.row(f"request {request}")
-        chart.span(sent, free)
+        spans.append((request, sent, free))
     median, worst = percentiles(runner, [*calls, ("load_times", 0, 0, 0)], 50, 100)
     return Prediction(
         f"A load generator has one connection, begin_us = 0, and an interval of "
-        f"{interval} ms. Each bar starts when load_due returns the request, and ends "
-        "when its reply arrives.",
-        chart.finish(),
+        f"{interval} ms. A request is sent when load_due returns it.",
+        table("Service times", [("request", "sent at (ms)", "reply at (ms)"), *spans]),
         f"What are the median and the maximum of load_latency? {ROUNDED}",
         f"median: {median}; maximum: {worst}",
         {"interval": interval, "service": service},
@@ -136,16 +115,13 @@ def hedged_reads(random: Random, runner: Runner) -> Prediction:
             succeeded(call, reply)
         elif reply[0] == 0:
             hedged.append(f"read {reply[1]} at {call[2] // MS} ms")
-    chart = pictures.Timeline("First requests", max(ends))
-    for read, span in enumerate(zip(starts, ends)):
-        chart.row(f"read {read}")
-        chart.span(*span)
+    spans = zip(range(len(starts)), starts, ends)
     return Prediction(
         f"A new hedge object has a delay (first_us) of {delay} ms and a budget of "
-        f"{budget} per thousand reads. Each bar runs from hedge_begin to the first "
-        "replica's reply. The second replica never replies. The caller runs "
+        f"{budget} per thousand reads. The table shows when the first "
+        "replica replies. The second replica never replies. The caller runs "
         "hedge_due every millisecond, after any other call at that time.",
-        chart.finish(),
+        table("First requests", [("read", "hedge_begin (ms)", "reply (ms)"), *spans]),
         "Which reads get a hedged request, and when?",
         listed(hedged, "none"),
         {"delay": delay, "budget": budget, "reads": list(zip(starts, ends))},

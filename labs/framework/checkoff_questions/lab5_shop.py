@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from random import Random
 
-from labs.framework.checkoff_questions import pictures
 from labs.framework.checkoff_questions.runner import Event, Runner
 from labs.framework.checkoff_questions.sheet import Prediction, Topic
 from labs.framework.checkoff_questions.steps import listed
+from labs.framework.checkoff_questions.tables import table
 
 CALLS_SHOWN = 7
 
@@ -37,7 +37,7 @@ def troubled_request(random: Random, runner: Runner) -> Prediction:
         "A new instance of your shop receives one request at 0 ms, to add an item to "
         "an empty cart. The table gives the results of its calls, in the order in "
         "which it makes them. A direct read counts as one get for each replica.",
-        pictures.table("The results of the shop's calls", rows, 70),
+        table("The results of the shop's calls", rows),
         "Which gets and puts does your shop send, and roughly when? What does the "
         "customer get within 300 ms?",
         describe(runner.shop(outcomes)),

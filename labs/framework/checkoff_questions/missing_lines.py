@@ -4,58 +4,51 @@ from __future__ import annotations
 
 import textwrap
 
-from labs.course.c_comments import COMMENTS
-from labs.framework.checkoff_questions.failure_summary import (
-    Report,
-    plain,
-    story,
-    summary,
-)
-from labs.framework.checkoff_questions.ranking import COLUMNS_MAX, Candidate
+from labs.framework.checkoff_questions.failure_summary import Report, story, summary
+from labs.framework.checkoff_questions.ranking import Candidate
 from labs.framework.checkoff_questions.sheet import CodeQuestion
-from labs.framework.checkoff_questions.statements import lines_of
+from labs.framework.checkoff_questions.statements import bare_code
 
-QUOTED_LINES_MAX = 16
+CONTEXT_LINES, COLUMNS = 11, 96
+REMOVED_LINES_MAX, DEPTH_MAX = 8, 10
 
 
 def code_question(
     candidate: Candidate, source: bytes, test: str, report: Report, command: str
 ) -> CodeQuestion:
-    """`report` describes the failure of `test` without the candidate's lines."""
-    bare = COMMENTS.sub(lambda match: match[1] or b"\n" * match[0].count(b"\n"), source)
-    # Blank lines and comments are not printed, so they do not count towards the limit.
-    removed, lines = candidate.statement.lines, lines_of(bare)
-    code = [n for n in candidate.function.lines if n in removed or lines[n - 1].strip()]
-    first = code.index(removed.start)
-    quoted = quoted_range(range(first, first + len(removed)), range(len(code)))
-    shown = range(code[quoted[0]], code[quoted[-1]] + 1)
+    """`report` describes the failure of `test` without the candidate's statement."""
+    before, removed, after = excerpt(candidate, source)
     return CodeQuestion(
         file=candidate.file,
-        function=candidate.function.name[:COLUMNS_MAX],
-        first_line=shown.start,
-        lines=_quote(source, shown),
+        function=candidate.function.name,
+        line=candidate.statement.lines.start,
+        before=before,
         removed=removed,
-        test=test,
+        after=after,
+        returns=candidate.statement.tokens[0] == "return",
         failure=summary(report, command),
-        bare_lines=_quote(bare, shown),
         story=story(report),
     )
 
 
-def _quote(source: bytes, shown: range) -> tuple[str, ...]:
-    lines = lines_of(source)[shown.start - 1 : shown.stop - 1]
-    text = "\n".join(plain(line.rstrip().expandtabs(4)) for line in lines)
-    return tuple(map(_shortened, textwrap.dedent(text).split("\n")))
-
-
-def quoted_range(removed: range, function: range) -> range:
-    """Returns the lines to quote: the removed lines and as much of their function as
-    fits. Most of the context precedes the removed lines."""
-    context = QUOTED_LINES_MAX - len(removed)
-    stop = min(function.stop, removed.stop + context // 3)
-    start = max(function.start, stop - QUOTED_LINES_MAX)
-    return range(start, min(function.stop, start + QUOTED_LINES_MAX))
-
-
-def _shortened(line: str) -> str:
-    return line if len(line) <= COLUMNS_MAX else line[: COLUMNS_MAX - 3] + "..."
+def excerpt(candidate: Candidate, source: bytes) -> tuple[list[str], ...]:
+    """Returns the lines before the statement, its own lines, and the lines after it.
+    They have a standard layout and no comments, which could reveal the answer."""
+    code, function = bare_code(source), candidate.function
+    span, starts = candidate.statement.span, sorted(function.layout)
+    before: list[str] = []
+    removed: list[str] = []
+    after: list[str] = []
+    for start, end in zip(starts, [*starts[1:], function.end]):
+        indent = "  " * min(function.layout[start], DEPTH_MAX)
+        part = before if start < span.start else removed if start in span else after
+        part += textwrap.wrap(
+            " ".join(code[start:end].decode("utf-8", "replace").split()),
+            COLUMNS,
+            initial_indent=indent,
+            subsequent_indent=indent + "    ",
+            break_on_hyphens=False,
+        )
+    # Most of the context precedes the statement.
+    after = after[: max(CONTEXT_LINES // 3, CONTEXT_LINES - len(before))]
+    return before[len(after) - CONTEXT_LINES :], removed[:REMOVED_LINES_MAX], after

@@ -2,30 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from html import escape
 from pathlib import Path
 
 from labs.framework.checkoff_questions.sheet import (
     CodeQuestion,
+    FlawedRun,
     Question,
     Sheet,
-    WrongStep,
 )
+from labs.framework.checkoff_questions.tables import table
 
 STYLE = Path(__file__).with_name("page.css")
-TEXT_MAX = 160  # limits text from a student's code, so that a key fits on its page
+# Limits on text from students and their code, so that a page does not overflow.
+TEXT_MAX, NAME_MAX = 160, 30
 INSTRUCTIONS = (
     "Predictions are about your own code. You may read the headers, but not read or "
     "run your code."
 )
-RUN_RULES = (
-    "This store has one bug. The steps list every change to the key. Messages can be "
-    "lost, delayed or duplicated, so a missed update or a pending request is no error."
-)
-DIFFERENCES = (
-    "A prediction is right if it matches what the student's code does. If the "
-    "reference differs, ask why: the cause is a bug or a choice that the header allows."
+MARKING = (
+    "A boxed answer earns all of its points or none. Notation and the order within a "
+    "set do not matter."
 )
 FOR_A_CORRECT_SOLUTION = "Your code fails here. Answer for a correct solution."
 
@@ -34,144 +32,128 @@ def _printable(text: str) -> str:
     return escape("".join(c if c.isprintable() or c == "\n" else "?" for c in text))
 
 
-def _short(text: str) -> str:
+def _short(text: str, limit: int = TEXT_MAX) -> str:
     text = " ".join(text.split())
-    return _printable(text if len(text) <= TEXT_MAX else text[:TEXT_MAX] + "…")
+    return _printable(text if len(text) <= limit else text[:limit] + "…")
 
 
-def _question(number: int, question: Question, body: str) -> str:
-    return (
-        f'<section class="scenario"><figure>{question.prediction.picture}</figure>'
-        f"<div><h2>{number}. {escape(question.title)}</h2>{body}</div></section>"
-    )
+def _points(points: float) -> str:
+    return f"{points:g} point{'' if points == 1 else 's'}"
 
 
-def _ask(number: int, question: Question) -> str:
-    prediction = question.prediction
-    body = f"<p>{escape(prediction.setting)}</p>"
+def _heading(number: int, title: str, points: float) -> str:
+    return f"<h2>{number}. {title} <span>{_points(points)}</span></h2>"
+
+
+def _ask(question: Question) -> str:
+    body = f"<p>{escape(question.prediction.setting)}</p>"
     if question.failure:
         body += f"<p><i>{FOR_A_CORRECT_SOLUTION}</i></p>"
-    body += f'<p class="ask">{escape(prediction.ask)}</p>'
-    return _question(number, question, body)
+    return f'{body}<p class="ask">{escape(question.prediction.ask)}</p>'
 
 
-def _answer(number: int, question: Question) -> str:
-    prediction = question.prediction
-    body = f"<p>{escape(prediction.ask)}</p>"
-    body += f'<p class="answer">{_short(prediction.answer)}</p>'
+def _answer(question: Question) -> str:
+    body = f"<p>{escape(question.prediction.ask)}</p>"
+    body += f'<p class="answer">{_short(question.prediction.answer)}</p>'
     if question.reference:
-        body += f'<p class="reference">Reference: {_short(question.reference)}</p>'
+        body += (
+            '<p class="reference">Also accept the reference\'s answer: '
+            f"{_short(question.reference)}</p>"
+        )
     if question.failure:
         body += (
             "<p><i>This is the reference's answer. The student's code failed: "
             f"{_short(question.failure)}</i></p>"
         )
-    return _question(number, question, f"{body}<p>{escape(question.rule)}</p>")
+    return f"{body}<p>{escape(question.rule)}</p>"
 
 
-def _marked_lines(code: CodeQuestion) -> str:
-    first, last = code.removed[0], code.removed[-1]
-    return f"line {first}" if first == last else f"lines {first} to {last}"
+def _prediction(number: int, question: Question, points: float, is_key: bool) -> str:
+    body = _heading(number, escape(question.title), points)
+    if is_key:
+        return f'<section class="prediction">{body}{_answer(question)}</section>'
+    body += _ask(question)
+    figure = f"<figure>{question.prediction.figure}</figure>"
+    return f'<section class="prediction"><div>{body}</div>{figure}</section>'
 
 
-def _listing(code: CodeQuestion, is_key: bool) -> str:
-    lines = []
-    for number, (line, bare) in enumerate(
-        zip(code.lines, code.bare_lines), code.first_line
-    ):
-        text = f"{number:4}  {_printable(line if is_key else bare)}"
-        if number not in code.removed:
-            lines += [f" {text}"] if bare.strip() else []
-        elif is_key:
-            lines.append(f"<mark>▶{text}</mark>")
-        elif number == code.removed.start:
-            lines.append(f"<mark>▶      missing: {_marked_lines(code)}</mark>")
-    return "<pre>" + "\n".join(lines) + "</pre>"
-
-
-def _code_section(number: int, code: CodeQuestion, body: str) -> str:
-    return (
-        f'<section class="missing"><h2>{number}. What is missing from '
-        f"{_short(code.function)} in {_short(code.file)}?</h2>{body}</section>"
+def _flawed_run(number: int, run: FlawedRun, points: float, is_key: bool) -> str:
+    rows = [
+        [*step, *(cell if is_key else "" for cell in state)]
+        for step, state in zip(run.steps, run.states)
+    ]
+    blanks = "".join(
+        f"<p>{escape(ask)}: <b>{escape(answer) if is_key else ''}</b></p>"
+        for ask, answer in run.blanks.items()
     )
+    parts = [
+        _heading(number, "A flawed store", points),
+        "" if is_key else f"<p>{escape(run.setting)}</p>",
+        f"<p><b>The flaw: {escape(run.flaw)}</b></p>",
+        table("The steps, and the state after each step", [run.headings, *rows]),
+        "<p>The table is for notes. Only the boxes below count, for "
+        f"{_points(points / len(run.blanks))} each.</p>",
+        f'<div class="blanks">{blanks}</div>',
+    ]
+    return f'<section class="run">{"".join(parts)}</section>'
 
 
-def _ask_code(number: int, code: CodeQuestion) -> str:
-    body = (
-        f'{_listing(code, is_key=False)}<pre class="story">{_printable(code.story)}'
-        '</pre><p class="ask">What did the missing code do, and why does this run fail '
-        "without it?</p>"
+def _missing(number: int, code: CodeQuestion, points: float, is_key: bool) -> str:
+    half, first = _points(points / 2), code.removed[0]
+    if is_key:
+        marked = code.removed
+        body = (
+            f"<p>Give {half} for the effect of the marked code (line {code.line}), in "
+            f"any words, and {half} for linking it to this failure.</p>"
+            f"<pre>{_printable(code.failure)}</pre>"
+        )
+    else:
+        gap = "return 0; ◀ missing expression" if code.returns else "▶ missing code"
+        marked = [first.removesuffix(first.lstrip()) + gap]
+        body = (
+            f'<p class="story">{_printable(code.story)}</p><p class="ask">What did the '
+            f"missing code do, and why does the test fail without it? ({half} each)</p>"
+        )
+    lines = [
+        *map(_printable, code.before),
+        *(f"<mark>{_printable(line)}</mark>" for line in marked),
+        *map(_printable, code.after),
+    ]
+    place = f"{_short(code.function, NAME_MAX)} in {_short(code.file, NAME_MAX)}"
+    heading = _heading(number, f"What is missing from {place}?", points)
+    listing = "\n".join(lines)
+    return f'<section class="missing">{heading}<pre>{listing}</pre>{body}</section>'
+
+
+def _page(sheet: Sheet, kind: str, remark: str, is_key: bool) -> str:
+    details = " · ".join(
+        f"{label}: {_short(text, 2 * NAME_MAX)}"
+        for label, text in (("Login", sheet.login), ("Section", sheet.section))
+        if text
     )
-    return _code_section(number, code, body)
-
-
-def _answer_code(number: int, code: CodeQuestion) -> str:
-    body = (
-        f"{_listing(code, is_key=True)}<p>Give half for the effect of the marked code, "
-        "in any words, and half for linking it to this failure of "
-        f"<b>{escape(code.test)}</b>.</p><pre>{_printable(code.failure)}</pre>"
-    )
-    return _code_section(number, code, body)
-
-
-def _run_section(number: int, body: str) -> str:
-    heading = f"<h2>{number}. Find the first wrong step</h2>"
-    return f'<section class="run">{heading}{body}</section>'
-
-
-def _ask_run(number: int, run: WrongStep) -> str:
-    steps = "".join(f"<li>{escape(step)}</li>" for step in run.steps)
-    body = (
-        f'<p>{escape(run.setting)} {RUN_RULES}</p><ol>{steps}</ol><p class="ask">'
-        "Circle the first step that a correct store cannot take. Which guarantee is "
-        "broken, and what is the repair?</p>"
-    )
-    return _run_section(number, body)
-
-
-def _answer_run(number: int, run: WrongStep) -> str:
-    body = (
-        f'<p class="answer step">Step {run.wrong}. {escape(run.mistake)}</p>'
-        f"<p><i>{escape(run.steps[run.wrong - 1])}</i></p>"
-        f"<p><b>Guarantee.</b> {escape(run.guarantee)}</p>"
-        f"<p><b>Repair.</b> {escape(run.repair)}</p>"
-        "<p>Give a third each for the step, the guarantee and any repair that prevents "
-        "this step. A correct description of the violation counts as naming the "
-        "guarantee. A later step earns nothing, even if the harm shows there.</p>"
-    )
-    return _run_section(number, body)
-
-
-def _page(
-    sheet: Sheet,
-    kind: str,
-    remark: str,
-    show_question: Callable[[int, Question], str],
-    show_code: Callable[[int, CodeQuestion], str],
-    show_run: Callable[[int, WrongStep], str],
-) -> str:
-    run, number = sheet.wrong_step, len(sheet.questions) + 1
     parts = [
         f"<header><h1>{_short(sheet.student)}</h1>"
         f"<span>{kind} · {escape(sheet.lab)} · {sheet.serial}</span></header>",
         f'<p class="notice">{escape(sheet.notice)}</p>' if sheet.notice else "",
-        f"<p>{remark}</p>" if remark else "",
-        *(show_question(*numbered) for numbered in enumerate(sheet.questions, 1)),
-        show_run(number, run) if run else "",
-        show_code(number + bool(run), sheet.code) if sheet.code else "",
+        f'<div class="student"><p>{"<br>".join(filter(None, (details, remark)))}</p>'
+        f'<p class="total">Total: <span>of {sheet.points:g}</span></p></div>',
     ]
-    return "<article>\n" + "\n".join(filter(None, parts)) + "\n</article>"
+    for number, (item, points) in enumerate(sheet.items, 1):
+        if isinstance(item, Question):
+            parts.append(_prediction(number, item, points, is_key))
+        elif isinstance(item, FlawedRun):
+            parts.append(_flawed_run(number, item, points, is_key))
+        else:
+            parts.append(_missing(number, item, points, is_key))
+    return '<article class="page">\n' + "\n".join(filter(None, parts)) + "\n</article>"
 
 
 def sheet_page(sheet: Sheet, title: str = "Check-off") -> str:
-    remark = "" if sheet.notice else INSTRUCTIONS
-    return _page(sheet, title, remark, _ask, _ask_code, _ask_run)
+    return _page(sheet, title, "" if sheet.notice else INSTRUCTIONS, is_key=False)
 
 
 def key_page(sheet: Sheet) -> str:
-    differs = any(question.reference for question in sheet.questions)
-    remark = DIFFERENCES if differs else ""
-    return _page(sheet, "ANSWER KEY", remark, _answer, _answer_code, _answer_run)
+    return _page(sheet, "ANSWER KEY", MARKING, is_key=True)
 
 
 def with_notice(page: str, notice: str) -> str:
@@ -180,18 +162,18 @@ def with_notice(page: str, notice: str) -> str:
     return page.replace("</header>", f"</header>{box}", 1)
 
 
-def document(kind: str, subject: str, pages: Iterable[str]) -> str:
-    """Combines rendered pages. `kind` is "sheets" or "keys"."""
+def document(kind: str, subject: str, pages: Iterable[str], style: str = "") -> str:
+    """Combines rendered pages. `kind` is "sheets" or "keys". `style` is extra CSS."""
     title = "Answer key" if kind == "keys" else "Questions"
     return "\n".join(
         [
             '<!DOCTYPE html>\n<html lang="en">\n<meta charset="utf-8">',
             '<meta name="viewport" content="width=device-width, initial-scale=1">',
             f"<title>{title} · {_short(subject)}</title>",
-            f"<style>\n{STYLE.read_text('utf-8')}</style>",
-            f'<body class="{kind}">',
+            f"<style>\n{STYLE.read_text('utf-8')}{style}</style>",
+            f'<body class="{kind}">\n<main>',
             *pages,
-            "</body>\n</html>\n",
+            "</main>\n</body>\n</html>\n",
         ]
     )
 

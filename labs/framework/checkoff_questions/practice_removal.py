@@ -17,10 +17,10 @@ from typing import Any
 
 from labs.course.lab import ROOT, Lab
 from labs.framework.checkoff_questions.missing_lines import code_question
-from labs.framework.checkoff_questions.ranking import Provided, attempts, rank
+from labs.framework.checkoff_questions.ranking import ATTEMPTS, Provided, rank
 from labs.framework.checkoff_questions.runner import TIMEOUT_S
 from labs.framework.checkoff_questions.sheet import CodeQuestion
-from labs.framework.checkoff_questions.statements import functions, without_lines
+from labs.framework.checkoff_questions.statements import functions, without_statement
 
 SEED = "0x1"
 
@@ -68,9 +68,9 @@ def find_question(
     kit, variant = judges.parent / "kit", work / "variant"
     build = ["sh", f"{kit}/build-host.sh", str(kit), str(variant), lab.id]
     build += [str(work / path.name if path.name in own else path) for path in sources]
-    for candidate in attempts(ranked if passed else []):
+    for candidate in ranked[:ATTEMPTS] if passed else []:
         source = texts[candidate.file]
-        edited = {candidate.file: without_lines(source, candidate.statement.lines)}
+        edited = {candidate.file: without_statement(source, candidate.statement)}
         for name, text in (texts | edited).items():
             (work / name).write_bytes(text)
         if subprocess.run(build, capture_output=True, check=False).returncode != 0:

@@ -3,21 +3,29 @@
 from __future__ import annotations
 
 import itertools
-from pathlib import Path
 from random import Random
 
 from labs.framework.checkoff_questions import (
     lab1,
     lab2,
+    lab2_flaws,
     lab2_functions,
     lab3_clocks,
+    lab3_flaws,
     lab3_store,
     lab4,
+    lab4_flaws,
     lab5,
     lab5_shop,
 )
+from labs.framework.checkoff_questions.flawed_store import Store, draw_run
 from labs.framework.checkoff_questions.runner import Hang, NoAnswer, Runner
-from labs.framework.checkoff_questions.sheet import Prediction, Question, Topic
+from labs.framework.checkoff_questions.sheet import (
+    FlawedRun,
+    Prediction,
+    Question,
+    Topic,
+)
 from labs.course.errors import UserError
 from labs.course.lab import Lab
 
@@ -30,14 +38,20 @@ TOPICS = {
 }
 # These topics are on every sheet, if the course assigns their parts.
 REQUIRED = {"lab5": [lab5_shop.TOPIC]}
-# The part of each lab that the "Find the first wrong step" question covers.
-STORE_PARTS = {"lab2": "B", "lab3": "C", "lab4": "C"}
-PRACTICE_RUNS = Path(__file__).with_name("practice_runs.json")
+STORES: dict[str, type[Store]] = {
+    "lab2": lab2_flaws.Register,
+    "lab3": lab3_flaws.VersionedStore,
+    "lab4": lab4_flaws.SloppyStore,
+}
 PER_SHEET = 3  # questions of all kinds
 
 
-def has_wrong_step(lab: Lab) -> bool:
-    return any(part.id == STORE_PARTS.get(lab.id) for part in lab.parts)
+def flawed_run(lab: Lab, seed: int) -> FlawedRun | None:
+    """Returns a question about a flawed store, if the course assigns that store."""
+    model = STORES.get(lab.id)
+    if model is None or all(part.id != model.PART for part in lab.parts):
+        return None
+    return draw_run(model, seed)
 
 
 def topics_of(lab: Lab) -> list[Topic]:

@@ -43,8 +43,6 @@ class Run:
     # Maps each node to its "values", their "text" with clocks, and its "hints".
     nodes: dict[int, dict[str, Any]]
     events: list[Event]
-    # Each step has a "text", and the indexes of its "events".
-    story: list[dict[str, Any]]
 
 
 @cache
@@ -93,7 +91,7 @@ class Runner:
             path.unlink()
         events = [json.loads(line) for line in found["trace"].splitlines()[1:]]
         nodes = dict(enumerate(found["nodes"], 1))
-        return Run(found["owners"], nodes, events, found["story"])
+        return Run(found["owners"], nodes, events)
 
     def shop(self, outcomes: Sequence[tuple[bool, int]]) -> list[Event]:
         """Sends one request to the shop, and returns its calls and its reply."""

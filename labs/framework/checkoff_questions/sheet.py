@@ -10,16 +10,18 @@ from typing import Any
 
 from labs.framework.checkoff_questions.runner import Runner
 
+DEFAULT_POINTS = 40  # for practice, and for courses that assign no points
+
 
 @dataclass(frozen=True)
 class Prediction:
     """A scenario, a question about it, and the answer that one solution gave."""
 
     setting: str  # describes the scenario
-    picture: str  # an SVG document
+    figure: str  # HTML, with a table of the scenario's data
     ask: str
     answer: str
-    # The random inputs from which the texts, the picture and the run were generated.
+    # The random inputs from which the texts, the figure and the run were generated.
     inputs: Mapping[str, Any]
     scenario: str = ""  # the script for `make scenario`, if a cluster was run
 
@@ -53,25 +55,25 @@ class CodeQuestion:
 
     file: str
     function: str
-    first_line: int
-    lines: Sequence[str]
-    removed: range  # line numbers in the file
-    test: str
+    line: int  # the number of the first removed line
+    before: Sequence[str]
+    removed: Sequence[str]
+    after: Sequence[str]
+    returns: bool  # whether `return 0;` replaced the removed code
     failure: str  # for the key
-    bare_lines: Sequence[str]  # `lines` without comments, which may reveal the answer
     story: str  # the failure, as the sheet shows it
 
 
 @dataclass(frozen=True)
-class WrongStep:
-    """A buggy store's run. Only the answer key shows `wrong` and later fields."""
+class FlawedRun:
+    """A run of a store that has a named flaw."""
 
     setting: str
-    steps: Sequence[str]
-    wrong: int  # the number of the first wrong step, counting from 1
-    mistake: str
-    guarantee: str
-    repair: str
+    flaw: str
+    headings: Sequence[str]  # for the cells of a step, followed by those of its state
+    steps: Sequence[Sequence[str]]
+    states: Sequence[Sequence[str]]  # after each step; only the key shows them
+    blanks: Mapping[str, str]  # maps the questions to their answers
 
 
 @dataclass(frozen=True)
@@ -83,13 +85,25 @@ class Sheet:
     code: CodeQuestion | None = None
     notice: str = ""
     submission: str = ""  # a hash of the code that the answers came from
-    wrong_step: WrongStep | None = None
+    run: FlawedRun | None = None
+    login: str = ""
+    section: str = ""
+    points: float = DEFAULT_POINTS
+
+    @property
+    def items(self) -> list[tuple[Question | FlawedRun | CodeQuestion, float]]:
+        """The questions in their printed order, each with its points. The last one is
+        worth little, because students can memorize their own code."""
+        first, *others = self.questions
+        items = (first, self.run, *others, self.code)
+        fifths = (1, 3, 1) if self.run else (2, 2, 1)
+        return list(zip(filter(None, items), (self.points * n / 5 for n in fifths)))
 
     @property
     def fingerprint(self) -> str:
         """A hash of the scenarios, regardless of their order and of the student."""
         drawn = sorted(repr((q.title, q.prediction.inputs)) for q in self.questions)
-        drawn += self.wrong_step.steps if self.wrong_step else ()
+        drawn += [self.run.flaw, repr(self.run.steps)] if self.run else []
         return sha256("\n".join(drawn).encode()).hexdigest()
 
     @property

@@ -1,8 +1,8 @@
-"""Cluster scenarios that consist of a few steps: their scripts and their pictures.
+"""Cluster scenarios that consist of a few steps: their scripts and their tables.
 
 In each step, some nodes are down and a client makes at most one request. All nodes
 restart between steps. Otherwise a retry from an earlier step could reach a node that
-has just recovered, and the outcome would depend on timing that the picture omits.
+has just recovered, and the outcome would depend on timing that the table omits.
 """
 
 from __future__ import annotations
@@ -10,26 +10,18 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from labs.framework.checkoff_questions import pictures
-from labs.framework.checkoff_questions.pictures import RULE, SHADE, WIDTH
 from labs.framework.checkoff_questions.runner import (
     KEY,
-    Event,
-    NoAnswer,
     Run,
     Runner,
     error_name,
 )
-from labs.framework import svg
-from labs.framework.svg import BLACK, WHITE
+from labs.framework.checkoff_questions.tables import table
 
 BETWEEN_STEPS = (
     "Each step lasts until the stores stop changing. Between steps, nodes keep only "
     "their stores, so nothing is retried."
 )
-LEGEND = "● coordinator    ○ up    ✕ down"
-HEADER, ROW, COLUMNS_LEFT = 32, 20, 235
-LABEL_MAX = 38  # the number of characters that fit to the left of the columns
 
 
 @dataclass(frozen=True)
@@ -81,43 +73,12 @@ class Cluster:
             up = step.up
         return "\n".join([*lines, f"show {KEY}", ""])
 
-    def picture(self, steps: Sequence[Step], replies: Sequence[Event] = ()) -> str:
-        """Draws a row for each step, and then one for each message in `replies`."""
-        width = (WIDTH - COLUMNS_LEFT) / len(self.order)
-        x = {n: COLUMNS_LEFT + (i + 0.5) * width for i, n in enumerate(self.order)}
-        elements = [pictures.remark(COLUMNS_LEFT - 4, 27, "node", "end")]
-        if self.n < len(self.order):
-            left, right = COLUMNS_LEFT + 4, COLUMNS_LEFT + self.n * width - 4
-            elements.append(pictures.remark((left + right) / 2, 10, "owners"))
-            elements.append(svg.line((left, 14), (right, 14), BLACK))
-        elements += [svg.text(x[n], 27, str(n), bold=True) for n in self.order]
-        y = HEADER - ROW / 2
+    def table(self, steps: Sequence[Step]) -> str:
+        rows = [["step", "coordinator", "nodes that are up"]]
         for number, step in enumerate(steps, 1):
-            y += ROW
-            elements.append(svg.line((0, y - ROW / 2), (WIDTH, y - ROW / 2), RULE))
-            elements.append(svg.text(2, y + 4, f"{number}. {step.label}", "start"))
-            for node in self.order:
-                if node in step.up:
-                    fill = BLACK if node == step.at else WHITE
-                    elements.append(svg.circle((x[node], y), 5, fill, stroke=BLACK))
-                else:
-                    corner = x[node] - width / 2, y - ROW / 2
-                    elements.append(svg.rect(*corner, width, ROW, SHADE))
-                    elements.append(svg.cross((x[node], y), BLACK))
-        for reply in replies:
-            y += ROW
-            text = f"from {reply['n']}: {_contents(reply)}"[:LABEL_MAX]
-            elements.append(svg.text(2, y + 4, text, "start"))
-            start, tip = (x[reply["n"]], y - 3), (x[reply["to"]], y + 3)
-            elements += [svg.circle(start, 2, BLACK), svg.arrow(start, tip, BLACK)]
-        elements.append(pictures.remark(WIDTH - 2, y + ROW + 4, LEGEND, "end"))
-        return pictures.document("The steps of the scenario", y + ROW + 8, elements)
-
-
-def _contents(reply: Event) -> str:
-    if reply["kind"] == "value":
-        return f"{reply['value'] or 'nothing'} (version {reply['version']})"
-    return str(reply["versions"] or "nothing")
+            at = f"node {step.at}" if step.at else ""
+            rows.append([f"{number}. {step.label}", at, numbers(step.up)])
+        return table("The steps of the scenario", rows)
 
 
 def preference_list(runner: Runner, program: str, nodes: int) -> list[int]:
@@ -147,33 +108,13 @@ def holdings(run: Run, nodes: Iterable[int]) -> str:
     return "; ".join(descriptions)
 
 
-def last_request(run: Run) -> list[Event]:
-    """Returns the events from the start of the last client request."""
-    starts = [i for i, event in enumerate(run.events) if event["e"] == "invoke"]
-    return run.events[starts[-1] :]
-
-
-def last_result(run: Run) -> str:
-    for event in last_request(run):
-        if event["e"] == "return":
+def results(run: Run) -> list[str]:
+    """Describes the result of each request. The requests must not overlap."""
+    found = []
+    for event in run.events:
+        if event["e"] == "invoke":
+            found.append("no reply")
+        elif event["e"] == "return":
             code = event["code"]
-            return error_name(code) if code else listed(sorted(event["values"]))
-    return "no reply"
-
-
-def split_at_replies(
-    run: Run, step: Step, kind: str
-) -> tuple[list[Event], list[Event]]:
-    """Splits the last step at the moment when its coordinator has a reply of the given
-    kind from every other running node. Returns those replies, and the coordinator's
-    later events."""
-    events = last_request(run)
-    sent = {e["m"]: e for e in events if e["e"] == "send" and e["kind"] == kind}
-    replies: dict[int, Event] = {}
-    for index, event in enumerate(events):
-        if event["e"] == "recv" and event["n"] == step.at and event["m"] in sent:
-            replies.setdefault(event["from"], sent[event["m"]])
-            if replies.keys() == set(step.up) - {step.at}:
-                later = [e for e in events[index + 1 :] if e.get("n") == step.at]
-                return list(replies.values()), later
-    raise NoAnswer(f'the coordinator did not receive "{kind}" from every running owner')
+            found[-1] = error_name(code) if code else listed(sorted(event["values"]))
+    return found

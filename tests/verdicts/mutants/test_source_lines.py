@@ -51,7 +51,7 @@ def test_a_checkoff_gets_the_story_without_the_answer(
     no_write_back: EditedSolution,
 ) -> None:
     report = no_write_back.result(CLUSTER)["report"]
-    assert "\n1. A client" in story(report) and "wrong step" not in story(report)
+    assert ") 1. A client" in story(report) and "wrong step" not in story(report)
     for label in "Rule", "Expected", "Event", "Seen", "Again":
         assert label.ljust(10) in summary(report, "")
 
