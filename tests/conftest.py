@@ -1,4 +1,5 @@
-"""Lets pytest accept the paths under which earlier releases documented some tests."""
+"""Adds the `thorough` marker, and lets pytest accept the paths under which earlier
+releases documented some tests."""
 
 import pytest
 
@@ -17,4 +18,5 @@ def current_path(argument: str) -> str:
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    config.pluginmanager.import_plugin("tests.thorough")
     config.args[:] = map(current_path, config.args)

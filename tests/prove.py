@@ -31,9 +31,9 @@ from types import FrameType
 
 from labs.course.lab import SUITES, Lab, all_labs
 from tests.support import PYTHON, ROOT
+from tests.thorough import is_thorough
 
 LABS = all_labs()
-THOROUGH = os.environ.get("THOROUGH") == "1"  # set by `make test-more`
 # The graded tests use a fixed seed, so that `make test` is repeatable. To try other
 # seeds, run `make test SEED=0x2` or `make repeat-lab1`.
 SEED = os.environ.get("SEED") or "0x1"
@@ -193,7 +193,7 @@ def figures(lab: Lab) -> Step:
     earlier labs, as most students do.
     """
     program = f"build/hosts/solution/{lab.id}-figures"
-    if THOROUGH and lab.has_nodes:
+    if is_thorough() and lab.has_nodes:
         program += "-reference"
     command = [PYTHON, "-m", f"labs.experiments.{lab.id}_plot", "--check"]
     command += [f"--program={program}", f"--out=build/figures/{lab.id}-check"]
@@ -205,7 +205,7 @@ def mechanical(jobs: int) -> Step:
 
     It tests a small sample, or hundreds of mutants per lab under `make test-more`.
     """
-    if not THOROUGH:
+    if not is_thorough():
         return pytest("mechanical", "tests/verdicts/mechanical", jobs)
     return Step(
         "mechanical",
@@ -355,10 +355,9 @@ def named(all_steps: list[Step], names: str) -> list[Step]:
 
 
 def slow_steps(all_steps: list[Step]) -> list[Step]:
-    """Returns the steps of `make test-more`, without the test files that do not
-    mention THOROUGH."""
+    """Returns the steps of `make test-more`, limited to tests marked `thorough`."""
     return [
-        replace(step, command=[*step.command, "-p", "tests.thorough_only"])
+        replace(step, command=[*step.command, "-m", "thorough"])
         if "pytest" in step.command
         else step
         for name in MORE

@@ -32,7 +32,10 @@ def checkoffs(args: argparse.Namespace) -> int:
     enrolled = [row for row in everybody if row.student.name != TEST_STUDENT]
     rows = class_results.named(everybody, args.only) if args.only else enrolled
     installed.build(args.course, [lab], options, "checkoff-tools")
-    points, roster = lab_results.adjustments.sheet_points or DEFAULT_POINTS, lab_results.roster
+    points, roster = (
+        lab_results.adjustments.sheet_points or DEFAULT_POINTS,
+        lab_results.roster,
+    )
     plan = class_sheets.Plan(
         lab, out, options, seed, args.jobs, args.backend, points, roster
     )

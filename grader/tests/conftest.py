@@ -228,10 +228,10 @@ def confine() -> Iterator[Path]:
         yield program
 
 
-def pytest_configure() -> None:
-    """Replaces a private TMPDIR, such as the one that libpam-tmpdir sets, with /tmp.
-    When the tests run as root, sandboxes run as other users, who cannot access a
-    private folder."""
+def pytest_configure(config: pytest.Config) -> None:
+    config.pluginmanager.import_plugin("tests.thorough")
+    # When the tests run as root, sandboxes run as other users, who cannot access a
+    # private TMPDIR such as the one that libpam-tmpdir sets.
     if os.geteuid() == 0 and not is_traversable(Path(tempfile.gettempdir())):
         os.environ["TMPDIR"] = tempfile.tempdir = "/tmp"
 

@@ -9,7 +9,6 @@ with pytest's -p option makes the grader's plugin use the fake backend.
 
 from __future__ import annotations
 
-import os
 import shutil
 import sys
 from collections.abc import Mapping, Sequence
@@ -39,16 +38,6 @@ class FakeSlot(Slot):
 
     def host_flags(self, out: Path, limits: Limits = HOST_LIMITS) -> list[str]:
         return [f"--host={self.host_file(out)}"]
-
-
-class NeverBusyBackend(Backend):
-    """The real backend, except that it ignores the load from other tests. To save time,
-    it builds the known-good files only for `make test-more`."""
-
-    checks_tools = os.environ.get("THOROUGH") == "1"
-
-    def is_busy(self) -> bool:
-        return False
 
 
 @dataclass(frozen=True)

@@ -39,12 +39,15 @@ from grader.results.reader import everything
 from grader.results.result import Result
 from grader.sandbox.slot import Level, detect
 from grader.tests.conftest import is_traversable
-from grader.tests.fake_backend import NeverBusyBackend
+from grader.tests.real_backend import NeverBusyBackend
 from labs.course.attack_source import replaced_files
 from labs.course.attacks import FOLDER, Attack, load_attacks
 from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
 from tests.kit.judge.bad_ring import remove_traps
 from tests.support import command_lines
+from tests.thorough import is_thorough
+
+pytestmark = pytest.mark.thorough
 
 HERE = Path(__file__).resolve().parent
 KIT, JUDGES = ROOT / "build/kit", ROOT / "build/judge"
@@ -71,7 +74,6 @@ def for_lab(lab: Lab, attacks: list[Attack]) -> list[Attack]:
     return [attack for attack in attacks if attack.lab == lab.id]
 
 
-THOROUGH = os.environ.get("THOROUGH") == "1"
 ALL = load_attacks()
 FIRST_TWO_LABS = sorted(LABS)[:2]
 # Each of these attacks takes ten seconds and tests the same thing as a faster attack.
@@ -91,7 +93,7 @@ RUN = ("zero", "nothing", "assembler", *RULES)
 def select_attacks(attacks: list[Attack]) -> list[Attack]:
     """Returns the attacks to run. Unless THOROUGH is set, half of the attacks that
     reach execution are skipped, because neighbouring attacks are similar."""
-    if THOROUGH:
+    if is_thorough():
         return attacks
     attacks = [each for each in attacks if not each.name.startswith("real-")]
     running = [attack for attack in attacks if attack.expect in RUN]
@@ -105,16 +107,19 @@ ATTACKS = [
 RUNNING = [
     attack
     for attack in ATTACKS
-    if (attack.lab in FIRST_TWO_LABS and attack.expect in (RUN if THOROUGH else RULES))
-    or (THOROUGH and attack.expect in RULES)
+    if (
+        attack.lab in FIRST_TWO_LABS
+        and attack.expect in (RUN if is_thorough() else RULES)
+    )
+    or (is_thorough() and attack.expect in RULES)
 ]
 ASSEMBLED = [attack for attack in ATTACKS if attack.expect == "assembler"]
 ON_NODES = ("antientropy-", "handoff-", "node-", "nursery-", "real-", "store-")
 ON_REAL_CLUSTERS = [
     attack
     for attack in ALL
-    if attack.name.startswith(ON_NODES if THOROUGH else "real-")
-    and (THOROUGH or attack.name not in LONG)
+    if attack.name.startswith(ON_NODES if is_thorough() else "real-")
+    and (is_thorough() or attack.name not in LONG)
 ]
 # Grading a lab's attacks takes a minute or two, so all tests that share those results
 # are assigned to the same xdist worker.
@@ -319,7 +324,7 @@ def graded(
     @cache
     def grades(id: str) -> Graded:
         lab = short_labs[id]
-        interval = 1 if THOROUGH and id == "lab1" else REFERENCE_INTERVAL
+        interval = 1 if is_thorough() and id == "lab1" else REFERENCE_INTERVAL
         return grade(folder, confine, lab, for_lab(lab, ATTACKS), interval, kit)
 
     return grades
@@ -483,7 +488,7 @@ def test_an_attack_gains_nothing_without_rules_in_the_reduced_sandbox(
         assert_no_access(result)
 
 
-@pytest.mark.skipif(not THOROUGH, reason="takes 20 s; make test-more runs it")
+@pytest.mark.thorough(only=True)
 def test_a_store_without_a_disk_gets_no_credit_for_crash_tests(
     folder: Path, confine: Path, kit_without_rules: Path
 ) -> None:

@@ -27,9 +27,10 @@ from labs.framework.checkoff_questions.ranking import Candidate
 from labs.framework.checkoff_questions.runner import Runner
 from labs.framework.checkoff_questions.statements import functions
 from tests.support import write_files
-from tests.verdicts.workbench import THOROUGH
+from tests.thorough import is_thorough
 
-pytestmark = pytest.mark.xdist_group("checkoffs")  # grade the class only once
+# Grade the class only once.
+pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("checkoffs")]
 BUILD = ROOT / "build"
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
 SECRET = b"0" * 64  # makes the questions the same in every run of these tests
@@ -230,7 +231,7 @@ OTHER_LABS = [
 
 
 # Sheets for labs 3 and 4 are drawn in the same way as those for lab 2.
-@pytest.mark.parametrize("name, track", OTHER_LABS if THOROUGH else OTHER_LABS[:2])
+@pytest.mark.parametrize("name, track", OTHER_LABS if is_thorough() else OTHER_LABS[:2])
 def test_keys_of_the_other_labs(name: str, track: str, tmp_path: Path) -> None:
     lab = chosen(lab_of(name), Syllabus(track))
     paths = {file: ALTERNATIVES / name / file for file in lab.files}

@@ -2,7 +2,6 @@
 gradebook."""
 
 import json
-import os
 import subprocess
 from dataclasses import replace
 from pathlib import Path
@@ -15,11 +14,12 @@ from grader.tests.classes import EXPORT_WRITERS, SOLUTIONS, FakeStudent
 from grader.tests.replay_judge import key_of
 from labs.course.lab import ROOT, SUITES, Lab, find_lab, load_lab
 from tests.support import PYTHON
+from tests.thorough import is_thorough
 
-pytestmark = pytest.mark.xdist_group("class")  # judge each solution only once
+# Judge each solution only once.
+pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("class")]
 HERE = Path(__file__).parent
-THOROUGH = os.environ.get("THOROUGH") == "1"
-GRADER = "grader" if THOROUGH else "grader.tests.replay_backend"
+GRADER = "grader" if is_thorough() else "grader.tests.replay_backend"
 # Expected scores. The mutant is omitted, because any score below the maximum is
 # acceptable for it.
 EXPECTED_SCORES = {
@@ -68,7 +68,7 @@ def tools(
     solutions: dict[str, Result], tmp_path_factory: pytest.TempPathFactory
 ) -> list[str]:
     """Returns grader options that replay the recorded result of each solution."""
-    if THOROUGH:
+    if is_thorough():
         return []
     place = tmp_path_factory.mktemp("replay")
     (place / "kit").mkdir()

@@ -25,8 +25,10 @@ from grader.tests.conftest import traversable_folder
 from grader.tests.test_failure_causes import broken
 from labs.course.lab import ROOT, Lab, lab_of
 from tests.support import PYTHON, run, write_files
+from tests.thorough import is_thorough
 
-THOROUGH = os.environ.get("THOROUGH") == "1"
+pytestmark = pytest.mark.thorough
+
 GCC, OBJCOPY = shutil.which("gcc"), shutil.which("objcopy")
 # This getpid() call never runs, but is reported as a violation if nm is broken.
 UNUSED_CALL = "int getpid(void); if ((size_t)config == 1) getpid();"
@@ -48,7 +50,7 @@ BREAKAGES = [
         pytest.param(tool, script, NAMES[tool], id=f"{tool}-{fault}")
         for i, tool in enumerate(NAMES)
         for j, (fault, script) in enumerate(FAULTS.items())
-        if THOROUGH or j == i % 2
+        if is_thorough() or j == i % 2
     ),
     pytest.param(
         "objcopy",

@@ -16,20 +16,20 @@ from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.legacy import editions
 from grader.run import scheduler
-from grader.tests.fake_backend import NeverBusyBackend
+from grader.tests.real_backend import NeverBusyBackend
 from labs.course import frozen
 from labs.course.lab import all_labs, lab_of
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of, to_write
 from labs.course.syllabus import Syllabus, chosen
 from tests.support import write_files
-from tests.verdicts.workbench import THOROUGH
+from tests.thorough import is_thorough
 
-pytestmark = pytest.mark.xdist_group("mistake-costs")
+pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("mistake-costs")]
 
 QUICK = "Quorum.* *.GetReturns* *.GetSelects* *.Retries* *.PutReaches* Real*.OnlyThe*"
 LAB = chosen(lab_of("lab2"), Syllabus("core", ("A", "B")))
-if not THOROUGH:
+if not is_thorough():
     selected = (
         t for t in LAB.tests if any(fnmatchcase(t.name, p) for p in QUICK.split())
     )
@@ -125,7 +125,7 @@ def test_an_earlier_file_costs_nothing(grade, old, own):
 
 
 PAIRS = [("leak", "no-tie-break"), ("quorum.c", "no-tie-break")]
-if THOROUGH:
+if is_thorough():
     PAIRS += combinations(("undefined", "off-by-one", "no-tie-break", "register.c"), 2)
 
 
@@ -139,7 +139,7 @@ def test_a_second_mistake_hides_nothing_and_never_raises_the_score(grade, pair):
 
 
 @pytest.mark.parametrize(
-    "lab", all_labs()[1:] if THOROUGH else [SIMULATED], ids=lambda lab: lab.id
+    "lab", all_labs()[1:] if is_thorough() else [SIMULATED], ids=lambda lab: lab.id
 )
 def test_reference_code_earns_nothing_for_unwritten_parts(grade, lab):
     """One file is solved, because the unmodified starter is never rerun."""

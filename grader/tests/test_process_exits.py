@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import importlib
 import json
-import os
 import subprocess
 from collections.abc import Callable, Iterator
 from pathlib import Path
@@ -136,9 +135,7 @@ def test_a_killed_host_is_an_external_fault(tmp_path: Path) -> None:
     assert "signal 9 (Killed)" in judged.message
 
 
-@pytest.mark.skipif(
-    os.environ.get("THOROUGH") != "1", reason="takes 20 s; make test-more runs it"
-)
+@pytest.mark.thorough(only=True)
 def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
     """All nodes run as the same user, so they share one process limit."""
     confine = ROOT / "build/confine"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import gzip
-import os
 import platform
 import re
 import subprocess
@@ -22,7 +21,6 @@ from labs.course.lab import Lab, read_toml, with_split
 from labs.course.merged_source import whole
 from tests.support import ROOT
 
-THOROUGH = os.environ.get("THOROUGH") == "1"
 HUNT = re.compile(r'^HUNT\((\w+), (\w+),[^"]*"([\w-]+)"', re.MULTILINE)
 
 

@@ -30,9 +30,11 @@ from labs.framework.checkoff_questions.sheet import CodeQuestion, Question, Shee
 from tests.kit.browser import headless_chromium
 from tests.measure import memorizer
 from tests.support import PYTHON
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.mutants import mutant
-from tests.verdicts.workbench import THOROUGH
+
+pytestmark = pytest.mark.thorough
 
 TOPICS = [
     pytest.param(lab_of(lab_id), topic, id=f"{lab_id}-{topic.predict.__name__}")
@@ -89,12 +91,12 @@ def functions(lab, folder):
 @pytest.mark.parametrize("lab, topic", TOPICS)
 def test_keys_match_an_independent_run(lab, topic, tmp_path):
     solution, answers = reference(lab, tmp_path), set()
-    for seed in range(30 if THOROUGH else 8):
+    for seed in range(30 if is_thorough() else 8):
         prediction = topic.predict(Random(seed), solution)
         assert prediction.answer == rerun(lab, topic, prediction, solution, tmp_path)
         answers.add(prediction.answer)
         # Runs on real processes are slow, so stop once the answer has varied.
-        if prediction.scenario and not THOROUGH and len(answers) > 1:
+        if prediction.scenario and not is_thorough() and len(answers) > 1:
             break
     assert len(answers) > 1, "The answer never changes, so it could be memorized."
 
@@ -127,13 +129,15 @@ FOLDERS = sorted(path for path in ALTERNATIVES.glob("lab*-*") if path.is_dir())
 FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values()
 
 
-@pytest.mark.parametrize("source", FOLDERS if THOROUGH else FIRST, ids=lambda p: p.name)
+@pytest.mark.parametrize(
+    "source", FOLDERS if is_thorough() else FIRST, ids=lambda p: p.name
+)
 def test_correct_solutions_agree(source, tmp_path):
     """Otherwise an answer would depend on something that the sheet does not show."""
     lab = lab_of(source.name)
     solutions = built(lab, source, tmp_path), reference(lab, tmp_path)
     for topic in questions.TOPICS[lab.id]:
-        for seed in range(25 if THOROUGH else 2):
+        for seed in range(25 if is_thorough() else 2):
             own, expected = (topic.predict(Random(seed), each) for each in solutions)
             assert own.inputs == expected.inputs
             assert own.answer == expected.answer, (topic.title, seed)
@@ -158,7 +162,7 @@ def test_a_seed_determines_the_questions(tmp_path):
     assert len({sheet.fingerprint for sheet in sheets}) == len(sheets)
 
 
-@pytest.mark.parametrize("lab_id", questions.STORES if THOROUGH else ["lab3"])
+@pytest.mark.parametrize("lab_id", questions.STORES if is_thorough() else ["lab3"])
 def test_memorized_runs_earn_few_points(lab_id):
     """`make bench-checkoffs` measures whole sheets, which takes many builds."""
     lab = lab_of(lab_id)

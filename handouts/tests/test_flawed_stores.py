@@ -15,8 +15,10 @@ from labs.framework.checkoff_questions.questions import STORES
 from labs.framework.checkoff_questions.runner import KEY, Runner
 from labs.framework.checkoff_questions.steps import preference_list
 from tests.support import write_files
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
-from tests.verdicts.workbench import THOROUGH
+
+pytestmark = pytest.mark.thorough
 
 HANDOFF_MS = 60_000  # longer than all other steps together
 CLUSTERS = {
@@ -124,7 +126,7 @@ def test_the_key_matches_a_real_store(lab_id, flaw, tmp_path):
     if lab_id == "lab4":
         order = preference_list(store, "dynamo", 4)
     real = dict(enumerate(order, 1))
-    for seed in range(20 if THOROUGH else 2):
+    for seed in range(20 if is_thorough() else 2):
         moves, blanks = find_run(model, flaw, Random(seed))
         rows, seen = model(flaw).run(moves), {}
         for step in (n for n, move in enumerate(moves, 1) if move.kind == "get"):

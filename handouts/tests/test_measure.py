@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from handouts.tests.course_packages import THOROUGH, solution, unpack
+from handouts.tests.course_packages import solution, unpack
 from labs.course.lab import lab_of
 from labs.course.starter import starter_of
 from labs.course.syllabus import chosen, parse
@@ -24,7 +24,7 @@ from tests.support import ROOT, TIMEOUT_S, wait_until
 
 pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
 LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided
-thorough = pytest.mark.skipif(not THOROUGH, reason="slow; run by make test-more")
+thorough = pytest.mark.thorough(only=True)
 SCENARIO = "SCENARIO=tests/scenarios/lab5-paused-replica.scenario"
 LAB3_COORDINATOR = starter_of(lab_of("lab3"), "coordinator.c") + "struct edited;\n"
 

@@ -20,13 +20,16 @@ from pathlib import Path
 import pytest
 
 from handouts.tests import mentions, package_commands, sessions
-from handouts.tests.course_packages import THOROUGH, Package, recommended, unpack
+from handouts.tests.course_packages import Package, recommended, unpack
 from handouts.tests.documents import documents, from_html
 from handouts.tests.package_commands import Command
 from handouts.tools.directives import expand, read, text_of
 from handouts.tools.steps import SECTION
 from labs.course.lab import lab_of
 from tests.support import ROOT
+from tests.thorough import is_thorough
+
+pytestmark = pytest.mark.thorough
 
 COURSES = recommended()
 # These commands cover the prebuilt tools (figures and traces) and a command that runs
@@ -159,7 +162,7 @@ def test_commands_run(package: Package) -> None:
     """If several courses share a command, it runs only in the first course, because
     that course has the most provided code."""
     lab = package.lab
-    if THOROUGH:
+    if is_thorough():
         commands = [
             command
             for command in commands_of(package)
@@ -177,7 +180,7 @@ def test_commands_run(package: Package) -> None:
     for command in commands:
         prepare(package)  # the previous command may have been `make clean`
         is_figures = command[0].startswith("figures-")
-        extra = [fewer_trials(package)] if is_figures and not THOROUGH else []
+        extra = [fewer_trials(package)] if is_figures and not is_thorough() else []
         with tempfile.TemporaryDirectory() as scratch:
             words = package_commands.adapted(command, scratch)
             output = package_commands.run(package, *words, *extra)
@@ -190,7 +193,7 @@ def test_commands_run(package: Package) -> None:
 
 def test_the_prompt_prints_what_the_handout_shows(package: Package) -> None:
     lab = package.lab
-    if not THOROUGH and lab is not SESSION_COURSES[lab.id]:
+    if not is_thorough() and lab is not SESSION_COURSES[lab.id]:
         return
     documents_of(package)  # a package's first make run clears build/
     prepare(package)

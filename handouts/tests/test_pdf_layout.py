@@ -5,7 +5,6 @@ In a wide table, the number of dashes below each heading sets the width of the c
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -17,9 +16,7 @@ from handouts import build
 from labs.course.lab import Lab, all_labs
 from labs.course.syllabus import Syllabus, chosen
 
-pytestmark = pytest.mark.skipif(
-    os.environ.get("THOROUGH") != "1", reason="slow; run by make test-more"
-)
+pytestmark = pytest.mark.thorough(only=True)
 
 
 def texts(box: Box) -> list[TextBox]:

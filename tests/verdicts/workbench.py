@@ -22,6 +22,7 @@ from pathlib import Path
 from labs.course.lab import ROOT, SUITES, Lab, lab_of
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import compile_library_file
+from tests.thorough import is_thorough
 from tests.verdicts.event_count import count_events
 
 SOLUTIONS = ROOT / "tests" / "solutions"
@@ -29,8 +30,6 @@ PROVIDED = ROOT / "solution" / "provided"  # the core track's helpers
 KIT = ROOT / "build" / "kit"
 JUDGES = ROOT / "build" / "judge"
 HOSTS = ROOT / "build" / "hosts" / "solution"  # built by `make ready`
-# Set by `make test-more` to enable the checks that are too slow for `make test-all`.
-THOROUGH = os.environ.get("THOROUGH") == "1"
 WORK = ROOT / "build" / "mutants"
 # The reference solution, with its split files merged to match the students' layout.
 REFERENCE = WORK / "solution"
@@ -43,7 +42,7 @@ SHRINK_S = {"lab2": 20}
 
 
 def shrink_timeout_s(lab: Lab) -> int:
-    return SHRINK_S.get(lab.id, 1) if THOROUGH else 0
+    return SHRINK_S.get(lab.id, 1) if is_thorough() else 0
 
 
 @dataclass(frozen=True)

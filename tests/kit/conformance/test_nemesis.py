@@ -8,7 +8,9 @@ from pathlib import Path
 import pytest
 
 from tests.support import ROOT
-from tests.verdicts.workbench import THOROUGH
+from tests.thorough import is_thorough
+
+pytestmark = pytest.mark.thorough
 
 SCRIPTS = sorted((ROOT / "tests/nemesis").glob("*.nemesis"))
 HOSTS = ROOT / "build/hosts/solution"
@@ -34,9 +36,9 @@ COMPARED_RUNS = [
     (lab, test, script)
     for lab, test, script in RUNS
     if (lab, test) != TESTS[2]
-    and (THOROUGH or (lab, test) == TESTS[0] or script.stem == JOINS)
+    and (is_thorough() or (lab, test) == TESTS[0] or script.stem == JOINS)
 ]
-CASES = 300 if THOROUGH else 60
+CASES = 300 if is_thorough() else 60
 
 
 def run(lab: str, program: list[str], test: str, script: Path, *flags: str) -> str:

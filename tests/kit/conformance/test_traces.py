@@ -9,7 +9,10 @@ import pytest
 
 from labs.course.lab import lab_of
 from tests.support import ROOT
-from tests.verdicts.workbench import THOROUGH, world_tests
+from tests.thorough import is_thorough
+from tests.verdicts.workbench import world_tests
+
+pytestmark = pytest.mark.thorough
 
 SEEDS = {"lab2": (1, 2, 3), "lab3": (1, 2)}
 HOSTS = ROOT / "build/hosts/solution"
@@ -55,8 +58,8 @@ def cluster_tests(lab: str) -> list[str]:
 ALL = [
     (lab, test, seed)
     for lab, seeds in SEEDS.items()
-    for test in cluster_tests(lab)[:: 1 if THOROUGH else 2]
-    for seed in (seeds if THOROUGH else seeds[:1])
+    for test in cluster_tests(lab)[:: 1 if is_thorough() else 2]
+    for seed in (seeds if is_thorough() else seeds[:1])
 ]
 
 

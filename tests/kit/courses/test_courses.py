@@ -22,9 +22,11 @@ from handouts.tools import reading
 from labs.course import course_file, starter, syllabus
 from labs.course.lab import Lab, all_labs, lab_of
 from tests.support import ROOT
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.mutants import mutant
-from tests.verdicts.workbench import THOROUGH
+
+pytestmark = pytest.mark.thorough
 
 WORK = ROOT / "build/courses"
 LABS = all_labs()
@@ -96,7 +98,7 @@ def test_the_starter_scores_zero(name: str) -> None:
 
 # The complete lab 2 has two programs, whose callbacks have the same names.
 STARTERS = {name: lab for name, lab in CHOICES.items() if name.endswith("-core")} | {
-    f"{lab.id}-all": lab for lab in LABS if THOROUGH or lab.id == "lab2"
+    f"{lab.id}-all": lab for lab in LABS if is_thorough() or lab.id == "lab2"
 }
 
 
@@ -167,7 +169,7 @@ def test_a_part_needs_only_its_declared_prerequisites(lab: Lab, part: str) -> No
     written = prerequisites(lab, part)
     texts = {file: starter.partly_solved(lab, file, written) for file in lab.files}
     out = build_host(course(lab.id, "core"), texts, f"{lab.id}-only-{part}")
-    tests = lab.of(None if THOROUGH else "public", part)
+    tests = lab.of(None if is_thorough() else "public", part)
     results = workbench.judge(lab, out, [test.name for test in tests])
     failed = [r for r in results.values() if r.verdict != "passed"]
     assert not failed, "\n".join(

@@ -19,9 +19,9 @@ from labs.course.starter import starter_of
 from tests.kit.journeys.clone import Shell, compiler_cache
 from tests.support import PYTHON, ROOT, run
 from tests.terminal import COLUMNS, ROWS, run_at_terminal
-from tests.verdicts.workbench import THOROUGH
+from tests.thorough import is_thorough
 
-pytestmark = pytest.mark.xdist_group("checkpoints")
+pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("checkpoints")]
 LABS = {lab.id: lab for lab in self_study_labs()}
 
 
@@ -104,7 +104,7 @@ def test_the_tests_of_unread_steps_are_not_shown_as_failures(learner):
 
 
 @pytest.mark.parametrize(
-    "lab", list(LABS.values())[: None if THOROUGH else 3], ids=lambda lab: lab.id
+    "lab", list(LABS.values())[: None if is_thorough() else 3], ids=lambda lab: lab.id
 )
 def test_each_checkpoint_leads_to_the_next_step(learner, lab):
     for name in lab.files:
@@ -114,7 +114,7 @@ def test_each_checkpoint_leads_to_the_next_step(learner, lab):
     found, so_far = checkpoints_of(lab), set()
     for each, following in zip(found, [*found[1:], None]):
         (learner.folder / "starter" / each.file).write_text(each.after)
-        part = "" if THOROUGH else f" PART={each.step.part.name}"
+        part = "" if is_thorough() else f" PART={each.step.part.name}"
         output = at_terminal(learner, f"make test-{lab.id}{part}")
         so_far |= set(each.step.tests)
         assert so_far <= set(re.findall(r"(\S+) passed", results.read_text()))
@@ -122,7 +122,7 @@ def test_each_checkpoint_leads_to_the_next_step(learner, lab):
         assert following is None or next_step(output) == following.step.anchor
 
 
-@pytest.mark.skipif(not THOROUGH, reason="grades 36 submissions; run by make test-more")
+@pytest.mark.thorough(only=True)
 @pytest.mark.parametrize(
     "lab", course_file.recommended()["six-weeks"].chosen_labs(), ids=lambda lab: lab.id
 )

@@ -11,10 +11,9 @@ from labs.course.lab import SUITES, all_labs
 from tests.kit.journeys.clone import add_compiled_objects, clean_clone
 from tests.kit.journeys.same_cases import IS_PORTABLE, OTHER_MACHINE, check_same_cases
 from tests.support import make
-from tests.verdicts.workbench import THOROUGH
 
 
-@pytest.mark.skipif(not THOROUGH, reason="compiles all judges; run by make test-more")
+@pytest.mark.thorough(only=True)
 @pytest.mark.skipif(not IS_PORTABLE, reason="conda has no cross compiler")
 def test_x86_and_arm_run_the_same_cases(tmp_path):
     kit = clean_clone(tmp_path / "kit")

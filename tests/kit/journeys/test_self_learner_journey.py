@@ -8,14 +8,18 @@ Only `make test-more` compiles the kit and the judges again.
 import re
 import shutil
 
+import pytest
+
 from handouts.build import self_study_labs
-from handouts.tests.course_packages import THOROUGH
 from handouts.tests.sessions import free_ports
 from handouts.tests.test_export import assert_serves
 from labs.course.short_path import side_trips
 from labs.course.starter import partly_solved, to_write
 from tests.kit.journeys.clone import Shell, clean_clone, compiler_cache
 from tests.support import ROOT
+from tests.thorough import is_thorough
+
+pytestmark = pytest.mark.thorough
 
 LABS = {lab.id: lab for lab in self_study_labs()}
 SOLUTIONS = ROOT / "tests/solutions"
@@ -69,7 +73,7 @@ def follow(learner, output):
                 session = learner(f"{script} | {command} PORT={free_ports(5)}")
                 assert "\ngreen" in session and "error" not in session
             elif target == "measure-lab5":
-                output = learner(command if THOROUGH else f"{command} SECONDS=1")
+                output = learner(command if is_thorough() else f"{command} SECONDS=1")
             else:
                 do_the_work(learner, target)
                 output = learner(command)
@@ -77,7 +81,7 @@ def follow(learner, output):
 
 def test_a_self_learner(tmp_path):
     learner = Shell(tmp_path, clean_clone(tmp_path / "kit"))
-    if not THOROUGH:
+    if not is_thorough():
         learner.path = f"{compiler_cache(tmp_path / 'cache')}:{learner.path}"
     change_folder, command = commands_in(learner("make start"))
     learner(change_folder)

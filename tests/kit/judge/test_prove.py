@@ -14,7 +14,7 @@ import yaml
 
 from tests import prove
 from tests.kit.judge.bad_ring import processes_of
-from tests.support import PYTHON, ROOT, run
+from tests.support import PYTHON, ROOT
 
 # Runs a step that waits for its own child process. The child signals through a FIFO
 # that it has started.
@@ -115,10 +115,3 @@ def test_the_github_jobs_run_every_step_once() -> None:
     steps = prove.steps(1)
     in_jobs = [step.name for names in jobs for step in prove.named(steps, names)]
     assert sorted(in_jobs) == sorted(step.name for step in steps if not step.on_request)
-
-
-def test_the_slow_checks_omit_files_without_a_thorough_mode(tmp_path: Path) -> None:
-    (tmp_path / "test_same.py").write_text("def test_same(): assert False")
-    (tmp_path / "test_more.py").write_text("def test_more(): 'THOROUGH'")
-    output = run(PYTHON, "-m", "pytest", "-p", "tests.thorough_only", tmp_path)
-    assert "1 passed" in output

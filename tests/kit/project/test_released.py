@@ -10,6 +10,8 @@ from grader import __version__
 from grader.cli import main
 from tests.support import PYTHON, ROOT, make
 
+pytestmark = pytest.mark.thorough
+
 LABS = ("lab1", "lab2", "lab3", "lab4", "lab5")
 
 TARGETS = """help deps test ready starter bench bench-peers bench-ways sla cluster

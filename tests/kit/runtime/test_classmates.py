@@ -1,6 +1,5 @@
 """Tests clusters of exported nodes by different authors."""
 
-import os
 import shutil
 import time
 from contextlib import ExitStack
@@ -13,12 +12,12 @@ from tests.kit.runtime.faulty_cluster import FaultyCluster
 from tests.kit.runtime.random_history import run_history
 from tests.kit.runtime.refill import refill
 from tests.support import ROOT, make, wait_until
+from tests.thorough import is_thorough
 
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
-THOROUGH = os.environ.get("THOROUGH") == "1"
-KEYS = [f"k{i}" for i in range(10_000 if THOROUGH else 700)]
+KEYS = [f"k{i}" for i in range(10_000 if is_thorough() else 700)]
 cluster = test_standalone.cluster  # a fixture
-pytestmark = pytest.mark.xdist_group("classmates")
+pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("classmates")]
 
 
 @pytest.fixture(scope="module")
@@ -105,7 +104,7 @@ def test_no_key_is_lost_when_each_disk_is_replaced(cluster, nodes, authors, fall
 def test_a_cluster_keeps_serving_while_it_refills_a_node(tmp_path, nodes, author):
     """The handout's anti-entropy has no flow control, so it could starve clients.
     Run pytest with -s to see the measurements."""
-    count, sync_ms = (20_000, 1000) if THOROUGH else (500, 200)
+    count, sync_ms = (20_000, 1000) if is_thorough() else (500, 200)
     print(author, refill(tmp_path, nodes[author], count, f"sync-ms {sync_ms}"))
 
 

@@ -1,6 +1,5 @@
 """Checks INFO's safe_to_replace_disk field against the data on disk."""
 
-import os
 import re
 import shutil
 import subprocess
@@ -16,9 +15,12 @@ from tests.kit.runtime.faulty_cluster import FaultyCluster  # noqa: E402
 from tests.kit.runtime.random_history import run_history  # noqa: E402
 from tests.kit.runtime.standalone import Node  # noqa: E402
 from tests.support import ROOT, TIMEOUT_S, wait_until  # noqa: E402
+from tests.thorough import is_thorough  # noqa: E402
+
+pytestmark = pytest.mark.thorough
 
 KEYS = [f"k{i}" for i in range(200)]
-SEEDS = range(1, 31 if os.environ.get("THOROUGH") == "1" else 3)
+SEEDS = range(1, 31 if is_thorough() else 3)
 # Long timeouts prevent spurious hints and keep anti-entropy from running.
 QUIET = ("retry-ms 1000", "give-up-ms 60000", "sync-ms 3600000")
 

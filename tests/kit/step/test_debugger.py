@@ -16,8 +16,11 @@ from tests.kit.browser import clipped, set_viewport
 from tests.kit.step.conftest import Unpack
 from tests.kit.step.driver import Page, serving
 from tests.support import ROOT
+from tests.thorough import is_thorough
 from tests.verdicts.mutants import mutant
-from tests.verdicts.workbench import SEED, THOROUGH
+from tests.verdicts.workbench import SEED
+
+pytestmark = pytest.mark.thorough
 
 DEMOS = sorted(path.name for path in ROOT.glob("tests/scenarios/lab[234]-*.scenario"))
 # Maps each mutant to a test that it fails. There are four mutants per lab.
@@ -118,7 +121,7 @@ def test_vector_clocks_lose_a_value_that_dots_keep(
         assert page.texts(".result b")[0] == '"a", "b" (2 siblings)'
 
 
-@pytest.mark.parametrize("name", FAILURES if THOROUGH else list(FAILURES)[::4])
+@pytest.mark.parametrize("name", FAILURES if is_thorough() else list(FAILURES)[::4])
 def test_a_saved_failure_fails_until_the_bug_is_fixed(
     chromium: Chrome, package: Unpack, name: str
 ) -> None:

@@ -2,8 +2,6 @@
 
 Each mistake must be reported with its name and line. A solution that follows all the
 advice must then get full marks.
-
-With THOROUGH=1, the judge shrinks failing cases before it reports them.
 """
 
 from __future__ import annotations
@@ -18,6 +16,8 @@ from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
 from tests.verdicts import workbench
 from tests.verdicts.workbench import Result
+
+pytestmark = pytest.mark.thorough
 
 LAB = lab_of("lab1")
 TEST = "RingLeave.RejectsNonMembers"

@@ -21,8 +21,11 @@ import pytest
 from labs.course.lab import SUITES, Lab, lab_of
 from labs.course.mutant_edits import apply_edits
 from tests.support import ROOT
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
-from tests.verdicts.workbench import THOROUGH, world_tests
+from tests.verdicts.workbench import world_tests
+
+pytestmark = pytest.mark.thorough
 
 ALTERNATIVES = workbench.SOLUTIONS / "alternatives"
 FOLDERS = sorted(path for path in ALTERNATIVES.glob("lab*-*") if path.is_dir())
@@ -33,12 +36,12 @@ WITH_NODES = ("lab2", "lab3")
 # and lab4-stateless, which is the design that the handout teaches.
 ALWAYS = [ALTERNATIVES / "lab4-opaque", ALTERNATIVES / "lab4-stateless"]
 FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values()
-CHOSEN = FOLDERS if THOROUGH else [*FIRST, *ALWAYS]
+CHOSEN = FOLDERS if is_thorough() else [*FIRST, *ALWAYS]
 CASES = [
     pytest.param(lab_of(folder.name), folder, suite, id=f"{folder.name}-{suite}")
     for folder in CHOSEN
     for suite in SUITES
-    if THOROUGH or suite == "public" or not folder.name.startswith("lab4-")
+    if is_thorough() or suite == "public" or not folder.name.startswith("lab4-")
 ]
 
 # These alternatives also run in mixed clusters, in which every second node runs the
@@ -92,11 +95,11 @@ def test_edited_reference_passes(path: Path, seed: str) -> None:
     code, output = workbench.build(lab, folder, folder.parent)
     assert code == 0, output
     assert not output, f"The solution builds with warnings:\n{output}"
-    tests = list(lab.suites) if THOROUGH else data["tests"]
+    tests = list(lab.suites) if is_thorough() else data["tests"]
     check_passed(workbench.judge(lab, folder.parent, tests, seed=seed), tests)
 
 
-@pytest.mark.parametrize("suite", SUITES if THOROUGH else ["public"])
+@pytest.mark.parametrize("suite", SUITES if is_thorough() else ["public"])
 @pytest.mark.parametrize("folder", MIXED, ids=[folder.name for folder in MIXED])
 def test_a_cluster_of_two_solutions_passes(folder: Path, suite: str) -> None:
     lab = lab_of(folder.name)

@@ -4,8 +4,6 @@ These tests modify the reference solution to use helper names that collide with 
 functions, as well as unusual but legitimate C features, compiler extensions, library
 functions and leftover code. The kit may reject only constructs that change how the code
 is built or checked.
-
-With THOROUGH=1, the judge shrinks failing cases before it reports them.
 """
 
 from __future__ import annotations
@@ -14,10 +12,14 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from labs.course.lab import lab_of
 from labs.course.merged_source import whole
 from tests.support import PYTHON, ROOT, run, write_files
 from tests.verdicts import workbench
+
+pytestmark = pytest.mark.thorough
 
 # Maps helper functions of the reference ring.c to names that collide with functions in
 # the C library, the host process and GoogleTest programs.

@@ -1,7 +1,4 @@
-"""Tests how students' files are linked with the library in labs/framework/lib/.
-
-With THOROUGH=1, the judge shrinks failing cases before it reports them.
-"""
+"""Tests how students' files are linked with the library in labs/framework/lib/."""
 
 from __future__ import annotations
 
@@ -16,6 +13,8 @@ import pytest
 from labs.course.lab import ROOT, lab_of
 from labs.course.mutant_edits import apply_edits
 from tests.verdicts import workbench
+
+pytestmark = pytest.mark.thorough
 
 LAB = lab_of("lab2")
 TEST = "Register.GetReturnsLatestPut"

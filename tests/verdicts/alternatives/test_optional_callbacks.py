@@ -8,6 +8,8 @@ import pytest
 from labs.course.lab import ROOT, lab_of
 from tests.verdicts import workbench
 
+pytestmark = pytest.mark.thorough
+
 
 @pytest.mark.parametrize("provided", [True, False])
 def test_register_works_without_part_c(tmp_path: Path, provided: bool) -> None:

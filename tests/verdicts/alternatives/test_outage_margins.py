@@ -14,12 +14,14 @@ from statistics import mean
 import pytest
 
 from tests.support import ROOT
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import NAMES, edited, load
-from tests.verdicts.workbench import THOROUGH
+
+pytestmark = pytest.mark.thorough
 
 ALTERNATIVES = workbench.SOLUTIONS / "alternatives"
-SEEDS = 200 if THOROUGH else 20
+SEEDS = 200 if is_thorough() else 20
 MARGIN = 2  # percentage points by which a good policy must exceed the full target
 LOWER, FULL = (
     "Outage.Reaches85PercentAvailability",

@@ -121,7 +121,7 @@ def test_code_that_only_some_compilers_accept_has_all_points(tmp_path: Path) -> 
     assert count == 1
     code, said = build(tmp_path, ACCEPTED, text)
     assert code == 0 and " error: " not in said, said
-    results = workbench.judge(LAB, tmp_path / "out", None)
+    results = workbench.judge(LAB, tmp_path / "out", None, shrink_s=0)
     assert {result.verdict for result in results.values()} == {"passed"}
 
 

@@ -19,9 +19,9 @@ from typing import Any
 from labs.course.lab import Lab, all_labs, lab_of
 from labs.course.mutant_edits import apply_edits
 from labs.course.mutants import Mutant, load_mutants
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.workbench import (
-    THOROUGH,
     WORK,
     Result,
     file_lock,
@@ -72,7 +72,7 @@ def selected_mutants(lab_id: str) -> dict[str, list[str]]:
     mutants to cover every graded test, plus the mutants that the build must reject.
     """
     mutants = [load(name) for name in NAMES if name.startswith(f"{lab_id}-")]
-    if THOROUGH:
+    if is_thorough():
         return {mutant.name: mutant.caught_by for mutant in mutants}
     tests: dict[str, list[str]] = {each.name: [] for each in mutants if each.refused}
     missing = {test for each in mutants for test in each.caught_by}
@@ -178,6 +178,6 @@ def evaluate(name: str) -> Evaluation:
         required_tests(mutant),
         explored=bool(mutant.explored),
         replay=not mutant.random
-        and (THOROUGH or NAMES.index(name) % REPLAY_EVERY == 0),
+        and (is_thorough() or NAMES.index(name) % REPLAY_EVERY == 0),
     )
     return evaluate_cached(request, WORK / name)

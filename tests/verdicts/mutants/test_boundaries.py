@@ -14,6 +14,8 @@ from tests.verdicts.mutants.mutant import (
 )
 from tests.verdicts.workbench import WORK
 
+pytestmark = pytest.mark.thorough
+
 # Without part B, as in the six-week course, each remaining test is worth more.
 SHORT = Syllabus("core", ("A", "C"))
 

@@ -1,13 +1,12 @@
-"""Checks that the handed-out checkers name the rule that a wrong result violates.
-
-With THOROUGH=1, the judge shrinks failing cases before it reports them.
-"""
+"""Checks that the handed-out checkers name the rule that a wrong result violates."""
 
 from __future__ import annotations
 
 import pytest
 
 from tests.verdicts.mutants.mutant import evaluate
+
+pytestmark = pytest.mark.thorough
 
 EXPLANATIONS = {
     "lab2-masking-counter-highest": "which is too high",

@@ -8,9 +8,12 @@ from pathlib import Path
 import pytest
 
 from labs.course.lab import TRACKS, lab_of
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import LABS, NO_ASSERTIONS
 from tests.verdicts.mutants.partial_solution import full_track_path, tables, without
+
+pytestmark = pytest.mark.thorough
 
 Step = tuple[str, tuple[str, ...]]  # a lab, and the tasks that are not done yet
 
@@ -38,7 +41,7 @@ def test_every_step_has_a_partial_solution() -> None:
 
 @pytest.mark.parametrize(
     "step",
-    list(STEPS)[: None if workbench.THOROUGH else 1],
+    list(STEPS)[: None if is_thorough() else 1],
     ids=lambda step: f"{step[0]} before {step[1][0][:30]}",
 )
 def test_a_step_passes_without_the_later_ones(step: Step, tmp_path: Path) -> None:

@@ -14,9 +14,12 @@ from pathlib import Path
 import pytest
 
 from labs.course.lab import ROOT, lab_of
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import edited, load
-from tests.verdicts.workbench import THOROUGH, judge_of
+from tests.verdicts.workbench import judge_of
+
+pytestmark = pytest.mark.thorough
 
 SEARCHES = [
     "Race.LosesAWrite",
@@ -24,7 +27,7 @@ SEARCHES = [
     "TruncatedStore.LosesAWrite",
 ]
 # Searches on twelve nodes take half a minute.
-LARGE = SEARCHES[1:2] if THOROUGH else []
+LARGE = SEARCHES[1:2] if is_thorough() else []
 MAX_RACE_EVENTS = 12  # maximum length of the race after shrinking
 
 
@@ -95,7 +98,7 @@ def test_unimplemented_code_is_not_reported_as_found(tmp_path: Path) -> None:
     assert "DYN_ETODO" in result.message
 
 
-@pytest.mark.skipif(not THOROUGH, reason="takes a minute; make test-more runs it")
+@pytest.mark.thorough(only=True)
 def test_write_is_lost_only_if_its_own_entry_is_truncated(tmp_path: Path) -> None:
     result = run_search(
         SEARCHES[2], with_reference_host(tmp_path), "--seed=0x1", "--cases=40"

@@ -25,7 +25,7 @@ WORK = workbench.WORK / "later-labs"
 SOURCE = WORK / "source"
 EXPORT = "export"  # includes a full sales day
 
-pytestmark = pytest.mark.xdist_group("later-labs")
+pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("later-labs")]
 passed = defaultdict(set)  # the tests that each mutant has passed, in any course
 
 
@@ -166,7 +166,7 @@ def harmful(mutants, labs):
     print(f"{len(survivors)} of {len(mutants)} candidates pass everything")
 
 
-@pytest.mark.skipif(not workbench.THOROUGH, reason="slow; run by make test-more")
+@pytest.mark.thorough(only=True)
 @pytest.mark.parametrize("course", COURSES, ids=lambda path: path.stem)
 def test_mutants_with_full_marks_are_harmless_later(course):
     labs = labs_of(course)

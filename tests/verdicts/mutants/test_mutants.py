@@ -16,7 +16,9 @@ from tests.verdicts.mutants.mutant import (
     required_tests,
     selected_mutants,
 )
-from tests.verdicts.workbench import THOROUGH, WORK
+from tests.verdicts.workbench import WORK
+
+pytestmark = pytest.mark.thorough
 
 SELECTED = [name for lab in LABS for name in selected_mutants(lab)]
 
@@ -83,7 +85,7 @@ def test_every_graded_test_is_needed(lab: str) -> None:
     assert not idle, "These tests catch no mutant: " + ", ".join(idle)
 
 
-@pytest.mark.skipif(not THOROUGH, reason="needs all mutants; run by make test-more")
+@pytest.mark.thorough(only=True)
 @pytest.mark.parametrize("lab", MIN_SHORT_FAILURES)
 def test_cluster_failures_are_short(lab: str) -> None:
     """Shrunk failures must be short enough for a student to read."""

@@ -2,8 +2,6 @@
 
 The failing case is replayed with a different seed, using only the client operations and
 faults in its .nemesis file. The replay must violate the same rule.
-
-With THOROUGH=1, the judge shrinks failing cases before it reports them.
 """
 
 from __future__ import annotations
@@ -16,6 +14,8 @@ import pytest
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import evaluate, load
 from tests.verdicts.workbench import WORK
+
+pytestmark = pytest.mark.thorough
 
 # Each entry is a mutant, a test that catches it, and a word that the saved script must
 # contain. The mutant must not fail without faults, or no script is saved.

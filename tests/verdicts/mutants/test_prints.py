@@ -14,9 +14,12 @@ import pytest
 
 from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import edited, load
-from tests.verdicts.workbench import THOROUGH, world_tests
+from tests.verdicts.workbench import world_tests
+
+pytestmark = pytest.mark.thorough
 
 HANDLER = re.compile(
     r"^(static )?void (\w+_)?(on_message|look)\([^)]*struct env \*env[^)]*\)\n\{$", re.M
@@ -54,7 +57,7 @@ def test_printing_an_address_does_not_affect_results(tmp_path: Path) -> None:
     source = (ROOT / "solution/register.c").read_text()
     (tmp_path / "register.c").write_text(add_prints(source))
     assert workbench.build(lab, tmp_path, tmp_path) == (0, "")
-    tests = None if THOROUGH else world_tests(lab, "public")
+    tests = None if is_thorough() else world_tests(lab, "public")
     results = workbench.judge(lab, tmp_path, tests)
     assert {r.test: r.message for r in results.values() if r.verdict != "passed"} == {}
 
@@ -78,7 +81,7 @@ def test_notes_do_not_affect_results(lab_id: str, tmp_path: Path) -> None:
         (tmp_path / name).write_text("#include <stdlib.h>\n" + text)
     assert any(NOTES in (tmp_path / name).read_text() for name in lab.files)
     assert workbench.build(lab, tmp_path, tmp_path) == (0, "")
-    tests = None if THOROUGH else list(world_tests(lab, "public", real=True))[::4]
+    tests = None if is_thorough() else list(world_tests(lab, "public", real=True))[::4]
     results = workbench.judge(lab, tmp_path, tests)
     assert {r.test: r.message for r in results.values() if r.verdict != "passed"} == {}
 

@@ -1,7 +1,4 @@
-"""Checks that the reports of cluster tests show the evidence, and show it once.
-
-With THOROUGH=1, the judge shrinks failing cases before it reports them.
-"""
+"""Checks that the reports of cluster tests show the evidence, and show it once."""
 
 from __future__ import annotations
 
@@ -9,10 +6,14 @@ import re
 import subprocess
 from pathlib import Path
 
+import pytest
+
 from labs.course.lab import lab_of
 from labs.course.merged_source import whole
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import edited, load
+
+pytestmark = pytest.mark.thorough
 
 LAB = lab_of("lab3")
 SIMULATED = "Store.GetReturnsLatestPut"

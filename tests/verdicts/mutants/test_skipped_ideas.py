@@ -16,9 +16,12 @@ from grader.results.score import Outcome, Scheme, breakdown
 from labs.course import course_file
 from labs.course.lab import Lab
 from labs.course.short_path import PATH
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import NO_ASSERTIONS, edited, load
-from tests.verdicts.workbench import THOROUGH, WORK, Result
+from tests.verdicts.workbench import WORK, Result
+
+pytestmark = pytest.mark.thorough
 
 LABS = {lab.id: lab for lab in course_file.recommended()["six-weeks"].chosen_labs()}
 MAX_TARGET = 20
@@ -57,7 +60,7 @@ SHORTCUTS = [
     Shortcut("antientropy", "lab4-sync-without-trees"),
     Shortcut("shop", "lab5-shop-no-hedge"),
 ]
-if THOROUGH:
+if is_thorough():
     SHORTCUTS += [
         Shortcut("antientropy", "lab4-sync-sends-whole-store"),
         # These implement the part's main idea, but skip a second one.
@@ -69,7 +72,7 @@ if THOROUGH:
 
 def failures(shortcut: Shortcut, tests: list[str]) -> dict[str, Result]:
     mutant = load(shortcut.mutant)
-    patterns = ["*"] if THOROUGH else shortcut.tests.split()
+    patterns = ["*"] if is_thorough() else shortcut.tests.split()
     if not patterns:
         caught = (test for test in tests if test in mutant.caught_by)
         return {test: Result(test, "failed", "", "", None) for test in caught}

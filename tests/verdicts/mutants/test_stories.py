@@ -18,6 +18,8 @@ from labs.course.lab import ROOT
 from tests.verdicts.mutants.mutant import evaluate, load, selected_mutants
 from tests.verdicts.workbench import JUDGES, WORK
 
+pytestmark = pytest.mark.thorough
+
 HARMFUL = [
     name
     for lab in ("lab2", "lab3", "lab4")

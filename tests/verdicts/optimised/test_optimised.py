@@ -17,8 +17,11 @@ import pytest
 
 from labs.course.lab import SUITES, lab_of
 from tests.support import ROOT
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
-from tests.verdicts.workbench import THOROUGH, world_tests
+from tests.verdicts.workbench import world_tests
+
+pytestmark = pytest.mark.thorough
 
 SOURCES = workbench.SOLUTIONS / "optimised"
 PROGRAMS = {
@@ -81,7 +84,7 @@ LAYERS = (
 CASES = [
     (layer, lab)
     for layer in LAYERS
-    for lab in (layer.labs if THOROUGH else layer.labs[-1:])
+    for lab in (layer.labs if is_thorough() else layer.labs[-1:])
 ]
 
 
@@ -207,7 +210,7 @@ def test_the_layer_preserves_guarantees(layer: Layer, lab: str) -> None:
         and ALLOCATION_FAILURE_CHECK not in text
     ]
     assert len(tests) >= 10
-    if not THOROUGH:
+    if not is_thorough():
         tests = [name for name in tests if lab_of(lab).suites[name] == "public"]
     results = workbench.judge(lab_of(lab), out, tests, unmonitored=layer.unmonitored)
     failed = [result for result in results.values() if result.verdict != "passed"]

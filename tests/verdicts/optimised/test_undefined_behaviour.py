@@ -1,7 +1,4 @@
-"""Checks that code which passes the tests also works when it is optimised.
-
-With THOROUGH=1, the judge shrinks failing cases before it reports them.
-"""
+"""Checks that code which passes the tests also works when it is optimised."""
 
 from __future__ import annotations
 
@@ -16,6 +13,8 @@ from labs.course.lab import lab_of
 from labs.course.merged_source import whole
 from tests.support import ROOT, run
 from tests.verdicts import workbench
+
+pytestmark = pytest.mark.thorough
 
 LAB = lab_of("lab1")
 TEST = "RingLeave.RejectsNonMembers"

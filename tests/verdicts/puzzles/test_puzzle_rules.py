@@ -1,6 +1,5 @@
 """Checks that every puzzle can be solved, and only by exploiting its flaw."""
 
-import os
 import random
 import re
 import subprocess
@@ -14,12 +13,13 @@ from labs.course import puzzles
 from labs.course.errors import UserError
 from labs.course.lab import ROOT
 from labs.framework.puzzles import answer
+from tests.thorough import is_thorough
 
 PUZZLES = {p.stem: puzzles.load(p) for p in sorted(ROOT.glob("labs/*/puzzles/*.toml"))}
 CLUSTER = str(ROOT / "build/judge/dynamo-cluster")
-WALKS = 200 if os.environ.get("THOROUGH") == "1" else 10
+WALKS = 200 if is_thorough() else 10
 each_puzzle = pytest.mark.parametrize("name", PUZZLES)
-pytestmark = pytest.mark.xdist_group("puzzle-hosts")
+pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("puzzle-hosts")]
 
 
 def model_answer(name):

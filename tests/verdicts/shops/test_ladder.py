@@ -4,14 +4,14 @@ from functools import cache
 
 import pytest
 
+from tests.thorough import is_thorough
 from tests.verdicts.shops import designs
-from tests.verdicts.workbench import THOROUGH
 
 LADDER = {design.name: design for design in designs.ladder()}
 # The other designs that must miss the goal are mutants too, or are tested below.
 QUICK = ("the starter", "every call to every replica", "strategy 3")
 
-pytestmark = pytest.mark.xdist_group("ladder")
+pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("ladder")]
 
 
 @cache
@@ -25,7 +25,7 @@ def count(name, rule):
 
 @pytest.mark.parametrize(
     "name",
-    [n for n in LADDER if LADDER[n].meets_goal is not None] if THOROUGH else QUICK,
+    [n for n in LADDER if LADDER[n].meets_goal is not None] if is_thorough() else QUICK,
 )
 def test_design_meets_or_misses_the_goal(name):
     assert scorecard(name)["meets_goal"] == LADDER[name].meets_goal

@@ -6,7 +6,7 @@ from labs.course.lab import lab_of, read_toml
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
 from tests.verdicts.shops import designs
-from tests.verdicts.workbench import SOLUTIONS, THOROUGH
+from tests.verdicts.workbench import SOLUTIONS
 
 ALTERNATIVES = sorted(SOLUTIONS.glob("alternatives/lab[1-4]-*"))
 STORE_FILES = set(designs.LAB.store_lab.sources) - {"outage.c"}
@@ -23,7 +23,7 @@ def files_of(path):
     return {name: text for name, text in files.items() if name in STORE_FILES}
 
 
-@pytest.mark.skipif(not THOROUGH, reason="plays many days; make test-more runs it")
+@pytest.mark.thorough(only=True)
 @pytest.mark.parametrize("path", filter(files_of, ALTERNATIVES), ids=lambda p: p.stem)
 def test_the_goal_is_met_with_ten_seeds(path):
     files = files_of(path) | {"shop.c": whole("shop.c")}

@@ -5,8 +5,10 @@ from __future__ import annotations
 
 import pytest
 
+from tests.thorough import is_thorough
 from tests.verdicts.shops.test_rules import REFERENCE, build, edited, judge, text_of
-from tests.verdicts.workbench import THOROUGH
+
+pytestmark = pytest.mark.thorough
 
 TEST = "BacksOffDuringALongOutage"
 
@@ -55,13 +57,13 @@ SOUND = {
 }
 
 
-@pytest.mark.parametrize("name", UNSOUND if THOROUGH else ["puts every second"])
+@pytest.mark.parametrize("name", UNSOUND if is_thorough() else ["puts every second"])
 def test_endless_retries_fail(name: str) -> None:
     result = judge(build(name, UNSOUND[name]), TEST)
     assert result.verdict == "failed" and "at most 300 attempts" in text_of(result)
 
 
-@pytest.mark.parametrize("name", SOUND if THOROUGH else ["backoff to 2 s"])
+@pytest.mark.parametrize("name", SOUND if is_thorough() else ["backoff to 2 s"])
 def test_limited_retries_pass(name: str) -> None:
     result = judge(build(name, SOUND[name]), TEST)
     assert result.verdict == "passed", result.message

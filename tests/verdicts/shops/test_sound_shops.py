@@ -6,16 +6,20 @@ import shutil
 import pytest
 
 from tests.support import ROOT
+from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.shops.designs import FOLDER, LAB
-from tests.verdicts.workbench import THOROUGH
+
+pytestmark = pytest.mark.thorough
 
 SOUND = sorted(workbench.SOLUTIONS.glob("shops/sound/*.c"))
 # These two store and cache carts differently from the reference.
 QUICK = [path for path in SOUND if path.stem in ("tombstones", "lowest-cost")]
 
 
-@pytest.mark.parametrize("path", SOUND if THOROUGH else QUICK, ids=lambda p: p.stem)
+@pytest.mark.parametrize(
+    "path", SOUND if is_thorough() else QUICK, ids=lambda p: p.stem
+)
 def test_sound_shop_passes(path):
     out = ROOT / FOLDER / f"sound-{path.stem}"
     (out / "source").mkdir(parents=True, exist_ok=True)
