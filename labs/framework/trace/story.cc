@@ -309,18 +309,6 @@ Story BuildStory(const Trace &trace, const TraceLinks &links)
     return story;
 }
 
-Story BuildNeutralStory(const Trace &trace, const TraceLinks &links,
-                        const std::string &key)
-{
-    const StoryScope scope(trace, links, key);
-    Story story;
-
-    story.steps = ClusterSteps(scope);
-    for (StoryStep &step : story.steps)
-        AddDeliveries(scope, &step);
-    return story;
-}
-
 std::string FormatStory(const Story &story)
 {
     constexpr size_t kMaxLines = 80;

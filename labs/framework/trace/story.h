@@ -25,12 +25,6 @@ struct Story {
 // `links` must come from LinkTraceWithRoles.
 Story BuildStory(const Trace &trace, const TraceLinks &links);
 
-// Describes every operation on `key`, every change to its replicas and every
-// crash in neutral wording, for use in check-off questions. The story has no
-// verdict, and omits network faults. The trace need not contain a violation.
-Story BuildNeutralStory(const Trace &trace, const TraceLinks &links,
-                        const std::string &key);
-
 // Formats the story for a full report, with event numbers and debug output.
 std::string FormatStory(const Story &story);
 

@@ -89,7 +89,7 @@ class ClusterNarrator
         for (const auto &[op, it] : links_.operations) {
             if (it.invoke > scope_.end || !scope_.Follows(it.invoke))
                 continue;
-            if (scope_.is_neutral || IsPut(scope_.trace, it))
+            if (IsPut(scope_.trace, it))
                 ops_.insert(op);
             else if (scope_.ops.empty() && scope_.faulty == kNoEvent)
                 last_get = op;
@@ -179,7 +179,7 @@ class ClusterNarrator
         if (is_change || IsNotableLoss(index, op))
             return op ? AddToOperation(*op, index)
                       : Append(EventGroup::kChange, index);
-        if (!op || (scope_.is_neutral && kind == "abandon"))
+        if (!op)
             return;
         const OperationLink &operation = links_.operations.at(*op);
         // A coordinator's crash implies that its clients get no reply.
@@ -235,8 +235,8 @@ class ClusterNarrator
     {
         const TraceEvent *message = scope_.MessageOf(index);
 
-        if (scope_.is_neutral || events_[index].kind != "lose" ||
-            message == nullptr || deliveries_.count(MessageId(index)) > 0)
+        if (events_[index].kind != "lose" || message == nullptr ||
+            deliveries_.count(MessageId(index)) > 0)
             return false;
         const bool is_write =
             !IsReplyLabel(*message->label) && !IsQueryLabel(*message->label);

@@ -178,7 +178,7 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
              kind == "skew" || (kind == "open" && event.code != 0) ||
              event.text == kStartsLying || event.text == kStopsLying))
             faults.insert(i);
-        if (scope.is_neutral || (!scope.keys.empty() && !scope.Follows(i)))
+        if (!scope.keys.empty() && !scope.Follows(i))
             continue;
         if (event.why == "cut" && message != nullptr)
             blame(id("cut", *message->n, *message->to));

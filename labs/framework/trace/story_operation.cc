@@ -105,9 +105,6 @@ class OperationWriter
                 AddWrite(index);
         }
         Flush();
-        if (scope_.is_neutral &&
-            operation_.end > *std::max_element(events.begin(), events.end()))
-            AppendSentence(&step_.text, Subject() + " is still pending");
         if (is_named_)
             step_.rank = StoryStep::kEvidence;
 
@@ -420,13 +417,9 @@ StoryStep ChangeStep(const StoryScope &scope, const std::vector<size_t> &events)
                        *scope.MessageOf(index)->to);
             continue;
         }
-        // In a check-off question, showing what triggered a deletion would give
-        // away whether it was correct. Writes are not regrouped, because their
-        // order matters for handoff.
-        const std::string text = WritePhrase(scope, index) +
-                                 (scope.is_neutral && event.kind == "delete"
-                                      ? ""
-                                      : WriteCause(scope, index));
+        // Writes are not regrouped, because their order matters for handoff.
+        const std::string text =
+            WritePhrase(scope, index) + WriteCause(scope, index);
 
         if (event.kind == "delete" || changes.empty() ||
             changes.back().first != text)

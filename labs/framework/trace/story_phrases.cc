@@ -14,16 +14,6 @@ namespace
 
 constexpr size_t kMaxPhraseColumns = 70;
 
-std::string SortedSetPhrase(std::vector<std::string> values)
-{
-    std::string text;
-
-    std::sort(values.begin(), values.end());
-    for (const std::string &value : values)
-        text += (text.empty() ? "" : ", ") + value;
-    return "{" + text + "}";
-}
-
 // Extracts the values from the text of a version set (encoding_text.h).
 std::string SetPhrase(const StoryScope &scope, const std::string &set)
 {
@@ -50,8 +40,6 @@ std::string SetPhrase(const StoryScope &scope, const std::string &set)
             "\"");
         at = next + 3;
     }
-    if (scope.is_neutral)
-        return SortedSetPhrase(values);
     return values.size() > 5 ? std::to_string(values.size()) + " siblings"
                              : ListPhrase(values);
 }

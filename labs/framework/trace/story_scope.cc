@@ -42,16 +42,6 @@ StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
     FindKeys();
 }
 
-static const TraceEvent kNoViolation = {};
-
-StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links,
-                       const std::string &key)
-    : trace(run), links(run_links), end(trace.events.size()),
-      violation(kNoViolation), faulty(kNoEvent), is_neutral(true), keys{key},
-      shows_versions(trace.run.program == "register"), effects_(end)
-{
-}
-
 std::optional<std::string> StoryScope::KeyOf(size_t index) const
 {
     const TraceEvent &event = trace.events[index];

@@ -14,9 +14,6 @@ namespace judge
 struct StoryScope {
     // The trace must contain a violation.
     StoryScope(const Trace &run, const TraceLinks &run_links);
-    // The scope of BuildNeutralStory, which covers the whole trace.
-    StoryScope(const Trace &run, const TraceLinks &run_links,
-               const std::string &key);
 
     // Returns the client key that an event concerns, in abbreviated form.
     std::optional<std::string> KeyOf(size_t index) const;
@@ -32,8 +29,7 @@ struct StoryScope {
     const TraceLinks &links;
     const size_t end; // the index of the violation
     const TraceEvent &violation;
-    const size_t faulty;           // see FaultyEvent
-    const bool is_neutral = false; // if set, `violation` is an empty event
+    const size_t faulty; // see FaultyEvent
 
     std::set<uint64_t> ops; // the operations that the violation names
     std::set<std::string> keys;

@@ -42,7 +42,6 @@ Setup SimulatedSetup(const RealSetup &real, const Nemesis &script);
 int QueryCalls(const LaunchOptions &options);
 // `query-scenario` simulates a scenario. It prints the "trace", the "owners" of
 // the key given by --key, and what the "nodes" hold for that key at the end.
-// Its "story" has the steps of BuildNeutralStory.
 int QueryScenario(LaunchOptions options);
 // `query-shop` asks a new shop instance to add an item to an empty cart, and
 // prints its "actions" up to the reply or the deadline. Standard input has a

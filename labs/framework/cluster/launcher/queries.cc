@@ -10,8 +10,6 @@
 #include "scenario/interpreter/interpreter.h"
 #include "shop/shop_instance.h"
 #include "simulator/monitors/monitor_list.h"
-#include "trace/message_roles.h"
-#include "trace/story.h"
 
 #include <iostream>
 #include <nlohmann/json.hpp>
@@ -78,18 +76,6 @@ json DescribeNode(Stage &stage, node_id node, const std::string &key)
         {"values", replica.values}, {"text", replica.text}, {"hints", hints}};
 }
 
-json NeutralSteps(const std::string &jsonl, const std::string &key)
-{
-    const Trace trace = ReadTrace(jsonl);
-    const Story story =
-        BuildNeutralStory(trace, LinkTraceWithRoles(trace), key);
-    json steps = json::array();
-
-    for (const StoryStep &step : story.steps)
-        steps.push_back({{"text", step.text}, {"events", step.events}});
-    return steps;
-}
-
 json Simulate(const Setup &setup, const Nemesis &script, const std::string &key)
 {
     Trial trial(nullptr, Choices(1));
@@ -105,7 +91,6 @@ json Simulate(const Setup &setup, const Nemesis &script, const std::string &key)
         nodes.push_back(DescribeNode(stage, node, key));
     return {{"owners", OwnersOf(stage, key)},
             {"nodes", nodes},
-            {"story", NeutralSteps(interpreter.Trace(), key)},
             {"trace", interpreter.Trace()}};
 }
 
