@@ -17,7 +17,7 @@ from grader.checkoffs.workbench import Workbench
 from grader.run.judge_process import JudgeDied, JudgeTimeout, TestOutcome
 from grader.results.result import Result
 from grader.results.statuses import Kind, Verdict
-from labs.framework.checkoff_questions.missing_lines import code_question
+from labs.framework.checkoff_questions.missing_lines import code_question, is_answerable
 from labs.framework.checkoff_questions.ranking import ATTEMPTS, Candidate
 from labs.framework.checkoff_questions.sheet import CodeQuestion
 from labs.framework.checkoff_questions.statements import without_statement
@@ -82,7 +82,8 @@ def _attempt(
     bench: Workbench, candidate: Candidate, tests: Mapping[str, int], seed: str
 ) -> _Failure | None:
     """Removes a candidate, and returns the resulting failure if a sheet can use it."""
-    edited = without_statement(bench.files[candidate.file], candidate.statement)
+    source = bench.files[candidate.file]
+    edited = without_statement(source, candidate.statement)
     flags = bench.build_variant({candidate.file: edited})
     if flags is None:
         return None
@@ -91,6 +92,8 @@ def _attempt(
     if name is None or outcomes[name].unimplemented:
         return None
     if outcomes[name].kind not in (Kind.EXPECTATION, Kind.SANITIZER, Kind.CRASH):
+        return None
+    if not is_answerable(candidate, source, outcomes[name].report or {}):
         return None
     # The stored verdict is not enough, because the test may have changed since then.
     original = _run(bench, bench.flags, {name: tests[name]}, seed).get(name)
@@ -126,4 +129,4 @@ def _run(
 def _question(bench: Workbench, failure: _Failure, seed: str) -> CodeQuestion:
     source, report = bench.files[failure.candidate.file], failure.outcome.report or {}
     command = f"make test-{bench.lab.id} T={failure.test} SEED={seed}"
-    return code_question(failure.candidate, source, failure.test, report, command)
+    return code_question(failure.candidate, source, report, command)

@@ -19,7 +19,7 @@ from labs.course.merged_source import whole
 from labs.course.starter import starter_of, to_write
 from labs.course.syllabus import Syllabus, chosen
 from labs.framework.checkoff_questions.failure_summary import Report, story, summary
-from labs.framework.checkoff_questions.missing_lines import excerpt
+from labs.framework.checkoff_questions.missing_lines import excerpt, is_answerable
 from labs.framework.checkoff_questions.statements import (
     functions,
     tokens_of,
@@ -244,6 +244,22 @@ def test_a_sheet_shows_the_first_and_last_steps_without_hints() -> None:
     )
     *steps, result = story(report).split("\n")
     assert steps[::3] == ["(3 nodes) 1. A put.", "…", "99. A long get."]
-    assert result == "Result: version BIG2.2 after 5.BIG1 (BIG1 < BIG2 < …)"
+    assert (
+        result == "Result: version BIG2.2 after 5.BIG1 (huge numbers: BIG1 < BIG2 < …)"
+    )
     report = Report(calls=["vote(1) -> 0"], expected="the repair", seen="0. Save it.")
     assert story(report) == "vote(1) -> 0\nResult: 0"
+
+
+@pytest.mark.parametrize(
+    "distance, seen, expected",
+    [(1, "0", True), (20, "0", False), (1, "9 calls", False)],
+)
+def test_a_question_needs_its_variable_and_a_meaningful_result(
+    distance, seen, expected
+):
+    filler = "step();" * distance
+    source = f"int f(int votes) {{ {filler} votes++; {filler} return votes; }}".encode()
+    found = ranked(lab_of("lab2"), {"quorum.c": source}, 1)
+    (candidate,) = (each for each in found if "++" in each.statement.tokens)
+    assert is_answerable(candidate, source, Report(seen=seen)) == expected

@@ -33,10 +33,13 @@ def plain(text: str) -> str:
     return re.sub(r"\x1b\[[0-?]*[ -/]*[@-~]", "", text)
 
 
+def outcome(report: Report) -> str:
+    return _AFTER_OUTCOME.split(report.get("seen", ""))[0]
+
+
 def story(report: Report) -> str:
     """Returns the excerpt shown to the student: the steps of the failed run, and its
     outcome. The rule and the expected result would give away the answer."""
-    seen = _AFTER_OUTCOME.split(report.get("seen", ""))[0]
     steps = list(map(_one_line, report.get("story") or report.get("calls", [])))
     if steps and report.get("setting"):
         steps[0] = _one_line(f"({report['setting']}) {steps[0]}")
@@ -48,7 +51,7 @@ def story(report: Report) -> str:
             last.pop(0)
         else:
             first.pop()
-    lines = [*first, *gap, *last, f"Result: {_one_line(seen)}"]
+    lines = [*first, *gap, *last, f"Result: {_one_line(outcome(report))}"]
     return _with_small_numbers("\n".join(lines))
 
 
@@ -65,7 +68,8 @@ def _with_small_numbers(text: str) -> str:
     large = sorted(set(map(int, _LARGE_NUMBER.findall(text))))
     names = {number: f"BIG{index}" for index, number in enumerate(large, 1)}
     text = _LARGE_NUMBER.sub(lambda match: names[int(match[0])], text)
-    return text + (" (BIG1 < BIG2 < …)" if len(names) > 1 else "")
+    legend = "huge numbers: BIG1 < BIG2 < …" if len(names) > 1 else "BIG1 is huge"
+    return f"{text} ({legend})" if names else text
 
 
 def summary(report: Report, command: str) -> str:

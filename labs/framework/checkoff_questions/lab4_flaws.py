@@ -23,8 +23,8 @@ class SloppyStore(VersionedStore):
         "An empty store has N = R = W = 2, sloppy quorums, no anti-entropy, and the "
         "preference list 1, 2, 3, 4. A coordinator suspects the nodes that it cannot "
         "reach, and contacts only its targets (sloppy.h). Hints are handed off only "
-        "where shown. Read repair is immediate, and uses a hint if a fallback node's "
-        f"reply lacks a value. {SET_RULES}"
+        "where shown. Read repair is immediate: if a fallback node's reply lacks a "
+        f"value, its hint for the missing owner gets the result. {SET_RULES}"
     )
     FLAWS = {
         "handoff-forgets-hints-on-restart": "A node loses its hints when it restarts.",

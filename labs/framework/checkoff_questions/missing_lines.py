@@ -2,21 +2,38 @@
 
 from __future__ import annotations
 
+import re
 import textwrap
 
-from labs.framework.checkoff_questions.failure_summary import Report, story, summary
+from labs.framework.checkoff_questions.failure_summary import (
+    Report,
+    outcome,
+    story,
+    summary,
+)
 from labs.framework.checkoff_questions.ranking import Candidate
 from labs.framework.checkoff_questions.sheet import CodeQuestion
 from labs.framework.checkoff_questions.statements import bare_code
 
 CONTEXT_LINES, COLUMNS = 11, 96
 REMOVED_LINES_MAX, DEPTH_MAX = 8, 10
+_ASSIGNED_VARIABLE = re.compile(r"(?<![.>\w])(\w+) ?(?:\+\+|--|[-+|]?=[^=])")
+_COUNT = re.compile(r"\d+ [a-z]+")  # such as "271 calls"
+
+
+def is_answerable(candidate: Candidate, source: bytes, report: Report) -> bool:
+    """Returns false if the statement assigns a variable that the sheet does not show,
+    or if the outcome is a count, which means nothing without the expected result."""
+    before, removed, after = map(" ".join, excerpt(candidate, source))
+    shown = set(re.findall(r"\w+", f"{before} {after}"))
+    assigned = set(_ASSIGNED_VARIABLE.findall(removed))
+    return assigned <= shown and not _COUNT.fullmatch(outcome(report))
 
 
 def code_question(
-    candidate: Candidate, source: bytes, test: str, report: Report, command: str
+    candidate: Candidate, source: bytes, report: Report, command: str
 ) -> CodeQuestion:
-    """`report` describes the failure of `test` without the candidate's statement."""
+    """`report` describes a test's failure without the candidate's statement."""
     before, removed, after = excerpt(candidate, source)
     return CodeQuestion(
         file=candidate.file,

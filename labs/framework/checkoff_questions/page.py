@@ -104,7 +104,8 @@ def _missing(number: int, code: CodeQuestion, points: float, is_key: bool) -> st
         marked = code.removed
         body = (
             f"<p>Give {half} for the effect of the marked code (line {code.line}), in "
-            f"any words, and {half} for linking it to this failure.</p>"
+            f"any words, and {half} for linking it to this failure. Restating the "
+            "result earns nothing.</p>"
             f"<pre>{_printable(code.failure)}</pre>"
         )
     else:

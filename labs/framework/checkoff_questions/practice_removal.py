@@ -16,7 +16,7 @@ from pathlib import Path
 from typing import Any
 
 from labs.course.lab import ROOT, Lab
-from labs.framework.checkoff_questions.missing_lines import code_question
+from labs.framework.checkoff_questions.missing_lines import code_question, is_answerable
 from labs.framework.checkoff_questions.ranking import ATTEMPTS, Provided, rank
 from labs.framework.checkoff_questions.runner import TIMEOUT_S
 from labs.framework.checkoff_questions.sheet import CodeQuestion
@@ -77,8 +77,8 @@ def find_question(
             continue
         flags = "--shrink-s=1", "--gtest_fail_fast"
         for each in _outcomes(lab, judges, variant / "host", passed, work, *flags):
-            if each["verdict"] == "failed":
-                test, report = each["test"], each.get("report", {})
+            test, report = each["test"], each.get("report", {})
+            if each["verdict"] == "failed" and is_answerable(candidate, source, report):
                 command = f"make test-{lab.id} T={test} SEED={SEED}"
-                return code_question(candidate, source, test, report, command)
+                return code_question(candidate, source, report, command)
     return None
