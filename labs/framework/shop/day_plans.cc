@@ -1,9 +1,19 @@
 #include "shop/day_plans.h"
 
-#include "shop/earlier_days.h"
-
 namespace judge
 {
+
+const DayRules kOriginalDayRules = {{{GoalRule::Missed, 10},
+                                     {GoalRule::Lost, 0},
+                                     {GoalRule::Stale, 150},
+                                     {GoalRule::Outdated, 10},
+                                     {GoalRule::Invented, 0},
+                                     {GoalRule::Resurrected, 30, 25}},
+                                    /*repeats_removals=*/false,
+                                    /*has_separate_streams=*/false,
+                                    /*spare_calls=*/500,
+                                    /*forgiven_losses=*/0};
+
 namespace
 {
 
@@ -107,12 +117,12 @@ const std::vector<DayPlan> kDayPlans = {
 
 } // namespace
 
-std::optional<DayPlan> FindDayPlan(const std::string &name)
+const DayPlan *FindDayPlan(const std::string &name)
 {
     for (const DayPlan &plan : kDayPlans)
         if (plan.name == name)
-            return AsHandedOut(plan);
-    return std::nullopt;
+            return &plan;
+    return nullptr;
 }
 
 std::vector<std::string> SalesDayNames()

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -89,10 +88,13 @@ struct DayPlan {
     uint32_t night_requests_per_s = 4;
 };
 
+// The rules of the day "changes", which has no lost disks.
+extern const DayRules kOriginalDayRules;
+
 constexpr uint32_t kFullDayRequests = 10000;
 
-// Returns the class's plan for a day, or nullopt if there is no such day.
-std::optional<DayPlan> FindDayPlan(const std::string &name);
+// Returns the current plan for a day, or null if there is no such day.
+const DayPlan *FindDayPlan(const std::string &name);
 // Returns "full", and the shorter days that each focus on one type of fault.
 std::vector<std::string> SalesDayNames();
 

@@ -4,18 +4,6 @@
 
 namespace judge
 {
-
-const DayRules kOriginalDayRules = {{{GoalRule::Missed, 10},
-                                     {GoalRule::Lost, 0},
-                                     {GoalRule::Stale, 150},
-                                     {GoalRule::Outdated, 10},
-                                     {GoalRule::Invented, 0},
-                                     {GoalRule::Resurrected, 30, 25}},
-                                    /*repeats_removals=*/false,
-                                    /*has_separate_streams=*/false,
-                                    /*spare_calls=*/500,
-                                    /*forgiven_losses=*/0};
-
 namespace
 {
 

@@ -6,9 +6,6 @@
 namespace judge
 {
 
-// The rules of the first edition with a shop.
-extern const DayRules kOriginalDayRules;
-
 // Converts a current plan into the version that the class was handed.
 DayPlan AsHandedOut(DayPlan plan);
 

@@ -3,6 +3,7 @@
 #include "shop/sales_day.h"
 
 #include "judge/cases/choices.h"
+#include "shop/earlier_days.h"
 
 #include <algorithm>
 #include <charconv>
@@ -332,9 +333,11 @@ std::string ShopKeyName(uint32_t key)
 
 std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed)
 {
-    const std::optional<DayPlan> plan = FindDayPlan(name);
+    const DayPlan *const plan = FindDayPlan(name);
 
-    return plan ? std::optional(DrawDay(*plan, seed)) : std::nullopt;
+    if (plan == nullptr)
+        return std::nullopt;
+    return DrawDay(AsHandedOut(*plan), seed);
 }
 
 SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_ms, uint32_t requests,
@@ -342,7 +345,7 @@ SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_ms, uint32_t requests,
 {
     const std::vector<uint32_t> load((seconds + 1) / 2, 1);
     const FaultPlan crash = {FaultKind::Crash, seconds * 1000 / 3, down_ms};
-    const DayRules *const rules = FindDayPlan("full")->rules;
+    const DayRules *const rules = AsHandedOut(*FindDayPlan("full")).rules;
 
     return DrawDay({rules, "restart", requests, load, {crash}}, seed);
 }
