@@ -186,26 +186,26 @@ def conformance(lab: Lab) -> Step:
     return gtest(f"conformance-{lab.id}", command, cores=0)
 
 
-def figures(lab: Lab) -> Step:
+def figures(lab: Lab, thorough: bool) -> Step:
     """Returns a step that checks the reference solution's figures for a lab.
 
     For a lab with nodes, `make test-more` links the prebuilt reference objects for
     earlier labs, as most students do.
     """
     program = f"build/hosts/solution/{lab.id}-figures"
-    if is_thorough() and lab.has_nodes:
+    if thorough and lab.has_nodes:
         program += "-reference"
     command = [PYTHON, "-m", f"labs.experiments.{lab.id}_plot", "--check"]
     command += [f"--program={program}", f"--out=build/figures/{lab.id}-check"]
     return Step(f"figures-{lab.id}", command, by_status)
 
 
-def mechanical(jobs: int) -> Step:
+def mechanical(jobs: int, thorough: bool) -> Step:
     """Returns the mutation testing step.
 
     It tests a small sample, or hundreds of mutants per lab under `make test-more`.
     """
-    if not is_thorough():
+    if not thorough:
         return pytest("mechanical", "tests/verdicts/mechanical", jobs)
     return Step(
         "mechanical",
@@ -216,7 +216,7 @@ def mechanical(jobs: int) -> Step:
     )
 
 
-def steps(jobs: int) -> list[Step]:
+def steps(jobs: int, thorough: bool = False) -> list[Step]:
     """Returns all steps, giving `jobs` workers to each step that can run in parallel.
 
     The quick steps come first, followed by the longest ones. The remaining short steps
@@ -252,8 +252,8 @@ def steps(jobs: int) -> list[Step]:
         pytest("puzzles", "tests/verdicts/puzzles", jobs),
         pytest("step", "tests/kit/step", jobs),
         pytest("optimised", "tests/verdicts/optimised", jobs),
-        mechanical(jobs),
-        *map(figures, filter(lambda lab: lab.has_figures, LABS)),
+        mechanical(jobs, thorough),
+        *(figures(lab, thorough) for lab in LABS if lab.has_figures),
         Step(
             "fuzz",
             [PYTHON, "tests/kit/fuzz/run.py", "--programs=build/fuzz"],
@@ -375,7 +375,8 @@ def main() -> int:
     # Each worker sets up its own fixtures, so a full run is faster with two steps at a
     # time, each using half of the cores.
     is_full_run = options.steps in (None, "more")
-    all_steps = steps(max(1, options.jobs // 2) if is_full_run else options.jobs)
+    workers = max(1, options.jobs // 2) if is_full_run else options.jobs
+    all_steps = steps(workers, is_thorough())
     try:
         if options.steps == "more":
             chosen = slow_steps(all_steps)

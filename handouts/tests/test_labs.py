@@ -5,7 +5,6 @@ from __future__ import annotations
 import re
 import subprocess
 import tarfile
-from functools import cache
 from pathlib import Path
 
 import pytest
@@ -20,8 +19,6 @@ from tests.support import PYTHON, ROOT
 LABS = sorted(path.parent.name[:4] for path in ROOT.glob("labs/*/lab.toml"))
 REFERENCE = ROOT / "build/reference"
 FIRST_LAB = lab_of("lab1")
-
-cached_solution_lines = cache(package.solution_lines)
 
 
 @pytest.fixture(
@@ -91,10 +88,7 @@ def test_no_file_reveals_a_hidden_test(packed: dict[str, bytes]) -> None:
 @pytest.mark.parametrize(
     "file", sorted(p.name for p in ROOT.glob("solution/**/*.c") if p.name != "ping.c")
 )
-def test_a_leaked_solution_line_is_detected(
-    lab: Lab, file: str, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setattr(package, "solution_lines", cached_solution_lines)
+def test_a_leaked_solution_line_is_detected(lab: Lab, file: str) -> None:
     all_lines = package.solution_lines(FIRST_LAB)
     lines = [line for line, of in all_lines.items() if of == file]
     assert len(lines) >= 2
