@@ -63,8 +63,8 @@ def find_outdated(
 def stale_warnings(
     args: argparse.Namespace, course_results: Sequence[LabResults]
 ) -> list[str]:
-    """Returns warnings about unfinished runs, unused input and outdated results. For a
-    lab that was finished before an upgrade, only prints a note."""
+    """Returns warnings about unfinished runs, unused input and outdated results. If a
+    lab was finished before an upgrade, a note is printed instead."""
     warnings = attention.unfinished_warnings(course_results)
     for old in find_outdated(args, course_results):
         if old.is_finished and args.command != "regrade":

@@ -29,7 +29,7 @@ def next_steps(lab_results: LabResults) -> Iterator[str]:
 
 
 def mark_warnings(lab_results: LabResults) -> Iterator[str]:
-    """Warns about marks in files that do not count or seem to have another scale."""
+    """Warns if a file's marks are ignored or appear to use a different scale."""
     typed, lab = lab_results.adjustments, lab_results.lab.id
     if (table := typed.checkoff) is None or not table.has_marks:
         return

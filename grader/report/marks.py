@@ -98,8 +98,8 @@ class Table:
 
     @property
     def is_prepared(self) -> bool:
-        """Whether the checkoffs command wrote this table. Marks without a lab line may
-        come from an instructor who never set the points in course.toml."""
+        """Whether the checkoffs command wrote this table. A file that has marks but no
+        `lab` line may have been written by hand, without any points in course.toml."""
         return self.names_lab or (self.path.name == LEGACY_FILE and not self.has_marks)
 
 

@@ -26,7 +26,7 @@ CLUSTERS = {
     "lab3": "dvv nodes 4 n 4 r 2 w 2",
     "lab4": f"dynamo nodes 4 n 2 r 2 w 2 sync_ms 0 handoff_ms {HANDOFF_MS}",
 }
-# The flaws that are not named after a mutant: a file, a string and its replacement.
+# Flaws without a corresponding mutant, as (file, search string, replacement).
 EDITS = {
     "writer-first": (
         "register.c",
@@ -94,7 +94,7 @@ def script(lab, moves, real):
 
 
 def real_row(lab, store, moves, real):
-    """Returns the copies after the last move, and its result, as a key shows them."""
+    """Returns the final replica states and the last result, as in the answer key."""
     run, last = store.scenario("\n".join(script(lab, moves, real))), moves[-1]
     nodes = {node: run.nodes[real[node]] for node in real}
     returned = [event.get("values") for event in run.events if event["e"] == "return"]

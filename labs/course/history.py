@@ -72,7 +72,7 @@ def tests_of(lab: Lab, edition: int) -> tuple[Test, ...]:
 
 
 def shop_rules(edition: int) -> set[str]:
-    """Returns the names of the handout's conditions on an edition's sales days."""
+    """Returns the handout's shop-related conditions that are true for an edition."""
     return {name for name, first in _SHOP_RULES.items() if edition >= first}
 
 

@@ -16,8 +16,8 @@ endif
 measure_c := $(wildcard labs/lab5-tail/measure/*.c)
 measure_h := $(wildcard labs/lab5-tail/measure/*.h) labs/lab5-tail/histogram_stubs.h
 
-# The benchmark needs these files, which are side trips in a self-study folder. There it
-# has its own host, in which the reference solution replaces the unmodified starters.
+# The benchmark needs these files, which are optional in self-study. A self-study folder
+# therefore builds a separate host, with reference code in place of unmodified starters.
 measure_files := histogram.c load.c client.c hedge.c
 measure_host := lab5
 ifneq ($(and $(self_study),$(filter measure-lab5,$(MAKECMDGOALS))),)

@@ -45,7 +45,7 @@ class Store(ABC):
     SETTING: str
     FLAWS: Mapping[str, str]  # descriptions, by name
     HEADINGS: Sequence[str]  # of the cells that `describe` returns
-    # Maps the heading of each copy of the key to its name in a question.
+    # Maps each replica's column heading to the name that questions use.
     COPIES: Mapping[str, str]
 
     def __init__(self, flaw: str) -> None:
@@ -61,7 +61,7 @@ class Store(ABC):
 
     @abstractmethod
     def apply(self, step: int, move: Move) -> str:
-        """Makes a move. Returns the result of a get, or else an empty string."""
+        """Applies a move. Returns the result of a get, or else an empty string."""
 
     @abstractmethod
     def copies(self) -> list[str]:

@@ -53,8 +53,8 @@ def draw_writes(
 def after_a_get(
     random: Random, runner: Runner, cluster: Cluster, writes: list[Step], details: str
 ) -> Prediction:
-    """Asks about the coordinator of a final get. What it holds before read repair
-    depends on whether an implementation sends whole sets."""
+    """Asks about the coordinator of a final get. Its state before read repair depends
+    on whether the implementation sends full version sets."""
     node = random.choice(NODES)
     plan = [*writes, draw_step(random, cluster, "dave", node)]
     script = cluster.script(plan)

@@ -49,8 +49,8 @@ def code_question(
 
 
 def excerpt(candidate: Candidate, source: bytes) -> tuple[list[str], ...]:
-    """Returns the lines before the statement, its own lines, and the lines after it.
-    They have a standard layout and no comments, which could reveal the answer."""
+    """Returns the lines before, within and after the statement. Formatting is
+    normalized, and comments are stripped because they could reveal the answer."""
     code, function = bare_code(source), candidate.function
     span, starts = candidate.statement.span, sorted(function.layout)
     before: list[str] = []

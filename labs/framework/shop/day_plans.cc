@@ -93,7 +93,7 @@ const std::vector<DayPlan> kDayPlans = {
      {{FaultKind::Pause, 1000, 4000, 6}, {FaultKind::Crash, 11000, 3000}},
      {},
      {15, 65, false}},
-    // The tests on real processes use this day.
+    // A short sales day for the multi-process tests.
     {&kOriginalDayRules,
      "changes",
      150,

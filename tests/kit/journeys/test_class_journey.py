@@ -182,7 +182,7 @@ def break_cross_compiler(kit):
 
 
 def check_native_fallback(instructor, output):
-    """If a library of the other architecture is missing, packages are still written."""
+    """Packages are written even if a library for the other architecture is missing."""
     assert f"no {OTHER_MACHINE} binaries" in output
     listing = instructor("tar tf handout/dynamo-lab1.tar.gz | grep lab1-public")
     assert platform.machine() in listing and OTHER_MACHINE not in listing

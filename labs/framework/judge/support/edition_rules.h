@@ -16,7 +16,7 @@ enum class EditionRule : uint64_t {
     LostDisks = 5,
     // The shop's goal applies to the average of several days.
     AveragedDays = 6,
-    // The store under the shop takes turns among the owners of its hints.
+    // The shop's backing store delivers hints to their owners round-robin.
     FairHandoff = 6,
     // The shop's scripts also cover second copies, caches and retried changes.
     ExtendedShopScripts = 6,
