@@ -21,10 +21,10 @@ HINTS = list(product(FALLBACKS, OWNERS))  # each is a holder and an owner
 class SloppyStore(VersionedStore):
     SETTING = (
         "An empty store has N = R = W = 2, sloppy quorums, no anti-entropy, and the "
-        "preference list 1, 2, 3, 4. A coordinator suspects the nodes that it cannot "
-        "reach, and contacts only its targets (sloppy.h). Hints are handed off only "
-        "where shown. Read repair is immediate: if a fallback node's reply lacks a "
-        f"value, its hint for the missing owner gets the result. {SET_RULES}"
+        "preference list 1, 2, 3, 4. A coordinator suspects unreachable nodes, and "
+        "contacts only its targets (sloppy.h). Handoff occurs only where shown. Read "
+        "repair is immediate. A fallback node whose reply lacks a value gets a hint "
+        f"for the missing owner. {SET_RULES}"
     )
     FLAWS = {
         "handoff-forgets-hints-on-restart": "A node loses its hints when it restarts.",

@@ -103,9 +103,8 @@ def _missing(number: int, code: CodeQuestion, points: float, is_key: bool) -> st
     if is_key:
         marked = code.removed
         body = (
-            f"<p>Give {half} for the effect of the marked code (line {code.line}), in "
-            f"any words, and {half} for linking it to this failure. Restating the "
-            "result earns nothing.</p>"
+            f"<p>Give {half} for the effect of the marked code (line {code.line}), "
+            f"and {half} for explaining, not restating, this failure.</p>"
             f"<pre>{_printable(code.failure)}</pre>"
         )
     else:
