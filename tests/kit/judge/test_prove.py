@@ -58,7 +58,7 @@ import sys
 from pathlib import Path
 from tests import prove
 prove.LOGS = Path(sys.argv[1])
-prove.steps = lambda jobs: [{step}]
+prove.steps = lambda *_: [{step}]
 sys.argv[1:] = []
 sys.exit(prove.main())
 """
