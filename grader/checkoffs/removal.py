@@ -17,7 +17,10 @@ from grader.checkoffs.workbench import Workbench
 from grader.run.judge_process import JudgeDied, JudgeTimeout, TestOutcome
 from grader.results.result import Result
 from grader.results.statuses import Kind, Verdict
-from labs.framework.checkoff_questions.missing_lines import code_question, is_answerable
+from labs.framework.checkoff_questions.missing_lines import (
+    code_question,
+    is_fair_question,
+)
 from labs.framework.checkoff_questions.ranking import ATTEMPTS, Candidate
 from labs.framework.checkoff_questions.sheet import CodeQuestion
 from labs.framework.checkoff_questions.statements import without_statement
@@ -93,7 +96,7 @@ def _attempt(
         return None
     if outcomes[name].kind not in (Kind.EXPECTATION, Kind.SANITIZER, Kind.CRASH):
         return None
-    if not is_answerable(candidate, source, outcomes[name].report or {}):
+    if not is_fair_question(candidate, source, outcomes[name].report or {}):
         return None
     # The stored verdict is not enough, because the test may have changed since then.
     original = _run(bench, bench.flags, {name: tests[name]}, seed).get(name)

@@ -19,7 +19,7 @@ from labs.course.merged_source import whole
 from labs.course.starter import starter_of, to_write
 from labs.course.syllabus import Syllabus, chosen
 from labs.framework.checkoff_questions.failure_summary import Report, story, summary
-from labs.framework.checkoff_questions.missing_lines import excerpt, is_answerable
+from labs.framework.checkoff_questions.missing_lines import excerpt, is_fair_question
 from labs.framework.checkoff_questions.statements import (
     functions,
     tokens_of,
@@ -262,4 +262,23 @@ def test_a_question_needs_its_variable_and_a_meaningful_result(
     source = f"int f(int votes) {{ {filler} votes++; {filler} return votes; }}".encode()
     found = ranked(lab_of("lab2"), {"quorum.c": source}, 1)
     (candidate,) = (each for each in found if "++" in each.statement.tokens)
-    assert is_answerable(candidate, source, Report(seen=seen)) == expected
+    assert is_fair_question(candidate, source, Report(seen=seen)) == expected
+
+
+@pytest.mark.parametrize(
+    "code, seen, expected",
+    [
+        ("env_send(env, 1, out);", 'the replica sent no reply to "read?"', False),
+        ("(void)finish (env);", "the client got no reply within 230 ms", False),
+        ("serve_write(env);", 'n3 sent no matching reply to "merge"', False),
+        ("replicate(env);", 'n3 has not stored "a" after give_up_ms', False),
+        ("*out = 1;", "f returned DYN_OK but did not set its output argument", False),
+        ("env->replies = 0;", "the client got no reply within 230 ms", True),
+        ("if (*out >= 2) finish(env);", "the client got no reply within 230 ms", True),
+        ("write_back(env);", 'the get returned "a"', True),
+    ],
+)
+def test_a_result_may_not_describe_the_missing_code(code, seen, expected):
+    source = f"void f(struct env *env, int *out) {{ {code} }}".encode()
+    (candidate,) = ranked(lab_of("lab2"), {"quorum.c": source}, 1)
+    assert is_fair_question(candidate, source, Report(seen=seen)) == expected

@@ -9,11 +9,13 @@ answer in hindsight, and it gets full points for code that overlaps a practised 
 
 from __future__ import annotations
 
+import io
 import re
 import tempfile
 import threading
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
+from contextlib import redirect_stdout
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -112,7 +114,9 @@ def code_questions(lab: Lab, work: Path) -> dict[int, CodeQuestion | None]:
     write_files(work / "in/student", files)
     parts = ",".join(part.id for part in lab.parts)
     flags = [f"--lab={lab.id}", f"--track={lab.track}", f"--parts={parts}"]
-    grader(["grade", *flags, f"--out={work}/out", "--seed=0x1", f"{work}/in"])
+    print(f"{lab.label}: grading the reference solution", flush=True)
+    with redirect_stdout(io.StringIO()):  # the output refers to temporary files
+        grader(["grade", *flags, f"--out={work}/out", "--seed=0x1", f"{work}/in"])
     (row,) = class_results.everybody(class_results.read([lab], work / "out"))
     result = row.entries[0].with_tests().result
     assert result
@@ -131,7 +135,12 @@ def code_questions(lab: Lab, work: Path) -> dict[int, CodeQuestion | None]:
             bench.deadline = float("inf")
             bench.build(Submission(files, reference=dict.fromkeys(lab.needs, "")))
             seeds = *PRACTICE, *GRADED
-            return {seed: removal.find_question(bench, result, seed) for seed in seeds}
+            found = {}
+            for number, seed in enumerate(seeds, 1):
+                found[seed] = removal.find_question(bench, result, seed)
+                if number % 10 == 0:
+                    print(f"[{number}/{len(seeds)}] code questions", flush=True)
+            return found
 
 
 def draw_sheet(lab: Lab, seed: int, code: CodeQuestion | None, work: Path) -> Sheet:

@@ -19,15 +19,30 @@ CONTEXT_LINES, COLUMNS = 11, 96
 REMOVED_LINES_MAX, DEPTH_MAX = 8, 10
 _ASSIGNED_VARIABLE = re.compile(r"(?<![.>\w])(\w+) ?(?:\+\+|--|[-+|]?=[^=])")
 _COUNT = re.compile(r"\d+ [a-z]+")  # such as "271 calls"
+_PLAIN_CALL = re.compile(r" *(?:\(void\) ?)?(?!if\b|return\b)\w+ ?\(.*\);")
+_OMITTED_ACTION = re.compile(r"no (matching )?reply|has not stored|is still pending")
+_UNSET_OUTPUT = "did not set its output argument"
 
 
-def is_answerable(candidate: Candidate, source: bytes, report: Report) -> bool:
+def is_fair_question(candidate: Candidate, source: bytes, report: Report) -> bool:
     """Returns false if the statement assigns a variable that the sheet does not show,
-    or if the outcome is a count, which means nothing without the expected result."""
+    if the outcome is a count, which means nothing without the expected result, or if
+    the outcome reveals the answer."""
     before, removed, after = map(" ".join, excerpt(candidate, source))
     shown = set(re.findall(r"\w+", f"{before} {after}"))
     assigned = set(_ASSIGNED_VARIABLE.findall(removed))
-    return assigned <= shown and not _COUNT.fullmatch(outcome(report))
+    result = outcome(report)
+    if _COUNT.fullmatch(result) or _reveals_answer(result, removed):
+        return False
+    return assigned <= shown
+
+
+def _reveals_answer(result: str, removed: str) -> bool:
+    """Returns whether the result describes the removed code. For example, "no reply"
+    describes a missing call that sends the reply, but not a missing counter update."""
+    if _UNSET_OUTPUT in result:
+        return True
+    return bool(_PLAIN_CALL.fullmatch(removed) and _OMITTED_ACTION.search(result))
 
 
 def code_question(

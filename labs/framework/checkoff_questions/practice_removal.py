@@ -16,7 +16,10 @@ from pathlib import Path
 from typing import Any
 
 from labs.course.lab import ROOT, Lab
-from labs.framework.checkoff_questions.missing_lines import code_question, is_answerable
+from labs.framework.checkoff_questions.missing_lines import (
+    code_question,
+    is_fair_question,
+)
 from labs.framework.checkoff_questions.ranking import ATTEMPTS, Provided, rank
 from labs.framework.checkoff_questions.runner import TIMEOUT_S
 from labs.framework.checkoff_questions.sheet import CodeQuestion
@@ -78,7 +81,9 @@ def find_question(
         flags = "--shrink-s=1", "--gtest_fail_fast"
         for each in _outcomes(lab, judges, variant / "host", passed, work, *flags):
             test, report = each["test"], each.get("report", {})
-            if each["verdict"] == "failed" and is_answerable(candidate, source, report):
+            if each["verdict"] == "failed" and is_fair_question(
+                candidate, source, report
+            ):
                 command = f"make test-{lab.id} T={test} SEED={SEED}"
                 return code_question(candidate, source, report, command)
     return None
