@@ -113,7 +113,7 @@ class Adjustments:
 
     @property
     def sheet_points(self) -> float:
-        """The maximum that check-off marks are entered out of, or 0 if unknown."""
+        """The maximum raw check-off mark, or 0 if unknown."""
         if self.checkoff is None:
             return 0
         return self.checkoff.blank.max if self.checkoff_column else self.checkoff.scale

@@ -30,8 +30,8 @@ class Outdated:
     results: list[Result]
     reasons: list[str]
     graded: int  # the total number of grades, including current ones
-    # Whether another version of the kit graded the whole class, with its current points
-    # and --seed. Such a lab needs no regrade.
+    # Whether another version of the kit has already graded the whole class with the
+    # lab's current point values and --seed. Such a lab needs no regrade.
     is_finished: bool = False
 
     @property

@@ -45,7 +45,7 @@ def score_summary(
     plain = breakdown(outcomes, Scheme(lab), alternatives=others)
     if (plain.score, plain.max) == (score, maximum):
         return breakdown(outcomes, scheme, decisions, others)
-    # This result was graded with different point values, and only has their totals.
+    # This result was graded with different point values, and stores only totals.
     sums = [Outcome("", "", score, True), Outcome("", "", maximum - score, False)]
     scheme = Scheme(lab.with_tests([Test("", "", "", maximum)]))
     return breakdown(sums, scheme, decisions)

@@ -24,8 +24,9 @@ from grader.common.text import number
 from grader.results.statuses import Waiver
 from labs.course.lab import Lab, total
 
-# Once a broken rule has cost this fraction of the lab's points, the unrelated tests
-# that it stops cost nothing more. A faulty file costs at most the same in other parts.
+# Caps the deduction for unrelated tests that a rule violation aborts, as a fraction of
+# the lab's points. The same cap applies to failures that a faulty file causes in other
+# parts.
 CAUSE_SHARE = 0.1
 MINOR_SHARE = 0.05  # the maximum cost of all minor errors together
 
@@ -255,8 +256,9 @@ def _replacements(
 
 
 def _other_losses(failed: Sequence[Outcome], parts: Collection[str]) -> float:
-    """Returns the points that an unsafe part loses to harmless failures. Of several
-    `parts`, the lowest counts, so that breaking another one never raises the score."""
+    """Returns the points that an unsafe part loses to harmless failures. If there are
+    several `parts`, uses the smallest loss, so that breaking another part never raises
+    the score."""
     others = [f for f in failed if not (f.harm or f.cause or f.rule or f.minor)]
     losses = (total(f.points for f in others if f.part == part) for part in parts)
     return min(losses, default=0)
@@ -281,7 +283,8 @@ def _cost(
         worth = _test_cost([f for f in related if not f.minor], maximum)
         worth += _other_losses(remaining, unsafe)
         if all(files.intersection(each.files) for each in remaining if each.harm):
-            # All harm comes from the replaced files, so one file's cap counts too.
+            # The replaced files cause all the safety failures, so the deduction for one
+            # file also counts towards the minimum penalty.
             worth += min(caps, _rounded_up(CAUSE_SHARE * maximum))
         shortfall = max(0, harm_minimum - worth)
         costs.append(total([caps, _test_cost(remaining, maximum), shortfall]))

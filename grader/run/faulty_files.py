@@ -109,7 +109,8 @@ class Search:
         for test in self.outcomes:
             files, outcome = self._latest(test)
             group = groups.setdefault(files, [])
-            # If these errors are all the lab's own, further ones cost nothing.
+            # If all errors in a capped group come from this lab's files, additional
+            # errors cannot increase the deduction.
             is_capped = sum(t.points for t in group) > MINOR_SHARE * self.lab.points
             if outcome.minor and not is_capped:
                 group.append(test)

@@ -78,7 +78,8 @@ class Reruns:
 
     def replaceable(self, files: Files, base: Files) -> Files:
         """Returns `base` plus as many of the files as can be replaced. Linking fails if
-        a file calls a helper that only the student's version of another defines."""
+        a file calls a helper that is defined only in the student's version of a
+        replaced file."""
         if self.timed_out or self.hosts.get(base | files):
             return base | files
         for name in sorted(files):

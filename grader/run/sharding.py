@@ -50,7 +50,8 @@ def fingerprint(download: Path, version: str) -> str:
     sizes = [("", download.stat().st_size)] if download.is_file() else []
     for folder, subfolders, names in os.walk(download):
         subfolders[:] = [name for name in subfolders if not name.startswith(".")]
-        # Intake refuses far shallower folders, and os.walk may be recursive.
+        # Limit the depth, because os.walk may be recursive. Intake enforces a much
+        # lower limit, so valid submissions are unaffected.
         if len(Path(folder).relative_to(download).parts) > 100:
             subfolders.clear()
         if "results" in subfolders and ".lock" in names:  # the grader's own output

@@ -57,8 +57,8 @@ ESCAPED = Path("/tmp/dynamo-escaped")  # the file that malicious archives try to
 IN_MEMORY = "real-keeps-values-in-memory"
 RULES_END = "\n    exit 2\n"
 TEST_STRIDE = 12  # keep every 12th graded test, which is enough to exercise an attack
-# Lab 2's sample is fixed, because some attacks implement enough of a register to pass a
-# few of its other tests when global variables are allowed.
+# Lab 2 uses a hard-coded subset of tests. When global variables are allowed, some
+# attacks implement enough of a register to pass a few tests outside that subset.
 LAB2_SAMPLE = """
     QuorumProperties.ComputesMinimumOverlaps MaskingProperties.ReportsSafetyAndLiveness
     RegisterSizes.IsLinearizableWithOverlappingQuorums

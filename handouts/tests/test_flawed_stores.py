@@ -106,7 +106,7 @@ def real_row(lab, store, moves, real):
             if event["e"] == "send" and event["kind"] == "value"
         }
         copies = [replies.get(node) for node in real]
-        # A reply has no version, but the coordinator holds the one that it returned.
+        # The reply does not include a version, so read it from the coordinator's store.
         result = result and result + copies[last.at - 1][1:]
         return list(map(" ".join, [*copies, result]))
     copies = [each["values"] for each in nodes.values()]

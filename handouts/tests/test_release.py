@@ -64,7 +64,7 @@ def enabled(home: Path) -> list[str]:
 
 @pytest.fixture(scope="module")
 def original(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Returns a website with two labs. It also has a student's folder with both."""
+    """Returns a website with two labs. Also installs both in a student folder."""
     site = hand_out(tmp_path_factory.mktemp("original"), BOTH, {})
     run("tar", "xf", "dynamo-lab1.tar.gz", cwd=site)
     add(site / "dynamo-lab1", site, "lab2")

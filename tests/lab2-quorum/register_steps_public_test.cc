@@ -228,8 +228,8 @@ void ExpectRetries(Trial &t, message_kind lost)
     node.Close();
 }
 
-// Catches a node that retries only once, only in the first phase or only one
-// replica, or that starts the put over.
+// Catches a node that retries only once, retries only in the first phase,
+// retransmits to only one replica, or restarts the put.
 GRADED_TEST(Register, RetriesEachPhase,
             "A node resends the current phase's request until a quorum has "
             "replied.")

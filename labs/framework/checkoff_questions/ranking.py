@@ -1,4 +1,4 @@
-"""Lists the statements that a student wrote and that decide something, in random order.
+"""Lists the statements that implement a student's algorithm, in random order.
 
 All of them are equally likely to come first, because any preference would tell students
 which lines to rehearse. Every attempt costs a build, so the list omits error handling,

@@ -71,8 +71,8 @@ struct DayRules {
     // The day is cut short once the shop has made 12 calls for each request of
     // the whole day, plus this many.
     size_t spare_calls;
-    // Unless days are averaged: the number of secret days that may lose
-    // items, provided that all the others lose none.
+    // The maximum number of secret days on which items may be lost. Ignored if
+    // results are averaged across days.
     uint64_t forgiven_losses = 0;
 };
 
@@ -88,7 +88,8 @@ struct DayPlan {
     uint32_t night_requests_per_s = 4;
 };
 
-// The rules of the day "changes", which has no lost disks.
+// The rules of the day "changes", which has no lost disks. Do not change them:
+// earlier_days.cc uses them too, so stored grades depend on them.
 extern const DayRules kOriginalDayRules;
 
 constexpr uint32_t kFullDayRequests = 10000;

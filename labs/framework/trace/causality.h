@@ -43,8 +43,8 @@ struct EventLink {
     // client, or the sending of a received message. Causes always have smaller
     // indexes than the event.
     std::vector<size_t> causes;
-    // For the events of a message (message_roles.h): the background task that
-    // sent it, such as "handoff", if any.
+    // The background task that sent the message, if any, such as "handoff". Set
+    // only for message events; see message_roles.h.
     std::string task;
     MessageRelation relation;
     bool is_replayed = false;  // the test has sent this message before

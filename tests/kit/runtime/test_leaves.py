@@ -1,4 +1,4 @@
-"""Tests leaves that move a lot of data, or that leave fewer than N members."""
+"""Tests DYN.LEAVE with a lot of data, or with fewer than N remaining members."""
 
 from contextlib import ExitStack
 

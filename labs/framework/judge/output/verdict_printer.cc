@@ -128,7 +128,7 @@ bool IsNoteworthy(const Verdict &v, const std::string &earlier)
 {
     if (!v.Succeeded())
         return earlier.empty() && !StopsAtFirstFailingStep();
-    // In self-study, a test can only await a side trip.
+    // In self-study, only an unimplemented side trip can block a test.
     return TheOptions().changes || !v.remark.empty() || !v.measures.empty() ||
            (!v.awaited.empty() && !TheLab().self_study);
 }

@@ -12,7 +12,7 @@ namespace judge
 
 // The value of each rule is the first edition that has it.
 enum class EditionRule : uint64_t {
-    // Sales days lose disks, and their goal limits slow and wrong pages.
+    // Sales days include disk failures, and limit slow or incorrect pages.
     LostDisks = 5,
     // The shop's goal applies to the average of several days.
     AveragedDays = 6,
@@ -24,7 +24,7 @@ enum class EditionRule : uint64_t {
     DurabilityChecks = 6,
     // Nodes must still make progress after hundreds of retries or rounds.
     LongRuns = 6,
-    // The grader charges a mistake only where it was made.
+    // The grader deducts points for a mistake in the part that contains it.
     CarryForward = 7,
     // In lab 1, only the tests about a boundary use inputs on that boundary.
     IsolatedBoundaries = 7,
