@@ -9,13 +9,11 @@ answer in hindsight, and it gets full points for code that overlaps a practised 
 
 from __future__ import annotations
 
-import io
 import re
 import tempfile
 import threading
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
-from contextlib import redirect_stdout
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -23,7 +21,6 @@ from unittest import mock
 
 from grader.checkoffs import removal
 from grader.checkoffs.workbench import Tools, Workbench, workbench
-from grader.cli.parser import main as grader
 from grader.common.options import Options
 from grader.common.submission import Submission
 from grader.report import class_results
@@ -42,7 +39,7 @@ from labs.framework.checkoff_questions.sheet import (
     Question,
     Sheet,
 )
-from tests.support import write_files
+from tests import support
 from tests.verdicts.workbench import HOSTS
 
 PRACTICE, GRADED = range(1, 51), range(10**9, 10**9 + 100)  # seeds
@@ -111,12 +108,12 @@ def overlaps(a: CodeQuestion, b: CodeQuestion) -> bool:
 def code_questions(lab: Lab, work: Path) -> dict[int, CodeQuestion | None]:
     """Runs the grader's search for every seed, but tries each removal only once."""
     files = {name: whole(name).encode() for name in lab.files}
-    write_files(work / "in/student", files)
+    support.write_files(work / "in/student", files)
     parts = ",".join(part.id for part in lab.parts)
     flags = [f"--lab={lab.id}", f"--track={lab.track}", f"--parts={parts}"]
     print(f"{lab.label}: grading the reference solution", flush=True)
-    with redirect_stdout(io.StringIO()):  # the output refers to temporary files
-        grader(["grade", *flags, f"--out={work}/out", "--seed=0x1", f"{work}/in"])
+    flags += [f"--out={work}/out", "--seed=0x1"]
+    support.run(support.PYTHON, "-m", "grader", "grade", *flags, work / "in")
     (row,) = class_results.everybody(class_results.read([lab], work / "out"))
     result = row.entries[0].with_tests().result
     assert result
