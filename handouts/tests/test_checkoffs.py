@@ -268,6 +268,7 @@ def test_every_sheet_and_key_prints_on_one_page(tmp_path):
             path.write_text(render(sheets), "utf-8")
             browser.get(path.as_uri())
             assert not browser.find_elements("css selector", "script, pre b")
+            assert line in browser.find_element("tag name", "pre").text
             assert not browser.find_elements("xpath", "//figure[not(table)]")
             assert browser.execute_script(SMALLEST_FONT_PX) >= 12  # 9 pt
             paper = {"paperWidth": 8.27, "paperHeight": 11}  # within A4 and US Letter
