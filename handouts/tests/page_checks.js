@@ -57,11 +57,14 @@ function luminance(colour) {
   return 0.2126 * red + 0.7152 * green + 0.0722 * blue;
 }
 
+const opacityOf = (element) =>
+  element ? getComputedStyle(element).opacity * opacityOf(element.parentElement) : 1;
+
 function contrastOf(element) {
   const style = getComputedStyle(element);
   const text = rgba(element instanceof SVGElement ? style.fill : style.color);
   const below = backgroundOf(element);
-  const lights = [over(text, text[3] * style.opacity, below), below].map(luminance);
+  const lights = [over(text, text[3] * opacityOf(element), below), below].map(luminance);
   return (Math.max(...lights) + 0.05) / (Math.min(...lights) + 0.05);
 }
 

@@ -51,6 +51,10 @@ def browser() -> Iterator[webdriver.Chrome]:
 def page_problems(browser: webdriver.Chrome, page: Path) -> list[str]:
     """Returns one line for each layout or contrast problem in the page."""
     browser.get(page.as_uri())
+    return open_page_problems(browser)
+
+
+def open_page_problems(browser: webdriver.Chrome) -> list[str]:
     found = []
     # The layout does not depend on the colours, so one width is enough for dark mode.
     for mode, widths in (("light", WIDTHS), ("dark", WIDTHS[-1:])):
@@ -155,6 +159,10 @@ def test_trace_viewer(browser: webdriver.Chrome, tmp_path: Path) -> None:
     page = tmp_path / "run.html"
     subprocess.run([TRACE_TOOL, "page", "--root=../", TRACE, page], check=True)
     assert page_problems(browser, page) == []
+    browser.find_element("id", "switch").click()
+    browser.find_element("css selector", "#bars .bar").click()  # dims the other events
+    assert browser.find_elements("css selector", ".row.dim")
+    assert open_page_problems(browser) == []
 
 
 def test_similar_submissions(browser: webdriver.Chrome, tmp_path: Path) -> None:

@@ -105,7 +105,7 @@ function rowElement(row, previous) {
         (isCall ? " call" : "") +
         (event.handler !== none ? " effect" : "") +
         (row.events.includes(events[faulty]) ? " faulty" : "") +
-        dim(event.index) +
+        (highlight.events?.has(event.index) ? " highlighted" : dim(event.index)) +
         (isCall && involved.has(event.op) ? " involved" : ""),
       role: "listitem",
       "data-row": event.index,
