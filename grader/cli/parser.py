@@ -444,9 +444,9 @@ def parser() -> argparse.ArgumentParser:
         "package-gradescope",
         package_gradescope,
         "package the autograder for Gradescope as a zip file",
-        "Upload the file under Configure Autograder. It contains the judges, and "
-        "reference versions of files from earlier labs for students who lack their "
-        "own. If you package several labs, set the assignment's points to their sum.",
+        "Upload the file under Configure Autograder. It contains the hidden tests and "
+        "the reference solution, so keep it private. If you package several labs, set "
+        "the assignment's points to their sum.",
     )
     sub.add_argument("--to", metavar="ZIP", help="the output file")
     _add_course(sub)
@@ -482,7 +482,8 @@ def _add_update(sub: argparse.ArgumentParser) -> None:
         action="append",
         default=[],
         choices=(class_setup.POINTS, class_setup.QUESTIONS),
-        help="replace the frozen points or questions with the kit's current ones",
+        help="replace the frozen points or questions with the kit's current ones. "
+        "Updating the points also applies the current tests and scoring rules",
     )
 
 
