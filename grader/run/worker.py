@@ -10,6 +10,7 @@ import sys
 
 import pytest
 
+from grader.common import toolchain
 from grader.run import pytest_hooks
 from grader.run.fork_server import JobProcess, serve
 from grader.run.job import Job, unpacked
@@ -50,4 +51,5 @@ def run(process: JobProcess) -> None:
 
 
 if __name__ == "__main__":
+    toolchain.search_path()  # query the compiler once, so that jobs inherit the result
     run(serve(parent=int(sys.argv[1])))
