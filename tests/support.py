@@ -46,6 +46,19 @@ def make(folder: Path, *words: str | Path, status: int | None = 0) -> str:
     return run("make", *words, cwd=folder, env=environment, status=status)
 
 
+def cached_make(folder: Path, *words: str | Path, status: int | None = 0) -> str:
+    """Runs make with ccache, for tests that compile the kit in several folders.
+
+    The debug information of a cached object may refer to another test's folder.
+    """
+    environment = {
+        "PATH": f"/usr/lib/ccache:{os.environ['PATH']}",
+        "CCACHE_DIR": str(ROOT / "build/ccache"),
+        "CCACHE_NOHASHDIR": "1",
+    }
+    return run("make", *words, cwd=folder, env=environment, status=status)
+
+
 def git(folder: Path, *words: str | Path) -> str:
     """Runs git without the user's configuration, and returns its standard output."""
     command = ["git", "-c", "user.name=TA", "-c", "user.email=ta@example.edu"]

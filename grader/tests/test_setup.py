@@ -17,6 +17,9 @@ from grader.tests.test_mistake_costs import files_with
 from labs.course.lab import ROOT, SUITES, Lab, all_labs, lab_of
 from tests.support import PYTHON, run, write_files
 
+# Set up the real autograder only once.
+pytestmark = pytest.mark.xdist_group("setup")
+
 # Stubs for apt-get, which needs the network, and for make, which takes a while.
 SUCCEEDS = "#!/bin/sh\nexit 0\n"
 FAILS = "#!/bin/sh\necho 'this program cannot run here' >&2\nexit 1\n"

@@ -20,7 +20,7 @@ from labs.framework.export import repository
 from labs.framework.export.quorums import Quorums
 from labs.framework.export.stores import STORES
 from tests.kit.real_store import free_ports
-from tests.support import ROOT, make, wait_until
+from tests.support import ROOT, cached_make, wait_until
 from tests.verdicts.optimised.test_undefined_behaviour import FILLS_LOCALS, TOLERATED
 
 pytestmark = pytest.mark.xdist_group("export")
@@ -35,7 +35,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.fixture
 def home(folder: Path) -> Path:
     shutil.rmtree(folder / "starter")
-    make(folder, "help")
+    cached_make(folder, "help")
     return folder
 
 
@@ -64,7 +64,7 @@ def cluster(export: Path, nodes: int) -> Iterator[str]:
 def assert_serves(export: Path) -> int:
     """Builds and starts a cluster, writes to the first node and reads from the last.
     Returns the first node's port."""
-    make(export, "-j2", "CFLAGS=-O0")
+    cached_make(export, "-j2", "CFLAGS=-O0")
     port, settings = free_ports(10), export / "cluster.conf"
     text = settings.read_text()
     for i, node in enumerate("abcde"):
@@ -120,7 +120,7 @@ def test_a_finished_course_becomes_a_working_store(home: Path, tmp_path: Path) -
     (starter / "ring.c").write_text(ring)
     assert count == 1
 
-    output = make(home, "export", f"DIR={export}")
+    output = cached_make(home, "export", f"DIR={export}")
 
     assert "instructor" not in output and "Your store is ready" in output
     assert "keeps both versions" in output and output.count("Replacing the disk") == 5
@@ -140,24 +140,28 @@ def test_a_finished_course_becomes_a_working_store(home: Path, tmp_path: Path) -
 
     settings = export / "cluster.conf"
     settings.write_text(settings.read_text().replace("n 3", Quorums(2, 1, 1).settings))
-    demo = make(export, "demo", f"PORT={free_ports(10)}")
+    demo = cached_make(export, "demo", f"PORT={free_ports(10)}")
     assert "N=2, R=1 and W=1" in demo and "weaker than majorities" in demo
 
 
 def test_the_latest_finished_store_is_chosen(home: Path, tmp_path: Path) -> None:
-    assert "ring.c is not finished" in make(home, "export", f"DIR={tmp_path}", status=2)
+    assert "ring.c is not finished" in cached_make(
+        home, "export", f"DIR={tmp_path}", status=2
+    )
     solve(home, "lab1")
     append(home / "starter/quorum.c", "enum { STARTED };")
-    output = make(home, "export", f"DIR={tmp_path}/a")
+    output = cached_make(home, "export", f"DIR={tmp_path}/a")
     assert "is still a stub" in output and "program ring" in output
     assert "is ready" in output
 
-    output = make(home, "export", f"DIR={tmp_path}/b", "PROGRAM=register")
+    output = cached_make(home, "export", f"DIR={tmp_path}/b", "PROGRAM=register")
     assert "reference version of quorum.c" in output
     assert names(tmp_path / "b/src") == {"ring.c"}
 
     append(home / "starter/ring.c", "oops")
-    assert "starter/ring.c:" in make(home, "export", f"DIR={tmp_path}/c", status=2)
+    assert "starter/ring.c:" in cached_make(
+        home, "export", f"DIR={tmp_path}/c", status=2
+    )
     assert names(tmp_path) == {"a", "b"}
 
 
@@ -168,7 +172,9 @@ def test_only_a_node_that_works_is_ready(home: Path, tmp_path: Path) -> None:
         check = r"static bool works(void);\n\1 if (!works()) abort();"
         ring.write_text(re.sub(r"(int ring_open.*\n{)", check, ring.read_text()) + text)
         flags = "CPPFLAGS=-DNDEBUG -D_FORTIFY_SOURCE=2"  # as in a conda environment
-        return make(home, "export", f"DIR={tmp_path}/{name}", flags, status=status)
+        return cached_make(
+            home, "export", f"DIR={tmp_path}/{name}", flags, status=status
+        )
 
     if FILLS_LOCALS:
         assert "is ready" in export("a", TOLERATED)
@@ -193,7 +199,7 @@ def test_a_class_gets_the_reference_only_as_objects(tmp_path: Path) -> None:
     home, export = bare_folder(tmp_path / "labs", "lab3"), tmp_path / "export"
     solve(home, "lab3")
     (export / ".git").mkdir(parents=True)
-    assert "is ready" in make(home, "export", f"DIR={export}")
+    assert "is ready" in cached_make(home, "export", f"DIR={export}")
     assert {"ring.o", "quorum.o"} <= {p.name for p in export.glob("reference/*/*")}
     paths = (p for p in export.rglob("*.*") if p.parent.name not in ("src", "extras"))
     content = {str(path): path.read_bytes() for path in paths if path.is_file()}
@@ -201,7 +207,7 @@ def test_a_class_gets_the_reference_only_as_objects(tmp_path: Path) -> None:
 
 
 def test_the_repository_exports_the_reference(tmp_path: Path) -> None:
-    make(ROOT, "export", f"DIR={tmp_path}", "PROGRAM=ring")
+    cached_make(ROOT, "export", f"DIR={tmp_path}", "PROGRAM=ring")
     readme = (tmp_path / "README.md").read_text()
     assert "reference solution" in readme and "I wrote" not in readme
 
@@ -210,7 +216,7 @@ def test_nothing_is_overwritten(home: Path, tmp_path: Path) -> None:
     solve(home, "lab1")
     (tmp_path / "Makefile").write_text("mine")
     for path in (tmp_path, tmp_path / "Makefile", "", ".", "build/x", "labs/x"):
-        assert "DIR" in make(home, "export", f"DIR={path}", status=2)
+        assert "DIR" in cached_make(home, "export", f"DIR={path}", status=2)
     with pytest.raises(FileExistsError):
         repository.write(tmp_path, {"new/file": b"", "Makefile": b""})
     assert [path.read_text() for path in tmp_path.iterdir()] == ["mine"]

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from handouts.tests.bare_folders import append, bare_folder, solve
-from tests.support import ROOT, make, run, write_files
+from tests.support import ROOT, cached_make, make, run, write_files
 
 STUB = "int f(int x) { (void)x; return DYN_ETODO; }\n"
 
@@ -21,12 +21,12 @@ def test_changes_to_the_kit_are_not_available_to_the_archive(tmp_path: Path) -> 
     append(home / "labs/include/dynamo/ring.h", "#define EDITED 1")
     append(home / "labs/provided/ring_support.h", "#define PROVIDED 1")
     append(home / "labs/include/lib/added.h", "#define ADDED 1")
-    output = make(home, "handin")
+    output = cached_make(home, "handin")
     assert "Wrote build/handin-lab1.tar.gz. Its files build" in output
     assert "checked without them" in output and "  labs/include/lib/added.h" in output
 
     append(home / "starter/ring.c", "enum { A = EDITED, B = PROVIDED };")
-    output = make(home, "handin", status=2)
+    output = cached_make(home, "handin", status=2)
     assert "'EDITED' undeclared" in output and "'PROVIDED' undeclared" in output
 
     shutil.rmtree(home / "build/original")

@@ -11,7 +11,7 @@ from tests.kit.runtime import test_safe_disks, test_standalone
 from tests.kit.runtime.faulty_cluster import FaultyCluster
 from tests.kit.runtime.random_history import run_history
 from tests.kit.runtime.refill import refill
-from tests.support import ROOT, make, wait_until
+from tests.support import ROOT, cached_make, wait_until
 from tests.thorough import is_thorough
 
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
@@ -30,7 +30,7 @@ def nodes(tmp_path_factory):
     shutil.copytree(
         ROOT / "solution", ROOT / source, ignore=without_shop, dirs_exist_ok=True
     )
-    make(ROOT, "export", f"SRC={source}", f"DIR={export}")
+    cached_make(ROOT, "export", f"SRC={source}", f"DIR={export}")
     ring, sync = ((export / f"src/{n}.c").read_text() for n in ("ring", "antientropy"))
     opaque = (ALTERNATIVES / "lab4-opaque/antientropy.c").read_text()
     start = "size_t i = token_at(ring, position); found"
@@ -52,7 +52,7 @@ def nodes(tmp_path_factory):
     }
     for name, (file, text) in variants.items():
         (export / "src" / file).write_text(text)
-        make(export, "CFLAGS=-O0")
+        cached_make(export, "CFLAGS=-O0")
         (export / "dynamo-node").rename(export / name)
     return {name: [export / name] for name in variants} | {"reference": [NODE]}
 
