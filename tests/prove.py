@@ -54,11 +54,6 @@ GRADER_BASIC_TESTS = [
     for name in """build class collect deduction identity matching parse_answers reader
         statuses version""".split()
 ]
-# `make test` grades the class of forty only from a Canvas download.
-OTHER_PLATFORMS = [
-    f"grader/tests/test_class.py::test_every_gradebook_cell_is_correct[{platform}]"
-    for platform in ("gradescope", "moodle")
-]
 LOGS = ROOT / "build/prove"
 
 Counts = tuple[int, int]  # passed, failed
@@ -222,14 +217,13 @@ def steps(jobs: int, thorough: bool = False) -> list[Step]:
     The quick steps come first, followed by the longest ones. The remaining short steps
     come last, to fill idle cores.
     """
-    basic = GRADER_BASIC_TESTS + [f"--deselect={test}" for test in OTHER_PLATFORMS]
     files = {str(p.relative_to(ROOT)) for p in ROOT.glob("grader/tests/test_*.py")}
-    system = sorted(files.difference(GRADER_BASIC_TESTS)) + OTHER_PLATFORMS
+    system = sorted(files.difference(GRADER_BASIC_TESTS))
     return [
         *map(reference, LABS),
         # This step mostly waits, so it starts early and overlaps with the next one.
         gtest("runtime", ["build/judge/runtime-test", "--node=build/dynamo-node"], 0),
-        pytest("grader-basic", " ".join(basic), jobs),
+        pytest("grader-basic", " ".join(GRADER_BASIC_TESTS), jobs),
         Step("points", [PYTHON, "-m", "grader", "check", "--strict"], by_status),
         gtest("harness", ["build/judge/harness-test"]),
         gtest("world", ["build/judge/world-test"]),

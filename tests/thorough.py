@@ -8,7 +8,7 @@ through a helper. If a module reads it on import, all of its tests need the mark
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
@@ -24,6 +24,13 @@ def is_thorough() -> bool:
     for item in _running:
         _require_marker(item)
     return os.environ.get("THOROUGH") == "1"
+
+
+def sampled(values: Iterable[object], *quick: object) -> list[object]:
+    """Returns `values` as test parameters. Those that are not in `quick` run only under
+    `make test-more`."""
+    slow = pytest.mark.thorough(only=True)
+    return [v if v in quick else pytest.param(v, marks=slow) for v in values]
 
 
 def _require_marker(item: pytest.Item) -> None:

@@ -14,7 +14,7 @@ from grader.tests.classes import EXPORT_WRITERS, SOLUTIONS, FakeStudent
 from grader.tests.replay_judge import key_of
 from labs.course.lab import ROOT, SUITES, Lab, find_lab, load_lab
 from tests.support import PYTHON
-from tests.thorough import is_thorough
+from tests.thorough import is_thorough, sampled
 
 # Judge each solution only once.
 pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("class")]
@@ -129,7 +129,7 @@ def cells_of(text: str, students: list[FakeStudent]) -> dict[int, float | str]:
     return found
 
 
-@pytest.mark.parametrize("form", EXPORT_WRITERS)
+@pytest.mark.parametrize("form", sampled(EXPORT_WRITERS, "canvas"))
 def test_every_gradebook_cell_is_correct(
     form: str, solutions: dict[str, Result], tools: list[str], tmp_path: Path
 ) -> None:

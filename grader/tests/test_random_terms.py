@@ -28,6 +28,7 @@ from grader.tests import test_course_folder
 from grader.tests.test_attempts import interrupted
 from grader.tests.test_course_folder import edit
 from tests.support import write_files
+from tests.thorough import sampled
 
 run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 FILES = {1: ["ring.c"], 2: ["quorum.c", "register.c"]}
@@ -345,7 +346,9 @@ class Term:
 
 
 @pytest.mark.parametrize("seed", range(int(os.environ.get("TERMS", 1))))
-@pytest.mark.parametrize("platform", ["Canvas", "Blackboard", "Moodle"])
+@pytest.mark.parametrize(
+    "platform", sampled(["Canvas", "Blackboard", "Moodle"], "Canvas")
+)
 def test_every_exported_cell_matches_the_model(run, fall, platform, seed):
     term = Term(run, platform, seed)
     common: list[Any] = [term.submit, term.grade, term.mark, term.pull, term.collect]

@@ -24,6 +24,7 @@ from grader.results.statuses import BuildStatus, Status, Waiver
 from grader.tests.conftest import HIDDEN, PUBLIC, call
 from grader.tests.test_outputs import graded
 from labs.course import course_file
+from tests.thorough import sampled
 
 LABS = [lab for c in course_file.recommended().values() for lab in c.chosen_labs()]
 STUDENTS = ["ada", "bob", "cyd", "dan"]
@@ -51,7 +52,7 @@ def random_failure(rng, lab, test):
     return failure._replace(rerun=random_rerun(rng, lab))
 
 
-@pytest.mark.parametrize("seed", range(5))
+@pytest.mark.parametrize("seed", sampled(range(5), 0, 1))
 def test_passing_one_more_test_never_lowers_a_score(seed):
     rng = random.Random(seed)
     for lab in LABS:

@@ -23,6 +23,7 @@ from grader.tests.fake_backend import FakeBackend
 from grader.tests.term import DUE, MAXIMUM, PAIR, PEOPLE, Attempt, Platform
 from grader.tests.test_pages import text_of
 from grader.tests.test_stored_files import change_the_tests
+from tests.thorough import sampled
 
 POINTS = dict.fromkeys(PUBLIC, 10) | dict.fromkeys(HIDDEN, 20)
 FILES = {1: "ring.c", 2: "quorum.c"}
@@ -141,9 +142,12 @@ class Term:
         return text_of(re.findall(rf"(?s)>({title} \(\d+\)</th>.*?)</tr>", page)[0])
 
 
+MOCKS = [term.Canvas, term.Moodle, term.OldMoodle, term.Brightspace, term.Blackboard]
+
+
+# In `make test-all`, test_random_terms.py and the class journey cover Canvas.
 @pytest.mark.parametrize(
-    "mock",
-    [term.Canvas, term.Moodle, term.OldMoodle, term.Brightspace, term.Blackboard],
+    "mock", sampled(MOCKS, term.Moodle, term.Brightspace, term.Blackboard)
 )
 def test_a_term(course: Course, mock: type[Platform], capsys: Any) -> None:
     platform = mock(course.root)

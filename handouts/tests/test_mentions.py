@@ -1,9 +1,10 @@
 """Checks that the packages of the recommended courses contain everything that they
 mention.
 
-`make test` checks all documents, passes every command to `make -n`, and runs a few
-commands. It replays the prompt sessions in one course per lab. With THOROUGH=1, it runs
-every distinct command and replays the sessions of every course.
+`make test-all` checks all documents, passes each distinct command of a lab to
+`make -n`, and runs a few commands. It replays the prompt sessions in one course per
+lab. With THOROUGH=1, it does the dry runs and the sessions in every course, and runs
+every distinct command.
 """
 
 from __future__ import annotations
@@ -106,11 +107,17 @@ def test_the_handout_explains_every_part_of_the_lecture(package: Package) -> Non
             assert [each for each in LECTURE[part.name] if each not in text] == []
 
 
+already_accepted: set[tuple[str, Command]] = set()
+
+
 def test_make_accepts_every_command(package: Package) -> None:
     commands = commands_of(package)
     assert {(f"test-{package.lab.id}",), (f"watch-{package.lab.id}",)} <= {*commands}
     problems = set()
     for command, document in commands.items():
+        if (package.lab.id, command) in already_accepted and not is_thorough():
+            continue
+        already_accepted.add((package.lab.id, command))
         if output := package_commands.run(package, "-n", *command):
             last_line = output.strip().splitlines()[-1][:120]
             problems.add(f"{document}: make {shlex.join(command)}: {last_line}")

@@ -1,6 +1,6 @@
 """Follows a self-learner through the checkpoint of every step, at a terminal.
 
-The learner types the Check commands of labs 1 to 3. With THOROUGH=1, the learner runs
+The learner types the Check commands of labs 1 and 2. With THOROUGH=1, the learner runs
 all tests after each step of every lab, and every checkpoint is also graded.
 """
 
@@ -104,7 +104,7 @@ def test_the_tests_of_unread_steps_are_not_shown_as_failures(learner):
 
 
 @pytest.mark.parametrize(
-    "lab", list(LABS.values())[: None if is_thorough() else 3], ids=lambda lab: lab.id
+    "lab", list(LABS.values())[: None if is_thorough() else 2], ids=lambda lab: lab.id
 )
 def test_each_checkpoint_leads_to_the_next_step(learner, lab):
     for name in lab.files:

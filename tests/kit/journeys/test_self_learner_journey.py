@@ -2,7 +2,8 @@
 
 The learner types only the commands that the kit prints. The code comes from the
 alternative solutions, so that the journey does not depend on the reference's design.
-Only `make test-more` compiles the kit and the judges again.
+Only `make test-more` compiles the kit and the judges again, and takes the side trips
+of labs 2 to 5.
 """
 
 import re
@@ -109,12 +110,13 @@ def test_a_self_learner(tmp_path):
     (learner.folder / "starter/coordinator.c").write_text(stubs)
     assert "Next: on_request" in learner("make test-lab3 'T=Get.*'", status=2)
 
-    for lab in filter(side_trips, LABS.values()):
+    revisited = list(LABS.values()) if is_thorough() else [LABS["lab1"]]
+    for lab in filter(side_trips, revisited):
         solve(learner, lab)
         output = learner(f"make test-{lab.id}")
         assert f"{len(lab.tests)} passed, 0 failed" in output  # with hidden tests
         typed += follow(learner, output)
-    assert {f"make figures-{lab}" for lab in LABS} <= set(typed)
+    assert {f"make figures-{lab.id}" for lab in revisited} <= set(typed)
 
     export = tmp_path / "my-dynamo"
     for name in ("ring.c", "dvv.c", "antientropy.c"):

@@ -6,7 +6,7 @@ import pytest
 
 from tests.support import PYTHON, ROOT, run
 
-IMPORTS = "import pytest\nfrom tests.thorough import is_thorough\n"
+IMPORTS = "import pytest\nfrom tests.thorough import is_thorough, sampled\n"
 MARKED = """
 def test_plain(): pass
 @pytest.mark.thorough
@@ -26,6 +26,16 @@ def run_pytest(folder, source, *flags, setting="", status=0):
 def test_the_marker_selects_the_slow_checks(tmp_path):
     assert "2 passed, 1 skipped" in run_pytest(tmp_path, MARKED)
     output = run_pytest(tmp_path, MARKED, "-m", "thorough", setting="1")
+    assert "2 passed, 1 deselected" in output
+
+
+def test_sampled_parameters_are_divided_between_the_two_runs(tmp_path):
+    source = """
+@pytest.mark.parametrize("n", sampled(range(3), 1))
+def test_it(n): assert n == 1 or is_thorough()
+"""
+    assert "1 passed, 2 skipped" in run_pytest(tmp_path, source)
+    output = run_pytest(tmp_path, source, "-m", "thorough", setting="1")
     assert "2 passed, 1 deselected" in output
 
 

@@ -15,6 +15,7 @@ from labs.course import puzzles
 from labs.course.lab import ROOT, lab_of
 from tests.kit.browser import headless_chromium
 from tests.kit.step.driver import Page, serving
+from tests.thorough import sampled
 
 ANSWERS = ROOT / "tests/solutions/puzzles"
 COURSE = '[lab2]\ntrack = "full"\n'
@@ -33,7 +34,7 @@ def grader(*words, status=0, kit=ROOT):
     return done.stdout + done.stderr
 
 
-@pytest.mark.parametrize("lab_id", ["lab2", "lab3", "lab4"])
+@pytest.mark.parametrize("lab_id", sampled(["lab2", "lab3", "lab4"], "lab4"))
 def test_a_package_checks_answers_but_contains_none(lab_id, tmp_path):
     home = package_with_broken_code(lab_id, tmp_path)
     names = list(puzzles.paths(lab_of(lab_id)))

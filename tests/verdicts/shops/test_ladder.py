@@ -71,12 +71,14 @@ def test_strict_quorums_can_meet_the_goal():
     assert scorecard("tuned, with strict quorums and N=5")["meets_goal"]
 
 
+@pytest.mark.thorough(only=True)
 def test_a_weak_detector_causes_misses():
     name = "`detector.c` never suspects a node"
     assert count(name, "missed") > 10 + count("the reference", "missed")
     assert scorecard(name)["causes"][0]["name"] == "quorum"
 
 
+@pytest.mark.thorough(only=True)
 def test_a_weak_handoff_keeps_the_store_from_converging():
     assert scorecard("the reference")["figures"]["convergence_ms"] < 12000
     card = scorecard("`handoff.c` never starts a round")
