@@ -9,6 +9,7 @@ lab.toml.
 from __future__ import annotations
 
 import json
+import os
 import re
 import shutil
 import subprocess
@@ -28,7 +29,7 @@ from tests.verdicts.mutants import mutant
 
 pytestmark = pytest.mark.thorough
 
-WORK = ROOT / "build/courses"
+WORK = ROOT / "build/courses" / os.environ.get("PYTEST_XDIST_WORKER", "main")
 LABS = all_labs()
 MAX_LINES, MAX_LINES_PER_LAB, HOURS = 3500, 900, (55, 80)
 
@@ -48,11 +49,14 @@ CHOICES |= {
 }
 
 
-def build_host(lab: Lab, texts: dict[str, str], name: str) -> Path:
-    """Builds a host from `texts`, using the reference solution for all other files."""
+def build_host(lab: Lab, texts: dict[str, str]) -> Path:
+    """Builds a host from `texts`, using the reference solution for all other files.
+
+    A lab's hosts share one folder, so that only the changed files are recompiled.
+    """
     whole = lab_of(lab.id)
     workbench.require_built(whole)
-    source = WORK / name / "source"
+    source = WORK / lab.id / "source"
     shutil.rmtree(source, ignore_errors=True)
     source.mkdir(parents=True)
     for file, data in starter.provided_files(lab).items():
@@ -77,7 +81,7 @@ EVERY_CHOICE = CHOICES | {f"{lab.id}-full": lab for lab in LABS}
 def test_the_starter_scores_zero(name: str) -> None:
     lab = EVERY_CHOICE[name]
     given = {file: starter.starter_of(lab, file) for file in lab.files}
-    out = build_host(lab, given, name)
+    out = build_host(lab, given)
     results = workbench.judge(lab_of(lab.id), out, [test.name for test in lab.tests])
     earned = sorted(test for test, r in results.items() if r.verdict == "passed")
     assert not earned, (
@@ -106,7 +110,7 @@ STARTERS = {name: lab for name, lab in CHOICES.items() if name.endswith("-core")
 def test_the_todo_list_names_functions_that_students_write(name: str) -> None:
     lab = STARTERS[name]
     given = {file: starter.starter_of(lab, file) for file in lab.files}
-    out = build_host(lab, given, name)
+    out = build_host(lab, given)
     tests = ":".join(t.name for t in lab.of("public") if not is_shop_test(t.name))
     command = [str(workbench.judge_of(lab, "public")), f"--host={out}/host"]
     command += [f"--lab={lab_of(lab.id).path}", f"--gtest_filter={tests}", "--seed=1"]
@@ -168,7 +172,7 @@ def test_a_part_needs_only_its_declared_prerequisites(lab: Lab, part: str) -> No
     part's points. The hidden tests run only under `make test-more`, to save time."""
     written = prerequisites(lab, part)
     texts = {file: starter.partly_solved(lab, file, written) for file in lab.files}
-    out = build_host(course(lab.id, "core"), texts, f"{lab.id}-only-{part}")
+    out = build_host(course(lab.id, "core"), texts)
     tests = lab.of(None if is_thorough() else "public", part)
     results = workbench.judge(lab, out, [test.name for test in tests])
     failed = [r for r in results.values() if r.verdict != "passed"]
@@ -192,7 +196,7 @@ def test_provided_code_earns_no_points_in_a_later_part(lab: Lab, part: str) -> N
         return  # test_the_starter_scores_zero covers this part
     alone = course(lab.id, "core", part)
     given = {file: starter.starter_of(alone, file) for file in alone.files}
-    out = build_host(alone, given, f"{lab.id}-core-without-{part}")
+    out = build_host(alone, given)
     results = workbench.judge(lab, out, [test.name for test in alone.tests])
     assert sorted(test for test, r in results.items() if r.verdict == "passed") == []
 
