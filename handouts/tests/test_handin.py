@@ -43,6 +43,16 @@ def test_an_optional_stub_causes_no_warning(tmp_path: Path) -> None:
     assert "DYN_ETODO" in stub and "stubs" not in make(home, "handin", "LAB=lab2")
 
 
+def test_the_advice_for_a_missing_reference_object_works(tmp_path: Path) -> None:
+    home = bare_folder(tmp_path / "labs", "lab2")
+    host = "build/hosts/starter/lab2/host"
+    shutil.rmtree(home / "labs/reference")
+    output = make(home, host, status=2)
+    assert "copy it to starter/ring.c" in output and "ask your instructor" in output
+    solve(home, "lab1")
+    make(home, host)
+
+
 @pytest.mark.parametrize(
     "code, split, caller, is_listed",
     [
