@@ -5,7 +5,7 @@ the mark that was given to that attempt's answer. The latest upload in any grade
 download counts, unless the instructor has since chosen another attempt. Every change of
 a cell must be announced with its reason. Options are given only once, the kit is
 updated, grading is interrupted, and a colleague works in a second copy of the folder.
-TERMS=50 runs more terms. THOROUGH=1 adds the platforms other than Canvas.
+TERMS=50 runs more terms. THOROUGH=1 also tests Blackboard and Moodle.
 """
 
 import csv

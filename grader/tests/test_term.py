@@ -145,7 +145,7 @@ class Term:
 MOCKS = [term.Canvas, term.Moodle, term.OldMoodle, term.Brightspace, term.Blackboard]
 
 
-# In `make test-all`, test_random_terms.py and the class journey cover Canvas.
+# `make test-all` covers Canvas in test_random_terms.py and test_class_journey.py.
 @pytest.mark.parametrize(
     "mock", sampled(MOCKS, term.Moodle, term.Brightspace, term.Blackboard)
 )

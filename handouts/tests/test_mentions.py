@@ -3,8 +3,8 @@ mention.
 
 `make test-all` checks all documents, passes each distinct command of a lab to
 `make -n`, and runs a few commands. It replays the prompt sessions in one course per
-lab. With THOROUGH=1, it does the dry runs and the sessions in every course, and runs
-every distinct command.
+lab. With THOROUGH=1, it repeats the dry runs and replays the sessions for every course,
+and runs every distinct command.
 """
 
 from __future__ import annotations
