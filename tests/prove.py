@@ -37,10 +37,11 @@ LABS = all_labs()
 # The graded tests use a fixed seed, so that `make test` is repeatable. To try other
 # seeds, run `make test SEED=0x2` or `make repeat-lab1`.
 SEED = os.environ.get("SEED") or "0x1"
-# The steps of `make test-more`, in the order in which they start. The chaos and soak
-# steps are long but mostly idle, so they start early and overlap with the others.
-MORE = """chaos mutants mechanical grader handouts journeys soak shops alternatives lint
-    step optimised courses traces puzzles figures""".split()
+# The steps of `make test-more`, in the order in which they start. The run takes hours,
+# so short steps come first to report failures early. The chaos and soak steps are
+# mostly idle, and overlap with the others.
+MORE = """chaos lint step optimised courses traces puzzles figures shops grader journeys
+    handouts soak mutants mechanical alternatives""".split()
 # Maps former step names, which are still accepted, to the current names.
 FORMER_NAMES = {
     "cluster": "runtime",
