@@ -1,6 +1,7 @@
 """The command line.
 
 parser          argument parsing and main()
+constants       values that the parser shares with the commands
 arguments       turns shared options into labs, folders and stored results
 class_setup     decides which parts, points and questions apply to a class
 init            the init command

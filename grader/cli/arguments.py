@@ -35,7 +35,6 @@ from grader.results import seeds
 from grader.run import reference_files
 from labs.course.lab import Lab, all_labs, find_lab, load_lab
 
-FAILED = 1  # exit status
 
 
 def labs(args: argparse.Namespace) -> list[Lab]:

@@ -6,7 +6,7 @@ import argparse
 from itertools import cycle
 
 from grader.cli import arguments, installed
-from grader.cli.arguments import FAILED
+from grader.cli.constants import FAILED
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, one_line
 from grader.report import class_results

@@ -17,6 +17,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from grader.cli import stored_options
+from grader.cli.constants import POINTS, QUESTIONS
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.text import number
@@ -33,7 +34,6 @@ from labs.course.history import as_of
 from labs.course.lab import EDITION, Lab
 from labs.course.syllabus import Syllabus
 
-POINTS, QUESTIONS = "points", "questions"  # the values of --update
 EARLIER_EDITION = (
     "most submissions come from an earlier package, so its parts and points apply to "
     f"the whole class. If you handed out the current package, add --update {POINTS}."

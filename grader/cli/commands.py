@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Sequence
 
 from grader.cli import arguments, class_setup, installed
-from grader.cli.arguments import FAILED
+from grader.cli.constants import FAILED
 from grader.cli.output import (
     print_problems,
     relative,

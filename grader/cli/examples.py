@@ -11,6 +11,7 @@ import subprocess
 from pathlib import Path
 from typing import Sequence
 
+from grader.cli.constants import EXAMPLE_MUTANTS
 from grader.common import toolchain
 from grader.common.errors import GraderError
 from labs.course import questions
@@ -22,7 +23,6 @@ from labs.course.mutant_edits import apply_edit, apply_edits
 from labs.course.mutants import Mutant, load_mutants
 from labs.course.starter import starter_of
 
-MUTANTS = 8  # the default number of mutants per lab
 
 
 def mutated(mutant: Mutant, lab: Lab, root: Path = ROOT) -> dict[str, str]:
@@ -34,7 +34,7 @@ def mutated(mutant: Mutant, lab: Lab, root: Path = ROOT) -> dict[str, str]:
 def assemble(
     labs: Sequence[Lab],
     out: Path,
-    mutants: int = MUTANTS,
+    mutants: int = EXAMPLE_MUTANTS,
     root: Path = ROOT,
     every_attack: bool = False,
     attacks: int | None = None,

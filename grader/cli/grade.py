@@ -16,8 +16,8 @@ from grader.cli import (
     output,
     stored_options,
 )
-from grader.cli.arguments import FAILED
 from grader.cli.class_setup import Setup
+from grader.cli.constants import FAILED, POINTS, QUESTIONS
 from grader.cli.download_check import Download
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED
@@ -234,7 +234,7 @@ def _use_examples(args: argparse.Namespace) -> None:
     args.lab = args.lab or [EXAMPLE]
     args.submissions = folder / "all"
     args.out = args.out or str(folder / "grades")
-    args.force, args.update = True, [class_setup.POINTS, class_setup.QUESTIONS]
+    args.force, args.update = True, [POINTS, QUESTIONS]
     args.forget = list(stored_options.FIELDS)
     targets = arguments.folders(arguments.labs(args), args)
     labs = [class_setup.resolve(lab, out, args).lab for lab, out in targets]

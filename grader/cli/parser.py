@@ -6,39 +6,33 @@ import argparse
 import gc
 import io
 import os
+import pkgutil
 import signal
 import sys
-from typing import Sequence
+from typing import Any, Sequence
 
-from grader.cli import class_setup, installed, stored_files, stored_options
-from grader.cli.arguments import FAILED
-from grader.cli.checkoffs import checkoffs
-from grader.cli.collect import collect
-from grader.cli.commands import (
-    check,
-    diff,
-    examples,
-    export,
-    leaderboard,
-    report,
-    similar,
-)
-from grader.cli.examples import MUTANTS
-from grader.cli.grade import grade
-from grader.cli.gradescope import gradescope_run, package_gradescope
-from grader.cli.handout import handout
-from grader.cli.init import init
+from grader.cli import stored_options
+from grader.cli.constants import EXAMPLE_MUTANTS, FAILED, POINTS, QUESTIONS
 from grader.cli.secret_guard import guard_secret
 from grader.common.errors import GraderError
 from grader.common.options import BUILT, MACHINE, declare
 from grader.common.paths import COMMAND, IMPLICIT_COURSE, INSTALLED, find_course
 from grader.report import waivers
 from grader.run.backend import Backend
-from grader.results import version
 from labs.course import course_file
 from labs.course.jobs import default_jobs
 
 EXIT_ERROR, EXIT_INTERRUPTED = 2, 130
+
+
+class _PrintVersion(argparse.Action):
+    """Computes the version only on request, because it hashes the grader's files."""
+
+    def __call__(self, parser: argparse.ArgumentParser, *_: Any, **__: Any) -> None:
+        from grader.results.version import grader_version
+
+        print(f"dynamo-labs {grader_version()}")
+        parser.exit()
 
 
 def parser() -> argparse.ArgumentParser:
@@ -50,7 +44,11 @@ def parser() -> argparse.ArgumentParser:
         f"{' '.join(COMMAND)} grade --help",
     )
     top.add_argument(
-        "--version", action="version", version=f"dynamo-labs {version.grader_version()}"
+        "--version",
+        action=_PrintVersion,
+        nargs=0,
+        default=argparse.SUPPRESS,
+        help="show program's version number and exit",
     )
     commands = top.add_subparsers(dest="command", metavar="COMMAND", required=True)
     # Code that all commands share reads these options, although only some accept them.
@@ -60,8 +58,9 @@ def parser() -> argparse.ArgumentParser:
     top.set_defaults(forget=[])
 
     def add(
-        name: str, function: object, text: str, details: str = "", out: bool = False
+        name: str, function: str, text: str, details: str = "", out: bool = False
     ) -> argparse.ArgumentParser:
+        """`function` is MODULE:NAME in this package. It is imported only if it runs."""
         sub = commands.add_parser(
             name, help=text, description=f"{text[0].upper()}{text[1:]}. {details}"
         )
@@ -89,7 +88,7 @@ def parser() -> argparse.ArgumentParser:
         description="Create the folder for one term of a course. It holds the "
         "settings, packages, grades and marks, and all other commands read it.",
     )
-    sub.set_defaults(function=init)
+    sub.set_defaults(function="init:init")
     sub.add_argument("folder", metavar="DIR", help="the folder, outside the kit")
     names = ", ".join(sorted(p.stem for p in course_file.RECOMMENDED.glob("*.toml")))
     sub.add_argument(
@@ -110,7 +109,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "handout",
-        handout,
+        "handout:handout",
         "build the student packages and the website",
         "In a course, this also freezes each lab's points and written questions.",
     )
@@ -122,7 +121,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "grade",
-        grade,
+        "grade:grade",
         "grade a folder of submissions",
         "Submissions that already have a grade are skipped, so you can rerun the "
         "command after an interruption or when new submissions arrive. If the tests "
@@ -176,7 +175,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "regrade",
-        stored_files.regrade,
+        "stored_files:regrade",
         "regrade submissions after a change to the tests or points",
         "The stored copy of each submission is used, so the download is not needed.",
         out=True,
@@ -189,7 +188,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "test",
-        stored_files.test,
+        "stored_files:test",
         "test one student's stored files and print the failures",
         "The tests run in the sandbox, with the same random inputs as during grading. "
         "The grade does not change. Arguments after -- are passed to pytest, for "
@@ -201,7 +200,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "extract",
-        stored_files.extract,
+        "stored_files:extract",
         "write one student's stored files to a folder",
         out=True,
     )
@@ -214,7 +213,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "checkoffs",
-        checkoffs,
+        "checkoffs:checkoffs",
         "write a check-off sheet and an answer key for each student",
         "The questions are generated from the stored files of a graded class. Grades "
         "do not change.",
@@ -239,7 +238,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "collect",
-        collect,
+        "collect:collect",
         "write the grades as a CSV file",
         "With --roster, fill in a gradebook exported from Canvas, Moodle, Brightspace "
         "or Blackboard, so that you can import it again. Scores are scaled to the "
@@ -290,7 +289,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "report",
-        report,
+        "commands:report",
         "write a page for each student and an overview of the class",
         "The pages in students/ are safe to distribute. The overview reveals the "
         "names of hidden tests.",
@@ -301,7 +300,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "similar",
-        similar,
+        "commands:similar",
         "list similar submissions and show them side by side",
         "Submissions are compared with each other, with earlier terms and with the "
         "reference solution. Similarity is a reason to look, not proof of copying.",
@@ -324,7 +323,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "leaderboard",
-        leaderboard,
+        "commands:leaderboard",
         "rank students by their results in the open tasks",
         "Print the rankings and write them to an HTML page. Gradescope shows the "
         "same numbers on its own leaderboard.",
@@ -344,7 +343,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "export",
-        export,
+        "commands:export",
         "write the results in another format",
         "The formats are gradescope (one results.json per student), csv (the "
         "gradebook), junit (JUnit XML) and similarity (the submitted files and the "
@@ -363,7 +362,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "diff",
-        diff,
+        "commands:diff",
         "list changed grades and the tests responsible for the changes",
         "Given two folders, compare their results. Otherwise, compare each student's "
         "current grade with the previous one.",
@@ -379,7 +378,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "check",
-        check,
+        "commands:check",
         "check that lab.toml and the judges agree",
         "Every graded test must exist in its judge and count exactly once.",
     )
@@ -392,7 +391,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "examples",
-        examples,
+        "commands:examples",
         "create a folder of example submissions",
         "The examples are the reference solution, the starter, and several incorrect "
         "and malicious submissions.",
@@ -405,7 +404,7 @@ def parser() -> argparse.ArgumentParser:
     sub.add_argument(
         "--mutants",
         type=int,
-        default=MUTANTS,
+        default=EXAMPLE_MUTANTS,
         metavar="N",
         help="the number of incorrect submissions per lab (default: %(default)s)",
     )
@@ -424,7 +423,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "gradescope-run",
-        gradescope_run,
+        "gradescope:gradescope_run",
         "grade one submission on Gradescope",
         "This command is run by the autograder. It reads submission/ and "
         "submission_metadata.json from FOLDER and writes results/results.json there.",
@@ -442,7 +441,7 @@ def parser() -> argparse.ArgumentParser:
 
     sub = add(
         "package-gradescope",
-        package_gradescope,
+        "gradescope:package_gradescope",
         "package the autograder for Gradescope as a zip file",
         "Upload the file under Configure Autograder. It contains the hidden tests and "
         "the reference solution, so keep it private. If you package several labs, set "
@@ -481,7 +480,7 @@ def _add_update(sub: argparse.ArgumentParser) -> None:
         "--update",
         action="append",
         default=[],
-        choices=(class_setup.POINTS, class_setup.QUESTIONS),
+        choices=(POINTS, QUESTIONS),
         help="replace the frozen points or questions with the kit's current ones. "
         "Updating the points also applies the current tests and scoring rules",
     )
@@ -615,6 +614,8 @@ def _retry_interrupt(error: sys.UnraisableHookArgs) -> None:
 def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -> int:
     argv = list(sys.argv[1:] if arguments is None else arguments)
     if INSTALLED and argv[:1] == ["cluster"]:
+        from grader.cli import installed
+
         return installed.cluster(argv[1:])
     pytest_args: list[str] = []
     if "--" in argv:
@@ -641,12 +642,13 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
                 # An unencodable character in a file name must not abort grading.
                 stream.reconfigure(errors="backslashreplace")
     try:
+        command = pkgutil.resolve_name(f"grader.cli.{options.function}")
         if "course_folder" in options:
             options.course = find_course(options.course_folder, options.out)
             if options.command != "init" and not options.course.is_implicit:
                 with guard_secret(options.course, options.command):
-                    return int(options.function(options))
-        return int(options.function(options))
+                    return int(command(options))
+        return int(command(options))
     except GraderError as error:
         print(f"grader: {error}", file=sys.stderr)
         return EXIT_ERROR

@@ -9,7 +9,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.cli import arguments, installed, output
-from grader.cli.arguments import FAILED
+from grader.cli.constants import FAILED
 from grader.cli.grade import run
 from grader.common.errors import GraderError
 from grader.common.students import Source

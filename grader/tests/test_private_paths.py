@@ -79,10 +79,10 @@ def test_permissions_are_restored_without_locks(
 HANGS_UP = """
 import signal, sys
 from pathlib import Path
-from grader.cli import parser
+from grader.cli import grade, main
 from grader.sandbox.private_paths import made_private
 
-def grade(options):
+def hang_up(options):
     with made_private([Path(sys.argv[-1])]):
         try:
             signal.raise_signal(signal.SIGHUP)
@@ -91,8 +91,8 @@ def grade(options):
             print("cleaned up")
     return 0
 
-parser.grade = grade
-sys.exit(parser.main())
+grade.grade = hang_up
+sys.exit(main())
 """
 
 
