@@ -21,7 +21,7 @@ from labs.course import prebuilt_judges, puzzles
 from labs.course.course_file import Course
 from labs.course.lab import ROOT, SUITES, Lab
 
-_INHERITED_VARIABLES = ("PATH", "PY", "HOME", "TMPDIR", "LANG", "LC_ALL")
+_INHERITED_VARIABLES = "PATH PY PYTHONPYCACHEPREFIX HOME TMPDIR LANG LC_ALL".split()
 
 
 def _make(*arguments: str) -> None:
