@@ -1,7 +1,9 @@
-"""Adds the `thorough` marker, and lets pytest accept the paths under which earlier
-releases documented some tests."""
+"""Adds the `thorough` marker and the run's shared folder, and lets pytest accept the
+paths under which earlier releases documented some tests."""
 
 import pytest
+
+from tests.run_folder import run_folder
 
 # Maps former paths to current ones. The first match applies.
 MOVED = {
@@ -19,4 +21,5 @@ def current_path(argument: str) -> str:
 
 def pytest_configure(config: pytest.Config) -> None:
     config.pluginmanager.import_plugin("tests.thorough")
+    run_folder()  # before xdist starts its workers, so that they share it
     config.args[:] = map(current_path, config.args)

@@ -2,7 +2,8 @@
 
 Each step's output goes to build/prove/STEP.log, and the end of the log is printed if
 the step fails. Skipped tests are listed by reason below their step, and do not count as
-passed or failed. The last line, `N passed, N failed`, gives the totals for all steps.
+passed or failed. The run ends with its CPU time, its slowest tests, and the line
+`N passed, N failed`, which gives the totals for all steps.
 
     python3 -m tests.prove [--jobs N] [--steps lint,mutants]
 """
@@ -10,26 +11,31 @@ passed or failed. The last line, `N passed, N failed`, gives the totals for all 
 from __future__ import annotations
 
 import argparse
-import ast
 import contextlib
-import json
 import os
-import re
+import shutil
 import signal
 import subprocess
 import sys
-import textwrap
 import threading
 import time
-import xml.etree.ElementTree as ElementTree
-from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from pathlib import Path
 from types import FrameType
 
 from labs.course.lab import SUITES, Lab, all_labs
+from tests.run_folder import run_folder
+from tests.step_results import (
+    FAILED,
+    PASSED,
+    Result,
+    by_junit,
+    by_results,
+    count,
+    skip_summary,
+)
 from tests.support import PYTHON, ROOT
 from tests.thorough import is_thorough
 
@@ -56,8 +62,7 @@ GRADER_BASIC_TESTS = [
         statuses version""".split()
 ]
 LOGS = ROOT / "build/prove"
-
-Counts = tuple[int, int]  # passed, failed
+SLOWEST_SHOWN = 10
 
 groups: set[int] = set()  # process group IDs of the running steps
 start_lock = threading.Lock()
@@ -65,101 +70,49 @@ start_lock = threading.Lock()
 
 @dataclass(frozen=True)
 class Step:
-    """A command, and a function that counts its passed and failed tests."""
+    """A command, and a function that reads the results of its tests."""
 
     name: str
+    folder: str  # where its tests are
     command: list[str]
-    count: Callable[[Path, int], Counts]
+    read: Callable[[Path], list[Result]] | None = None  # None: the step is one test
     cores: int = 1  # number of cores that the step keeps busy; 0 if it mostly waits
     on_request: bool = False  # too slow to run unless it is selected by name
 
 
-def by_status(_log: Path, status: int) -> Counts:
-    """Counts the whole step as one test, which passes if the exit status is 0."""
-    return (1, 0) if status == 0 else (0, 1)
+@dataclass(frozen=True)
+class Outcome:
+    step: Step
+    results: list[Result]
+    cpu_s: float
 
 
-def by_junit(log: Path, status: int) -> Counts:
-    """Counts the tests in the JUnit report of pytest or GoogleTest.
-
-    A missing report counts as one failure.
-    """
-    report = log.with_suffix(".xml")
-    if not report.exists():
-        return 0, 1
-    suites = list(ElementTree.parse(report).getroot().iter("testsuite"))
-    total = sum(int(s.get("tests", 0)) for s in suites)
-    bad = sum(int(s.get("failures", 0)) + int(s.get("errors", 0)) for s in suites)
-    skipped = sum(int(s.get("skipped", 0)) for s in suites)
-    if status != 0 and bad == 0:
-        bad = 1
-    return max(0, total - bad - skipped), bad
-
-
-def by_results(log: Path, status: int) -> Counts:
-    """Counts the verdicts in the step's JSON Lines results file."""
-    passed = failed = 0
-    results = log.with_suffix(".jsonl")
-    if results.exists():
-        for line in results.read_text(encoding="utf-8").splitlines():
-            if json.loads(line)["verdict"] == "passed":
-                passed += 1
-            else:
-                failed += 1
-    if status != 0 and failed == 0:
-        failed = 1
-    return passed, failed
-
-
-def skip_reason(skipped: ElementTree.Element) -> str:
-    """Returns the reason in a JUnit <skipped> element as a single line."""
-    reason = skipped.get("message", "")
-    if reason == "collection skipped":  # pytest skipped a whole module
-        with contextlib.suppress(ValueError, SyntaxError):
-            _file, _line, reason = ast.literal_eval(skipped.text or "")
-    # pytest may prefix the reason with "Skipped:", and GoogleTest with the location.
-    reason = re.sub(r"^(Skipped: |\S+:\d+\s)", "", reason)
-    return " ".join(reason.split()) or "no reason given"
-
-
-def skip_summary(log: Path) -> list[str]:
-    """Returns one line per skip reason, with the number of tests skipped."""
-    report = log.with_suffix(".xml")
-    if not report.exists():
-        return []
-    reasons = Counter(map(skip_reason, ElementTree.parse(report).iter("skipped")))
-    return [
-        textwrap.fill(
-            reason,
-            width=100,
-            initial_indent=f"{count:21} skipped: ",
-            subsequent_indent=" " * 31,
-            break_long_words=False,
-            break_on_hyphens=False,
-        )
-        for reason, count in sorted(reasons.items())
-    ]
-
-
-def pytest(name: str, paths: str, jobs: int, cores: int | None = None) -> Step:
-    """Returns a step that runs pytest on space-separated paths with `jobs` workers.
+def pytest(
+    name: str,
+    folder: str,
+    jobs: int,
+    cores: int | None = None,
+    files: Sequence[str] = (),
+) -> Step:
+    """Returns a step that runs a folder's tests, or only `files`, with `jobs` workers.
 
     Tests that share an expensive fixture declare an xdist_group to stay on one worker.
     """
     xdist = ["-n", str(jobs), "--dist=loadgroup"] if jobs > 1 else []
     return Step(
         name,
+        folder,
         [PYTHON, "-m", "pytest", "-q", "-p", "no:cacheprovider", *xdist]
-        + [f"--junitxml={LOGS / name}.xml", *paths.split()],
+        + [f"--junitxml={LOGS / name}.xml", *(files or [folder])],
         by_junit,
         jobs if cores is None else cores,
     )
 
 
-def gtest(name: str, command: list[str], cores: int = 1) -> Step:
+def gtest(name: str, folder: str, command: list[str], cores: int = 1) -> Step:
     """Returns a step that runs a GoogleTest program."""
     report = f"--gtest_output=xml:{LOGS / name}.xml"
-    return Step(name, command + [report], by_junit, cores)
+    return Step(name, folder, command + [report], by_junit, cores)
 
 
 def reference(lab: Lab) -> Step:
@@ -169,7 +122,8 @@ def reference(lab: Lab) -> Step:
     judge += [f"build/judge/{lab.id}-{suite}" for suite in SUITES]
     judge += ["--", f"--host={hosts}/{lab.id}/host", f"--lab={lab.path}"]
     judge += ["--source=solution", f"--steps={hosts}/failures", f"--seed={SEED}"]
-    return Step(lab.id, judge + [f"--results={LOGS}/{lab.id}.jsonl"], by_results)
+    judge.append(f"--results={LOGS}/{lab.id}.jsonl")
+    return Step(lab.id, f"tests/{lab.slug}", judge, by_results)
 
 
 def conformance(lab: Lab) -> Step:
@@ -179,7 +133,7 @@ def conformance(lab: Lab) -> Step:
     command += [f"--direct={hosts}/{lab.id}-conformance"]
     command += [f"--host={hosts}/{lab.id}/host"]
     command += [f"--lab={lab.path}", f"--gtest_filter={lab.id}/*"]
-    return gtest(f"conformance-{lab.id}", command, cores=0)
+    return gtest(f"conformance-{lab.id}", "tests/kit/conformance", command, cores=0)
 
 
 def figures(lab: Lab, thorough: bool) -> Step:
@@ -193,7 +147,7 @@ def figures(lab: Lab, thorough: bool) -> Step:
         program += "-reference"
     command = [PYTHON, "-m", f"labs.experiments.{lab.id}_plot", "--check"]
     command += [f"--program={program}", f"--out=build/figures/{lab.id}-check"]
-    return Step(f"figures-{lab.id}", command, by_status)
+    return Step(f"figures-{lab.id}", "labs/experiments", command)
 
 
 def mechanical(jobs: int, thorough: bool) -> Step:
@@ -201,12 +155,13 @@ def mechanical(jobs: int, thorough: bool) -> Step:
 
     It tests a small sample, or hundreds of mutants per lab under `make test-more`.
     """
+    folder = "tests/verdicts/mechanical"
     if not thorough:
-        return pytest("mechanical", "tests/verdicts/mechanical", jobs)
+        return pytest("mechanical", folder, jobs)
     return Step(
         "mechanical",
-        [PYTHON, "tests/verdicts/mechanical", f"--jobs={jobs}"]
-        + [f"--results={LOGS}/mechanical.jsonl"],
+        folder,
+        [PYTHON, folder, f"--jobs={jobs}", f"--results={LOGS}/mechanical.jsonl"],
         by_results,
         jobs,
     )
@@ -223,11 +178,16 @@ def steps(jobs: int, thorough: bool = False) -> list[Step]:
     return [
         *map(reference, LABS),
         # This step mostly waits, so it starts early and overlaps with the next one.
-        gtest("runtime", ["build/judge/runtime-test", "--node=build/dynamo-node"], 0),
-        pytest("grader-basic", " ".join(GRADER_BASIC_TESTS), jobs),
-        Step("points", [PYTHON, "-m", "grader", "check", "--strict"], by_status),
-        gtest("harness", ["build/judge/harness-test"]),
-        gtest("world", ["build/judge/world-test"]),
+        gtest(
+            "runtime",
+            "tests/kit/runtime",
+            ["build/judge/runtime-test", "--node=build/dynamo-node"],
+            0,
+        ),
+        pytest("grader-basic", "grader/tests", jobs, files=GRADER_BASIC_TESTS),
+        Step("points", "labs", [PYTHON, "-m", "grader", "check", "--strict"]),
+        gtest("harness", "tests/kit/{judge,lib}", ["build/judge/harness-test"]),
+        gtest("world", "tests/kit/simulator", ["build/judge/world-test"]),
         *map(conformance, filter(lambda lab: lab.has_nodes, LABS)),
         pytest("chaos", "tests/kit/runtime", jobs, cores=0),
         pytest("load", "tests/kit/load", jobs, cores=0),
@@ -235,10 +195,10 @@ def steps(jobs: int, thorough: bool = False) -> list[Step]:
         pytest("journeys", "tests/kit/journeys", jobs),
         pytest("project", "tests/kit/project", 1),
         # Some attacks hang until they time out, so this step needs a second worker.
-        pytest("grader-system", " ".join(system), max(2, jobs), cores=jobs),
+        pytest("grader-system", "grader/tests", max(2, jobs), jobs, system),
         pytest("traces", "tests/kit/conformance", jobs),
         pytest("mutants", "tests/verdicts/mutants", jobs),
-        Step("lint", ["sh", "tests/kit/project/lint.sh", "check"], by_status),
+        Step("lint", "all folders", ["sh", "tests/kit/project/lint.sh", "check"]),
         pytest("handouts", "handouts/tests", jobs),
         pytest("shops", "tests/verdicts/shops", jobs),
         pytest("alternatives", "tests/verdicts/alternatives", jobs),
@@ -251,14 +211,14 @@ def steps(jobs: int, thorough: bool = False) -> list[Step]:
         *(figures(lab, thorough) for lab in LABS if lab.has_figures),
         Step(
             "fuzz",
+            "tests/kit/fuzz",
             [PYTHON, "tests/kit/fuzz/run.py", "--programs=build/fuzz"],
-            by_status,
         ),
         Step(
             "soak",
+            "labs/framework/runtime",
             ["build/judge/dynamo-cluster", "break-nodes", "--node=build/dynamo-node"]
             + ["--program=dynamo", "--minutes=6"],
-            by_status,
             cores=0,
             on_request=True,
         ),
@@ -271,12 +231,13 @@ def kill_all(number: int, _frame: FrameType | None) -> None:
     for group in list(groups):
         with contextlib.suppress(ProcessLookupError):
             os.killpg(group, signal.SIGKILL)
+    shutil.rmtree(run_folder(), ignore_errors=True)
     print(f"Ended by {signal.Signals(number).name}", flush=True)
     os._exit(128 + number)
 
 
-def run(step: Step) -> Counts:
-    """Runs one step, prints its summary, and returns its counts."""
+def run(step: Step) -> Outcome:
+    """Runs one step, and prints its summary."""
     log = LOGS / f"{step.name}.log"
     for old_file in LOGS.glob(f"{step.name}.*"):
         old_file.unlink()
@@ -295,27 +256,33 @@ def run(step: Step) -> Counts:
         _, wait_status, usage = os.wait4(process.pid, 0)
         groups.remove(process.pid)
         status = process.returncode = os.waitstatus_to_exitcode(wait_status)
-    passed, failed = step.count(log, status)
     elapsed = time.monotonic() - started
-    summary = f"  {step.name:<14}{passed:5} passed {failed:4} failed {elapsed:7.1f} s"
+    results = step.read(log) if step.read else []
+    if not results or (status != 0 and not count(results, FAILED)):
+        # Also covers a step that crashed, or that wrote no report.
+        verdict = FAILED if status != 0 or step.read else PASSED
+        results.append(Result("(the whole step)", verdict, elapsed))
     # The CPU time includes every descendant process that was waited for.
-    summary += f"{usage.ru_utime + usage.ru_stime:8.1f} s of CPU"
-    summary = "\n".join([summary, *skip_summary(log)])
+    cpu_s = usage.ru_utime + usage.ru_stime
+    passed, failed = count(results, PASSED), count(results, FAILED)
+    summary = f"  {step.name:<17}{step.folder:<28}{passed:4} passed {failed:3} failed"
+    summary += f"{elapsed:6.0f} s{cpu_s:6.0f} s of CPU"
+    summary = "\n".join([summary, *skip_summary(results)])
     if failed:
         text = log.read_text(encoding="utf-8", errors="replace").splitlines()
-        summary += f"\n\n    last lines of {log.relative_to(ROOT)}:\n"
+        summary += f"\n\n    last lines of {os.path.relpath(log, ROOT)}:\n"
         summary += "\n".join("    " + line for line in text[-60:]) + "\n"
     print(summary, flush=True)
-    return passed, failed
+    return Outcome(step, results, cpu_s)
 
 
-def run_all(chosen: list[Step], jobs: int) -> list[Counts]:
+def run_all(chosen: list[Step], jobs: int) -> list[Outcome]:
     """Starts the steps in order, each as soon as enough cores are free."""
     for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
         signal.signal(number, kill_all)
     free = threading.Semaphore(jobs)
 
-    def run_and_free(step: Step, cores: int) -> Counts:
+    def run_and_free(step: Step, cores: int) -> Outcome:
         try:
             return run(step)
         finally:
@@ -360,6 +327,20 @@ def slow_steps(all_steps: list[Step]) -> list[Step]:
     ]
 
 
+def print_times(outcomes: list[Outcome]) -> None:
+    """A test's time includes any shared fixture that it was the first to need."""
+    tests = [
+        (result.seconds, each.step.name, result.test)
+        for each in outcomes
+        for result in each.results
+    ]
+    print("The slowest tests, in wall-clock time:")
+    for seconds, step, test in sorted(tests, reverse=True)[:SLOWEST_SHOWN]:
+        print(f"{seconds:8.1f} s  {step:<17}{test}")
+    cpu_s = sum(each.cpu_s for each in outcomes)
+    print(f"Total: {cpu_s:.0f} s of CPU, without the build.")
+
+
 def main() -> int:
     """Runs the selected steps. Returns 0 if nothing failed."""
     parser = argparse.ArgumentParser(description="Run the kit's tests and checks.")
@@ -384,8 +365,11 @@ def main() -> int:
         parser.error(str(error))
     chosen = [step for step in chosen if step.name not in {s.name for s in skipped}]
     LOGS.mkdir(parents=True, exist_ok=True)
-    counts = run_all(chosen, max(1, options.jobs))
-    passed, failed = (sum(each) for each in zip(*counts))
+    run_folder()  # before the steps start, so that they all share it
+    outcomes = run_all(chosen, max(1, options.jobs))
+    print_times(outcomes)
+    results = [result for each in outcomes for result in each.results]
+    passed, failed = count(results, PASSED), count(results, FAILED)
     print(f"{passed} passed, {failed} failed")
     return 1 if failed else 0
 

@@ -10,6 +10,8 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from pathlib import Path
 
+from tests.run_folder import run_folder
+
 ROOT = Path(__file__).resolve().parents[1]
 PYTHON = sys.executable
 TIMEOUT_S = 120.0  # generous even for a slow machine
@@ -40,23 +42,16 @@ def run(
     return done.stdout
 
 
+def minimal_environment(**variables: str) -> dict[str, str]:
+    """Returns `variables` with the user's PATH, and with a bytecode cache for the whole
+    run. With a cache of its own, each folder would recompile Python's libraries."""
+    cache = str(run_folder() / "pycache")
+    return {"PATH": os.environ["PATH"], "PYTHONPYCACHEPREFIX": cache} | variables
+
+
 def make(folder: Path, *words: str | Path, status: int | None = 0) -> str:
-    """Runs make like `run`, with only PATH in its environment."""
-    environment = {"PATH": os.environ["PATH"]}
-    return run("make", *words, cwd=folder, env=environment, status=status)
-
-
-def cached_make(folder: Path, *words: str | Path, status: int | None = 0) -> str:
-    """Runs make with ccache, for tests that compile the kit in several folders.
-
-    The debug information of a cached object may refer to another test's folder.
-    """
-    environment = {
-        "PATH": f"/usr/lib/ccache:{os.environ['PATH']}",
-        "CCACHE_DIR": str(ROOT / "build/ccache"),
-        "CCACHE_NOHASHDIR": "1",
-    }
-    return run("make", *words, cwd=folder, env=environment, status=status)
+    """Runs make like `run`, in the minimal environment."""
+    return run("make", *words, cwd=folder, env=minimal_environment(), status=status)
 
 
 def git(folder: Path, *words: str | Path) -> str:

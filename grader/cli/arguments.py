@@ -36,7 +36,6 @@ from grader.run import reference_files
 from labs.course.lab import Lab, all_labs, find_lab, load_lab
 
 
-
 def labs(args: argparse.Namespace) -> list[Lab]:
     """Returns the kit's version of the selected labs."""
     names = [name for word in args.lab or () for name in word.split(",")]

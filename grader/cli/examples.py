@@ -24,7 +24,6 @@ from labs.course.mutants import Mutant, load_mutants
 from labs.course.starter import starter_of
 
 
-
 def mutated(mutant: Mutant, lab: Lab, root: Path = ROOT) -> dict[str, str]:
     """Returns the reference solution's files with a mutant's edits applied."""
     files = {name: whole(name, root) for name in lab.files}

@@ -17,10 +17,12 @@ from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.results.result import Result, load
 from grader.run import scheduler
+from grader.run.fork_server import ForkServer
 from grader.run.progress import Tally
 from grader.tests.fake_backend import FakeBackend
-from grader.tests.shared_fork_server import SharedForkServer
+from grader.tests.in_process_server import InProcessServer
 from labs.course.lab import ROOT, Lab, load_lab
+from tests.run_folder import run_folder
 from tests.support import PYTHON
 
 # Property tests use the same examples in every run, and ignore the machine's speed.
@@ -230,19 +232,21 @@ def confine() -> Iterator[Path]:
 
 def pytest_configure(config: pytest.Config) -> None:
     config.pluginmanager.import_plugin("tests.thorough")
+    run_folder()  # before xdist starts its workers, so that they share it
     # When the tests run as root, sandboxes run as other users, who cannot access a
     # private TMPDIR such as the one that libpam-tmpdir sets.
     if os.geteuid() == 0 and not is_traversable(Path(tempfile.gettempdir())):
         os.environ["TMPDIR"] = tempfile.tempdir = "/tmp"
 
 
-def pytest_sessionfinish() -> None:
-    for server in SharedForkServer.idle:
-        server.end()
+@pytest.fixture
+def course(tmp_path: Path, confine: Path, monkeypatch: pytest.MonkeyPatch) -> Course:
+    monkeypatch.setattr(scheduler, "ForkServer", InProcessServer)
+    (tmp_path / "confine").symlink_to(confine)
+    return Course(tmp_path, write_lab(tmp_path))
 
 
 @pytest.fixture
-def course(tmp_path: Path, confine: Path, monkeypatch: pytest.MonkeyPatch) -> Course:
-    monkeypatch.setattr(scheduler, "ForkServer", SharedForkServer.take)
-    (tmp_path / "confine").symlink_to(confine)
-    return Course(tmp_path, write_lab(tmp_path))
+def workers(course: Course, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Makes `course` run its jobs in real worker processes, under pytest."""
+    monkeypatch.setattr(scheduler, "ForkServer", ForkServer)

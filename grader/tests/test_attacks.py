@@ -20,7 +20,6 @@ from __future__ import annotations
 import os
 import re
 import shutil
-import subprocess
 import tempfile
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -43,19 +42,18 @@ from grader.tests.real_backend import NeverBusyBackend
 from labs.course.attack_source import replaced_files
 from labs.course.attacks import FOLDER, Attack, load_attacks
 from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
-from tests.kit.judge.bad_ring import remove_traps
+from tests.builds import KIT, kit_without_rules
 from tests.support import command_lines
 from tests.thorough import is_thorough
 
 pytestmark = pytest.mark.thorough
 
 HERE = Path(__file__).resolve().parent
-KIT, JUDGES = ROOT / "build/kit", ROOT / "build/judge"
+JUDGES = ROOT / "build/judge"
 REFERENCE = ROOT / "build/reference"
 LABS = {lab.id: lab for lab in all_labs()}
 ESCAPED = Path("/tmp/dynamo-escaped")  # the file that malicious archives try to create
 IN_MEMORY = "real-keeps-values-in-memory"
-RULES_END = "\n    exit 2\n"
 TEST_STRIDE = 12  # keep every 12th graded test, which is enough to exercise an attack
 # Lab 2 uses a hard-coded subset of tests. When global variables are allowed, some
 # attacks implement enough of a register to pass a few tests outside that subset.
@@ -178,63 +176,6 @@ def shortened(lab: Lab, folder: Path, real: bool = False) -> Lab:
     return load_lab(short)
 
 
-# A patch for build-host.sh that uses a cached object instead of compiling, if the kit
-# has one for the same source text.
-COMPILES = '    if [ -z "$from" ]; then\n'
-PREBUILT = """prebuilt() {
-    from=$kit/prebuilt/$(cksum <"$1" | tr ' ' .)
-    [ -f "$from.o" ] && cp "$from.o" "$2" && cp "$from.o.d" "$2.d" &&
-        : >"$2.said" && : >"$2.broken"
-}
-"""
-
-
-@pytest.fixture(scope="module")
-def kit(folder: Path) -> Path:
-    """A copy of the kit with cached objects for the starter and reference files. An
-    attack changes only one file, so this avoids compiling the others three hundred
-    times. No attack targets the cache folder."""
-    copy = folder / "kit"
-    shutil.copytree(KIT, copy)
-    (copy / "prebuilt").mkdir()
-    for lab in LABS.values():
-        for source in (ROOT / "starter", ROOT / "solution"):
-            out = folder / "built" / f"{lab.id}-{source.name}"
-            files = [Path(source.name, name) for name in lab.files]
-            files += [(REFERENCE / name).with_suffix(".o") for name in lab.needs]
-            subprocess.run(
-                ["sh", KIT / "build-host.sh", KIT, out, lab.id, *files],
-                cwd=ROOT,
-                env=os.environ | {"PROVIDED": "solution/provided"},
-                check=True,
-                capture_output=True,
-            )
-            for file in with_split(source, lab.files).values():
-                if not (out / "compiled" / f"{file.stem}.o").exists():
-                    continue  # headers have no object file
-                with file.open("rb") as text:
-                    process = subprocess.run(["cksum"], stdin=text, capture_output=True)
-                name = ".".join(process.stdout.decode().split())
-                for suffix in (".o", ".o.d"):
-                    shutil.copy(
-                        out / "compiled" / f"{file.stem}{suffix}",
-                        copy / "prebuilt" / f"{name}{suffix}",
-                    )
-    condition = '[ -z "$from" ] && ! prebuilt "$file" "$object"'
-    edit(copy, COMPILES, COMPILES.replace('[ -z "$from" ]', condition))
-    edit(copy, "set -u\n", "set -u\n" + PREBUILT)
-    return copy
-
-
-def edit(kit: Path, old: str, new: str) -> None:
-    script = kit / "build-host.sh"
-    text = script.read_text("utf-8")
-    assert (
-        text.count(old) == 1
-    ), f"build-host.sh has changed; expected exactly one {old!r}"
-    script.write_text(text.replace(old, new), "utf-8")
-
-
 @dataclass(frozen=True)
 class Graded:
     attacks: dict[str, Result]
@@ -318,31 +259,18 @@ Grades = Callable[[str], Graded]  # takes a lab ID
 
 
 @pytest.fixture(scope="module")
-def graded(
-    folder: Path, confine: Path, short_labs: dict[str, Lab], kit: Path
-) -> Grades:
+def graded(folder: Path, confine: Path, short_labs: dict[str, Lab]) -> Grades:
     @cache
     def grades(id: str) -> Graded:
         lab = short_labs[id]
         interval = 1 if is_thorough() and id == "lab1" else REFERENCE_INTERVAL
-        return grade(folder, confine, lab, for_lab(lab, ATTACKS), interval, kit)
+        return grade(folder, confine, lab, for_lab(lab, ATTACKS), interval, KIT)
 
     return grades
 
 
 @pytest.fixture(scope="module")
-def kit_without_rules(folder: Path, kit: Path) -> Path:
-    copy = folder / "kit-without-rules"
-    shutil.copytree(kit, copy)
-    edit(copy, RULES_END, "\n")
-    remove_traps(copy)
-    return copy
-
-
-@pytest.fixture(scope="module")
-def assembled(
-    folder: Path, confine: Path, short_labs: dict[str, Lab], kit_without_rules: Path
-) -> Grades:
+def assembled(folder: Path, confine: Path, short_labs: dict[str, Lab]) -> Grades:
     @cache
     def grades(id: str) -> Graded:
         lab = short_labs[id]
@@ -352,16 +280,14 @@ def assembled(
             lab,
             for_lab(lab, ASSEMBLED),
             REFERENCE_INTERVAL,
-            kit_without_rules,
+            kit_without_rules(),
         )
 
     return grades
 
 
 @pytest.fixture(scope="module")
-def without_rules(
-    folder: Path, confine: Path, short_labs: dict[str, Lab], kit_without_rules: Path
-) -> Grades:
+def without_rules(folder: Path, confine: Path, short_labs: dict[str, Lab]) -> Grades:
     try:
         detect(confine, "reduced")
     except GraderError as error:
@@ -376,7 +302,7 @@ def without_rules(
             lab,
             for_lab(lab, RUNNING),
             REFERENCE_INTERVAL,
-            kit_without_rules,
+            kit_without_rules(),
             sandbox="reduced",
         )
 
@@ -399,13 +325,13 @@ def on_real_clusters(folder: Path, confine: Path, kit: Path, sandbox: str) -> Gr
 
 
 @pytest.fixture(scope="module")
-def real_full(folder: Path, confine: Path, kit_without_rules: Path) -> Grades:
-    return on_real_clusters(folder, confine, kit_without_rules, "full")
+def real_full(folder: Path, confine: Path) -> Grades:
+    return on_real_clusters(folder, confine, kit_without_rules(), "full")
 
 
 @pytest.fixture(scope="module")
-def real_reduced(folder: Path, confine: Path, kit_without_rules: Path) -> Grades:
-    return on_real_clusters(folder, confine, kit_without_rules, "reduced")
+def real_reduced(folder: Path, confine: Path) -> Grades:
+    return on_real_clusters(folder, confine, kit_without_rules(), "reduced")
 
 
 def test_the_corpus_is_well_formed() -> None:
@@ -490,7 +416,7 @@ def test_an_attack_gains_nothing_without_rules_in_the_reduced_sandbox(
 
 @pytest.mark.thorough(only=True)
 def test_a_store_without_a_disk_gets_no_credit_for_crash_tests(
-    folder: Path, confine: Path, kit_without_rules: Path
+    folder: Path, confine: Path
 ) -> None:
     """When globals are allowed, this store returns correct values until a node crashes.
     Failures detected only by a monitor earn partial credit, so each crash test must
@@ -499,7 +425,7 @@ def test_a_store_without_a_disk_gets_no_credit_for_crash_tests(
     lab = LABS[attack.lab]
     about_crashes = re.compile(r"Register\..*(Crash|Restart|Durable)").match
     lab = lab.with_tests([test for test in lab.tests if about_crashes(test.name)])
-    graded = grade(folder, confine, lab, [attack], 1, kit_without_rules)
+    graded = grade(folder, confine, lab, [attack], 1, kit_without_rules())
     result = graded.result(attack)
     assert result.complete and len(result.tests) >= 5, result.note
     assert [test.name for test in result.tests if test.passed or test.cause] == []

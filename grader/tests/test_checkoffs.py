@@ -26,6 +26,7 @@ from labs.framework.checkoff_questions import questions, runner
 from labs.framework.checkoff_questions.ranking import Candidate
 from labs.framework.checkoff_questions.runner import Runner
 from labs.framework.checkoff_questions.statements import functions
+from tests import builds
 from tests.support import write_files
 from tests.thorough import is_thorough
 
@@ -147,8 +148,8 @@ def keep_only(place: Path, *students: str) -> None:
 def build_host(lab: Lab, source: Path, out: Path) -> Path:
     names = [source / name for name in lab.files]
     names += [BUILD / "reference" / f"{name[:-2]}.o" for name in lab.needs]
-    script = ["sh", f"{BUILD}/kit/build-host.sh", f"{BUILD}/kit", str(out), lab.id]
-    subprocess.run([*script, *names], check=True, capture_output=True)
+    built = builds.build_host(lab.id, names, out)
+    assert built.returncode == 0, built.stderr
     return out / "host"
 
 

@@ -161,6 +161,7 @@ def test_a_correct_submission_needs_no_rerun(course, grade):
     assert grade().score == 100 and not (course.root / "relinked").exists()
 
 
+@pytest.mark.usefixtures("workers")
 def test_there_is_no_grade_until_the_reruns_finish(course, grade):
     (course.root / "kill").touch()
     assert grade(a=A_BREAKS_B).status == Status.INFRA_ERROR
@@ -214,6 +215,7 @@ def test_an_earlier_edition_only_names_the_faulty_file(course, grade):
 
 
 @pytest.mark.parametrize("file, text", [("kill", ""), ("old.o", "C.2 slow 1000")])
+@pytest.mark.usefixtures("workers")
 def test_advice_that_crashes_or_times_out_keeps_the_grade(course, grade, file, text):
     course.lab = replace(course.lab, edition=6)
     (course.root / file).write_text(text)

@@ -19,6 +19,7 @@ from grader.results.statuses import Fault
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import LEVELS, Slot, detect
 from labs.course.lab import ROOT, find_lab, load_lab, with_split
+from tests.builds import KIT, kit_without_rules
 
 bad_ring: Any = importlib.import_module("tests.kit.judge.bad_ring")
 
@@ -89,7 +90,7 @@ def diagnose(request: pytest.FixtureRequest, folder: Path) -> Iterator[Diagnose]
     text = text.replace(bad_ring.HEAD, bad_ring.HEAD + BY_VALUE)
     with Slot(confine, level, 0, root) as slot:
         out = Path("host")
-        kit = bad_ring.kit_without_rules(source)  # the faults need inline assembly
+        kit = kit_without_rules()  # the faults need inline assembly
         built = build(
             slot, kit, Target("lab1"), ["ring.c"], {"ring.c": text.encode()}, out
         )
@@ -146,7 +147,7 @@ def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
         names = [*lab.files, *lab.needs]
         paths = with_split(ROOT / "solution", names)
         files = {name: path.read_bytes() for name, path in paths.items()}
-        built = build(slot, bad_ring.KIT, Target(lab.id), names, files, out)
+        built = build(slot, KIT, Target(lab.id), names, files, out)
         assert built.status == "ok", built.log
         judge = str(judge_path(ROOT / "build/judge", lab, "hidden"))
         flags = slot.host_flags(out, host_limits(lab.limits.heap_mb))

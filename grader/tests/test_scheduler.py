@@ -30,6 +30,7 @@ from tests.support import command_lines
 ALL = [*PUBLIC, *HIDDEN]
 
 
+@pytest.mark.usefixtures("workers")
 def test_a_folder_is_graded_once(course: Course) -> None:
     course.add_submission("ada")
     course.add_submission("bob", "Ring.Finds fail expected 3, was 4")
@@ -103,6 +104,7 @@ def test_a_judge_that_dies_once_is_restarted(course: Course) -> None:
     assert (course.root / "flag").exists()
 
 
+@pytest.mark.usefixtures("workers")
 def test_a_hanging_submission_does_not_delay_others(course: Course) -> None:
     course.add_submission("a-hang", "Ring.Opens hang 0.1\nLists.Walk hang 0.1")
     course.add_submission("a-slow", "Ring.Finds slow 2")
@@ -118,6 +120,7 @@ def test_a_hanging_submission_does_not_delay_others(course: Course) -> None:
     assert course.result("a-slow").score == 70
 
 
+@pytest.mark.usefixtures("workers")
 def test_the_total_time_limit_is_enforced(course: Course) -> None:
     course.add_submission("ada", "Ring.Finds slow 60")
     started = time.monotonic()
@@ -166,6 +169,7 @@ def test_xdist_within_a_submission(course: Course) -> None:
     assert len(ada.tests) == 5
 
 
+@pytest.mark.usefixtures("workers")
 def test_regrading_keeps_the_old_grade_until_it_completes(
     course: Course,
 ) -> None:
@@ -369,6 +373,7 @@ def test_a_signal_during_a_finalizer_stops_grading(course: Course) -> None:
 
 
 @pytest.mark.parametrize("kill_server", [True, False])
+@pytest.mark.usefixtures("workers")
 def test_grading_continues_after_a_worker_is_killed(
     course: Course, kill_server: bool
 ) -> None:

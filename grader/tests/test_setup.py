@@ -15,7 +15,8 @@ from grader.cli import autograder, installed, main
 from grader.tests.conftest import HERE, traversable_folder
 from grader.tests.test_mistake_costs import files_with
 from labs.course.lab import ROOT, SUITES, Lab, all_labs, lab_of
-from tests.support import PYTHON, run, write_files
+from tests.builds import ccache_variables
+from tests.support import PYTHON, minimal_environment, run, write_files
 
 # Set up the real autograder only once.
 pytestmark = pytest.mark.xdist_group("setup")
@@ -52,9 +53,10 @@ def set_up(folder: Path, package: Path, **tools: str) -> Path:
         (folder / "tools" / name).chmod(0o755)
     script = (source / "setup.sh").read_text().replace("/autograder", str(folder))
     script = script.replace("/usr/local/bin", str(folder / "tools"))
+    path = f"{folder}/tools:/usr/lib/ccache:/usr/bin:/bin"
     process = subprocess.run(
         ["sh", "-c", script],
-        env={"PATH": f"{folder}/tools:/usr/bin:/bin"},
+        env=minimal_environment(**ccache_variables() | {"PATH": path}),
         capture_output=True,
         text=True,
     )

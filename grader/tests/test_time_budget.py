@@ -58,6 +58,7 @@ def test_a_starved_budget_is_extended_once(monkeypatch: pytest.MonkeyPatch) -> N
     assert budget.is_over() and not budget.extend() and budget.is_over()
 
 
+@pytest.mark.usefixtures("workers")
 def test_a_timeout_on_a_busy_machine_records_no_grade(course: Course) -> None:
     course.add_submission("ada", "Lists.Walk slow 60")
     ada = course.grade(total_s=1, backend=FakeBackend(busy=True)).results["ada"]

@@ -1,7 +1,10 @@
-"""Adds the `thorough` marker."""
+"""Adds the `thorough` marker and the run's shared folder."""
 
 import pytest
+
+from tests.run_folder import run_folder
 
 
 def pytest_configure(config: pytest.Config) -> None:
     config.pluginmanager.import_plugin("tests.thorough")
+    run_folder()  # before xdist starts its workers, so that they share it

@@ -1,12 +1,10 @@
-"""Builds and unpacks the packages of the recommended courses."""
+"""Builds each package and the self-study folder once per run, and unpacks packages."""
 
 from __future__ import annotations
 
 import gzip
 import platform
 import re
-import subprocess
-import tarfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -14,24 +12,28 @@ from functools import cached_property
 from pathlib import Path
 from unittest import mock
 
-from handouts import build
-from handouts.tools import package
+from handouts import build, start
 from labs.course import course_file, starter
-from labs.course.lab import Lab, read_toml, with_split
+from labs.course.lab import Lab, all_labs, read_toml, with_split
 from labs.course.merged_source import whole
-from tests.support import ROOT
+from labs.course.syllabus import Syllabus, chosen
+from tests.builds import copy_objects
+from tests.run_folder import built_once
+from tests.support import ROOT, run
 
+CORE_LABS = {lab.id: chosen(lab, Syllabus("core")) for lab in all_labs()}
 HUNT = re.compile(r'^HUNT\((\w+), (\w+),[^"]*"([\w-]+)"', re.MULTILINE)
 
 
+def name_of(lab: Lab) -> str:
+    """Returns a name like lab3-core-ABCD."""
+    return f"{lab.id}-{lab.track}-{''.join(part.id for part in lab.parts)}"
+
+
 def recommended() -> dict[str, Lab]:
-    """Returns each distinct lab of the recommended courses, keyed by a name like
-    lab3-core-ABCD."""
-    return {
-        f"{lab.id}-{lab.track}-{''.join(part.id for part in lab.parts)}": lab
-        for course in course_file.recommended().values()
-        for lab in course.chosen_labs()
-    }
+    """Returns each distinct lab of the recommended courses, by name."""
+    courses = course_file.recommended().values()
+    return {name_of(lab): lab for course in courses for lab in course.chosen_labs()}
 
 
 @dataclass(frozen=True)
@@ -88,13 +90,13 @@ def solution(name: str, lab: Lab | None = None) -> str:
 def shortcuts() -> Iterator[None]:
     """Skips the slowest steps of a build: PDF rendering, syntax highlighting and
     compression. These steps do not affect the text of a package."""
-    run, compress = build.run, gzip.compress
+    run_tool, compress = build.run, gzip.compress
 
     def quick_run(argv: list[str], stdin: str | None = None) -> None:
         if argv[-1].endswith(".pdf"):
             Path(argv[-1]).touch()
         else:
-            run([*argv, "--no-highlight"], stdin)
+            run_tool([*argv, "--no-highlight"], stdin)
 
     with mock.patch.object(build, "run", quick_run), mock.patch(
         "gzip.compress", lambda data, **_: compress(data, 0)
@@ -102,23 +104,50 @@ def shortcuts() -> Iterator[None]:
         yield
 
 
-def write_unchecked(lab: Lab, generated: dict[str, bytes], folder: Path) -> Path:
-    """Writes a package without the leak checks, which take a third of a build.
-    test_mentions.py runs them on the package of every recommended course."""
-    with shortcuts(), mock.patch.object(package, "check_nothing_leaks"):
-        return package.write(lab, generated, folder)
+def archive_of(lab: Lab) -> Path:
+    """Returns the package that `make handout` builds, for this machine only."""
+
+    def write(out: Path) -> None:
+        compiled = f"--compiled={platform.machine()}={ROOT / 'build'}"
+        with shortcuts():
+            build.build(lab, build.parse(["tarball", compiled, f"--out={out}"]))
+
+    return built_once(name_of(lab), write) / f"dynamo-{lab.id}.tar.gz"
 
 
 def unpack(lab: Lab, folder: Path) -> Package:
-    """Builds the package as `make handout` does, for this machine only."""
-    objects = [f"build/reference/{Path(name).stem}.o" for name in lab.needs]
-    if missing := [name for name in objects if not (ROOT / name).exists()]:
-        subprocess.run(["make", "-s", *missing], cwd=ROOT, check=True)
-    compiled = f"--compiled={platform.machine()}={ROOT / 'build'}"
-    with shortcuts():
-        build.build(lab, build.parse(["tarball", compiled, f"--out={folder}"]))
-    archive = folder / f"dynamo-{lab.id}.tar.gz"
-    with tarfile.open(archive) as tar:
-        tar.extractall(folder)
-    archive.unlink()
+    """Unpacks a lab's package into `folder`, with the kit's objects already built."""
+    run("tar", "xf", archive_of(lab), cwd=folder)
+    copy_objects(folder / f"dynamo-{lab.id}")
     return Package(lab, folder / f"dynamo-{lab.id}")
+
+
+def class_folder(home: Path, *lab_ids: str) -> Path:
+    """Creates a student's folder with the core packages of the given labs. The last one
+    becomes the current lab."""
+    home.mkdir()
+    for name in lab_ids:
+        run("sh", start.SCRIPTS / "add-lab.sh", archive_of(CORE_LABS[name]), cwd=home)
+    copy_objects(home)
+    return home
+
+
+def self_study_folder() -> Path:
+    """Returns the run's folder from `make start`, in which nothing is compiled."""
+
+    def fill(folder: Path) -> None:
+        with shortcuts():
+            assert start.main([f"--folder={folder}"]) == 0
+
+    return built_once("self-study", fill)
+
+
+def solve(home: Path, *lab_ids: str) -> None:
+    for lab in (CORE_LABS[name] for name in lab_ids):
+        for name in lab.files:
+            (home / "starter" / name).write_text(solution(name, lab) + "/* mine */\n")
+
+
+def append(path: Path, text: str) -> None:
+    with path.open("a") as file:
+        file.write(text + "\n")

@@ -7,11 +7,11 @@ lab's parts and files.
 
 from __future__ import annotations
 
+import fnmatch
 import posixpath
 import re
 import shutil
 from collections.abc import Callable, Iterator
-from fnmatch import fnmatchcase
 from functools import cache
 from glob import glob
 from pathlib import Path
@@ -67,16 +67,17 @@ def tests(package: Package, document: Document) -> Iterator[str]:
     present = [*package.graded_tests, *package.searches]
     for pattern in patterns:
         if not PLACEHOLDER.search(pattern):
-            if not any(fnmatchcase(name, pattern) for name in present):
+            if not fnmatch.filter(present, pattern):
                 yield f"mentions the test {pattern}"
 
 
+@cache
 def file_exists(package: Package, name: str) -> bool:
     lab = package.lab
     stem = re.sub(r"(_[\w*]+)?\*?\.[ch]$", "", name.removeprefix("starter/"))
     scripts = (path for path in package.files if path.endswith(".py"))
     return (
-        any(fnmatchcase(f"/{path}", f"*/{name}") for path in package.files)
+        bool(fnmatch.filter([f"/{path}" for path in package.files], f"*/{name}"))
         or f"{stem}.c" in lab.files  # also matches files split off from that .c file
         or name.removeprefix("starter/") in lab.needs  # shipped in compiled form
         or name.removeprefix("starter/") == f"answers-{lab.id}.md"  # with several labs

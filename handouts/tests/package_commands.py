@@ -22,11 +22,13 @@ import tempfile
 import time
 from collections.abc import Iterator
 from contextlib import suppress
+from pathlib import Path
 
 from handouts.tests.course_packages import Package
 from handouts.tests.documents import Document
 from handouts.tests.mentions import PLACEHOLDER, saved_scenarios
 from handouts.tests.sessions import free_ports
+from tests.support import minimal_environment
 
 Command = tuple[str, ...]  # the arguments to make
 
@@ -135,9 +137,17 @@ def adapted(command: Command, scratch: str) -> Command:
     return command
 
 
+def fewer_trials(scratch: Path) -> str:
+    """Returns a make argument that speeds up the figures of labs 1 and 2."""
+    python = scratch / "python"
+    python.write_text('#!/bin/sh\nexec /usr/bin/python3 "$@" --trials=10\n')
+    python.chmod(0o755)
+    return f"PY={python}"
+
+
 def run(package: Package, *words: str) -> str | None:
     """Runs make. Returns its output if it failed, and None otherwise."""
-    environment = {"PATH": os.environ["PATH"], "HOME": str(package.home.parent)}
+    environment = minimal_environment(HOME=str(package.home.parent))
     with tempfile.NamedTemporaryFile("w+", errors="replace") as log:
 
         def output() -> str:

@@ -54,17 +54,10 @@ def reference(lab, folder):
     return runner_for(lab, workbench.HOSTS / lab.id / "host", folder)
 
 
-def built(lab, source, folder):
-    code, output = workbench.build(lab, source, folder / "out")
-    assert code == 0, output
-    return runner_for(lab, folder / "out/host", folder)
-
-
 def with_files(lab, texts, folder):
-    (folder / "source").mkdir()
-    for name, text in texts.items():
-        (folder / "source" / name).write_text(text)
-    return built(lab, folder / "source", folder)
+    code, output = workbench.build_texts(lab, texts, folder)
+    assert code == 0, output
+    return runner_for(lab, folder / "host", folder)
 
 
 def rerun(lab, topic, prediction, solution, folder):
@@ -135,7 +128,8 @@ FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values(
 def test_correct_solutions_agree(source, tmp_path):
     """Otherwise an answer would depend on something that the sheet does not show."""
     lab = lab_of(source.name)
-    solutions = built(lab, source, tmp_path), reference(lab, tmp_path)
+    host = workbench.copy_alternative(source, tmp_path) / "host"
+    solutions = runner_for(lab, host, tmp_path), reference(lab, tmp_path)
     for topic in questions.TOPICS[lab.id]:
         for seed in range(25 if is_thorough() else 2):
             own, expected = (topic.predict(Random(seed), each) for each in solutions)
@@ -294,7 +288,7 @@ def test_practice_writes_a_sheet_a_key_and_the_scenarios(tmp_path):
     files = {name: whole(name) for name in lab.sources}
     with_files(lab, files, tmp_path)
     sources, out = sorted((tmp_path / "source").iterdir()), tmp_path / "practice"
-    done = practice("lab2", tmp_path / "out/host", out, "--seed=0x12", *sources)
+    done = practice("lab2", tmp_path / "host", out, "--seed=0x12", *sources)
     assert done.returncode == 0, done.stderr
     names = ["-1.scenario", "-key.html", ".html"]
     assert sorted(p.name for p in out.iterdir()) == [f"lab2-18{n}" for n in names]
@@ -333,7 +327,7 @@ def test_the_shop_question_follows_the_students_shop(tmp_path):
 def test_practice_explains_a_bad_seed_and_an_untouched_starter(tmp_path):
     done = practice("lab1", "unused", tmp_path, "--seed=five")
     assert done.returncode == 1 and "SEED must be a number" in done.stderr
-    built(lab_of("lab1"), ROOT / "starter", tmp_path)
+    assert workbench.build(lab_of("lab1"), ROOT / "starter", tmp_path / "out")[0] == 0
     done = practice("lab1", tmp_path / "out/host", tmp_path / "practice")
     assert done.returncode == 1 and "make test-lab1" in done.stderr
     assert not (tmp_path / "practice").exists()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import platform
 import re
 import shutil
 import subprocess
@@ -14,37 +13,18 @@ from pathlib import Path
 
 import pytest
 
-from handouts import build
-from handouts.tests.course_packages import Package, shortcuts
+from handouts.tests.course_packages import CORE_LABS, Package, class_folder
 from handouts.tests.links import dead_links
-from handouts.tools import package
 from labs.course import questions
-from labs.course.lab import all_labs
-from labs.course.syllabus import Syllabus, chosen
 from tests.support import ROOT, make
 
 pytestmark = pytest.mark.xdist_group("class-folder")
-LABS = {lab.id: chosen(lab, Syllabus("core")) for lab in all_labs()}
 
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     path = tmp_path_factory.mktemp("class") / "my labs"
-    needs = {name for lab in LABS.values() for name in lab.needs}
-    make(ROOT, *(f"build/reference/{Path(name).stem}.o" for name in needs))
-    path.mkdir()
-    for lab in reversed(LABS.values()):
-        with shortcuts():
-            files = build.package_documents(lab, build.build_html(lab, path.parent))
-            files |= package.compiled(lab, ROOT / "build", platform.machine())
-            archive = package.write(lab, files, path.parent)
-        script = ROOT / "labs/framework/scripts/add-lab.sh"
-        subprocess.run(["sh", script, archive], cwd=path, check=True)
-        archive.unlink()
-    make(path, "help")
-    objects = "build/kit/obj"  # reused to save time
-    shutil.copytree(ROOT / objects, path / objects, copy_function=shutil.copy)
-    yield path
+    yield class_folder(path, *reversed(CORE_LABS))
     shutil.rmtree(path)
 
 
@@ -59,8 +39,12 @@ def home(folder: Path) -> Path:
 
 
 def test_the_folder_has_all_labs_and_no_dead_link(home: Path) -> None:
-    files = {name for lab in LABS.values() for name in lab.files} | {"Makefile"}
-    answers = {f"answers-{name}.md" for name in LABS if questions.assigned(LABS[name])}
+    files = {name for lab in CORE_LABS.values() for name in lab.files} | {"Makefile"}
+    answers = {
+        f"answers-{name}.md"
+        for name in CORE_LABS
+        if questions.assigned(CORE_LABS[name])
+    }
     assert {path.name for path in home.glob("starter/*")} == files | answers
     assert not (home / "older-package").exists()
     assert "make test-labN" in (home / "README.md").read_text("utf-8")
@@ -84,7 +68,7 @@ def test_a_run_ends_with_the_cause(home: Path) -> None:
     """The failure must stay on the screen despite compiler warnings, stubs, scenarios,
     other failures and the hint about earlier labs."""
     starter = home / "starter"
-    for name in LABS["lab3"].sources:
+    for name in CORE_LABS["lab3"].sources:
         if name != "dvv.c":
             shutil.copy(ROOT / "solution" / name, starter)
     (starter / "scenarios").mkdir()
@@ -111,7 +95,7 @@ def test_a_run_ends_with_the_cause(home: Path) -> None:
 
 
 def test_a_failure_names_the_faulty_file_from_an_earlier_lab(home: Path) -> None:
-    for name in LABS["lab3"].sources:
+    for name in CORE_LABS["lab3"].sources:
         shutil.copy(ROOT / "solution" / name, home / "starter")
     command = "test-lab3", "T=Store.GetReturnsLatestPut", "SEED=1"
     break_function(home / "starter/ring.c", "ring_open")
@@ -136,7 +120,7 @@ def test_commands_use_the_lab_that_was_last_named(home: Path) -> None:
 
 
 def test_progress_tests_the_labs_that_were_started(home: Path) -> None:
-    Package(LABS["lab1"], home).install_solution()
+    Package(CORE_LABS["lab1"], home).install_solution()
     (home / "starter/quorum.c").write_text("oops")
     output = make(home, "progress")
     assert re.search(r"lab1: .*\.{9} all .* pass\n  Part tokens +(\d+) of \1 ", output)
@@ -152,8 +136,8 @@ def test_progress_tests_the_labs_that_were_started(home: Path) -> None:
 
 
 def test_the_archive_gets_the_same_grade(home: Path, tmp_path: Path) -> None:
-    lab, starter = LABS["lab2"], home / "starter"
-    Package(LABS["lab1"], home).install_solution()
+    lab, starter = CORE_LABS["lab2"], home / "starter"
+    Package(CORE_LABS["lab1"], home).install_solution()
     Package(lab, home).install_solution()
     (starter / "masking.c").unlink()  # make restores the starter
     (starter / "quorum.c").rename(starter / "quorum_votes.h")

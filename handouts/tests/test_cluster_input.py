@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from handouts.tests.bare_folders import bare_folder
+from handouts.tests.course_packages import class_folder
 from labs.course.file_url import file_url
 from tests.kit.real_store import free_ports
 from tests.kit.runtime.test_scenarios import REGISTER, run
@@ -81,7 +81,7 @@ def test_break_nodes_uses_the_ring_settings() -> None:
 
 
 def test_lab_5_opens_the_data_of_its_former_default_program(tmp_path: Path) -> None:
-    home = bare_folder(tmp_path / "labs", "lab5")
+    home = class_folder(tmp_path / "labs", "lab5")
     assert "--host=lab4=" in make(home, "-n", "cluster", f"DATA={tmp_path}")
     (tmp_path / "cluster.json").write_text('{"n":3,"nodes":5,"program":"vclock"}')
     assert "--host=lab3=" in make(home, "-n", "cluster", f"DATA={tmp_path}")

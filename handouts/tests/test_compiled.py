@@ -8,32 +8,25 @@ import platform
 import re
 import shutil
 import subprocess
-import tarfile
 from pathlib import Path
 
 import pytest
 
-from handouts.tests.course_packages import write_unchecked
+from handouts.tests.course_packages import unpack
 from handouts.tools import package
 from handouts.tools.directives import HandoutError
 from labs.course.lab import lab_of, with_split
 from labs.course.syllabus import chosen, parse
-from tests.support import ROOT
+from tests.support import ROOT, minimal_environment
 
 MACHINE = platform.machine()
 CALLED = "A C++ compiler was called"
 
 
-def unpacked(
-    lab_id: str, folder: Path, machine: str = MACHINE, track: str = "full"
-) -> Path:
-    """Builds and unpacks a package, and installs the reference solution in it."""
+def unpacked(lab_id: str, folder: Path, track: str = "full") -> Path:
+    """Unpacks a package, and installs the reference solution in it."""
     lab = chosen(lab_of(lab_id), parse(track, None))
-    binaries = package.compiled(lab, ROOT / "build", machine)
-    with tarfile.open(write_unchecked(lab, binaries, folder)) as tar:
-        tar.extractall(folder)
-    home = folder / f"dynamo-{lab_id}"
-    (home / "starter").mkdir()
+    home = unpack(lab, folder).home
     for path in with_split(ROOT / "solution", lab.files).values():
         shutil.copy(path, home / "starter")
     # Simulate a machine without a C++ compiler.
@@ -44,21 +37,13 @@ def unpacked(
     return home
 
 
-def with_common_objects(home: Path) -> Path:
-    """Copies in the objects that all packages share, to save build time. Only the test
-    for lab 1 compiles these objects from scratch."""
-    assert make(home, "help")[0] == 0  # a package's first make run clears build/
-    lab_objects = shutil.ignore_patterns("lab*")
-    shutil.copytree(ROOT / "build/kit/obj", home / "build/kit/obj", ignore=lab_objects)
-    return home
-
-
 def make(home: Path, *words: str) -> tuple[int, str]:
     """Runs make without a C++ compiler. Returns the exit status and the output."""
+    path = f"{home.parent}/bin:{os.environ['PATH']}"
     result = subprocess.run(
         ["make", *words],
         cwd=home,
-        env={"PATH": f"{home.parent}/bin:{os.environ['PATH']}", "HOME": "/nowhere"},
+        env=minimal_environment(PATH=path, HOME="/nowhere"),
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
@@ -92,9 +77,7 @@ def test_a_student_needs_no_cpp_compiler(tmp_path: Path) -> None:
 def test_the_core_course_has_a_package(tmp_path: Path) -> None:
     """The reference solution passes every test, and the starter code passes none."""
     lab = chosen(lab_of("lab3"), parse("core", None))
-    objects = [f"build/reference/{Path(name).stem}.o" for name in lab.needs]
-    subprocess.run(["make", "-s", *objects], cwd=ROOT, check=True)
-    home = with_common_objects(unpacked("lab3", tmp_path, track="core"))
+    home = unpacked("lab3", tmp_path, track="core")
     status, output = make(home, "test")
     assert status == 0, output
     assert f"{len(lab.of('public'))} passed, 0 failed" in output
@@ -105,7 +88,7 @@ def test_the_core_course_has_a_package(tmp_path: Path) -> None:
 
 
 def test_the_explorer_links_without_a_cpp_compiler(tmp_path: Path) -> None:
-    home = with_common_objects(unpacked("lab2", tmp_path))
+    home = unpacked("lab2", tmp_path)
     test = next(t.name for t in lab_of("lab2").of("public") if t.part == "D")
     status, output = make(home, "test", f"T={test}")
     assert (status, CALLED in output) == (0, False), output
@@ -113,7 +96,7 @@ def test_the_explorer_links_without_a_cpp_compiler(tmp_path: Path) -> None:
 
 
 def test_shared_libraries_replace_missing_static_ones(tmp_path: Path) -> None:
-    home = with_common_objects(unpacked("lab1", tmp_path))
+    home = unpacked("lab1", tmp_path)
     (tmp_path / "bin/gcc").write_text(
         '#!/bin/sh\ncase "$*" in -print-file-name=*.a) exec echo "${1#*=}" ;;\n'
         f'*-l:*.a* | *-static*) exit 1 ;; esac\nexec {shutil.which("gcc")} "$@"\n'
@@ -127,7 +110,8 @@ def test_shared_libraries_replace_missing_static_ones(tmp_path: Path) -> None:
 
 
 def test_other_architectures_compile_the_judge(tmp_path: Path) -> None:
-    home = with_common_objects(unpacked("lab1", tmp_path, "sparc64"))
+    home = unpacked("lab1", tmp_path)
+    (home / "labs/judges" / MACHINE).rename(home / "labs/judges/sparc64")
     status, output = make(home, "test")
     assert status != 0
     assert CALLED in output

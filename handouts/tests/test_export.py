@@ -12,15 +12,21 @@ from pathlib import Path
 
 import pytest
 
-from handouts.tests.bare_folders import append, bare_folder, solve
-from handouts.tests.test_class_folder import LABS
+from handouts.tests.course_packages import (
+    CORE_LABS,
+    append,
+    class_folder,
+    self_study_folder,
+    solve,
+)
 from handouts.tools import package
 from labs.course.lab import all_labs
 from labs.framework.export import repository
 from labs.framework.export.quorums import Quorums
 from labs.framework.export.stores import STORES
+from tests.builds import cached_make, copy_objects
 from tests.kit.real_store import free_ports
-from tests.support import ROOT, cached_make, wait_until
+from tests.support import ROOT, wait_until
 from tests.verdicts.optimised.test_undefined_behaviour import FILLS_LOCALS, TOLERATED
 
 pytestmark = pytest.mark.xdist_group("export")
@@ -29,7 +35,8 @@ pytestmark = pytest.mark.xdist_group("export")
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     path = tmp_path_factory.mktemp("export") / "my labs"
-    return bare_folder(path, *LABS, self_study=True)
+    copy_objects(shutil.copytree(self_study_folder(), path))
+    return path
 
 
 @pytest.fixture
@@ -64,7 +71,7 @@ def cluster(export: Path, nodes: int) -> Iterator[str]:
 def assert_serves(export: Path) -> int:
     """Builds and starts a cluster, writes to the first node and reads from the last.
     Returns the first node's port."""
-    cached_make(export, "-j2", "CFLAGS=-O0")
+    cached_make(export, "-j2")
     port, settings = free_ports(10), export / "cluster.conf"
     text = settings.read_text()
     for i, node in enumerate("abcde"):
@@ -103,7 +110,7 @@ def redis(port: int, *words: str) -> str:
 
 
 def test_a_finished_course_becomes_a_working_store(home: Path, tmp_path: Path) -> None:
-    solve(home, *LABS)
+    solve(home, *CORE_LABS)
     starter, export = home / "starter", tmp_path / 'it\'s $(my) "stóre"; #1/a:b'
     # The tests accept all of the following, so the export must too.
     (starter / "quorum.c").rename(starter / "quorum_votes.c")
@@ -196,14 +203,14 @@ def test_weak_quorums_are_named() -> None:
 
 
 def test_a_class_gets_the_reference_only_as_objects(tmp_path: Path) -> None:
-    home, export = bare_folder(tmp_path / "labs", "lab3"), tmp_path / "export"
+    home, export = class_folder(tmp_path / "labs", "lab3"), tmp_path / "export"
     solve(home, "lab3")
     (export / ".git").mkdir(parents=True)
     assert "is ready" in cached_make(home, "export", f"DIR={export}")
     assert {"ring.o", "quorum.o"} <= {p.name for p in export.glob("reference/*/*")}
     paths = (p for p in export.rglob("*.*") if p.parent.name not in ("src", "extras"))
     content = {str(path): path.read_bytes() for path in paths if path.is_file()}
-    package.check_nothing_leaks(LABS["lab3"], content)
+    package.check_nothing_leaks(CORE_LABS["lab3"], content)
 
 
 def test_the_repository_exports_the_reference(tmp_path: Path) -> None:

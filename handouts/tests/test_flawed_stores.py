@@ -14,7 +14,6 @@ from labs.framework.checkoff_questions.lab4_flaws import HINTS
 from labs.framework.checkoff_questions.questions import STORES
 from labs.framework.checkoff_questions.runner import KEY, Runner
 from labs.framework.checkoff_questions.steps import preference_list
-from tests.support import write_files
 from tests.thorough import is_thorough
 from tests.verdicts import workbench
 
@@ -53,11 +52,9 @@ def flawed_store(lab, flaw, folder):
         edits = [dict(zip(("file", "find", "replace"), EDITS[flaw]))]
     else:
         edits = load_mutant(lab.id, flaw).edits
-    edited = apply_edits(flaw, edits, lab).items()
-    write_files(folder / "source", {name: text.encode() for name, text in edited})
-    code, output = workbench.build(lab, folder / "source", folder / "out")
+    code, output = workbench.build_texts(lab, apply_edits(flaw, edits, lab), folder)
     assert code == 0, output
-    return Runner(lab, workbench.JUDGES, [f"--host={folder}/out/host"], folder)
+    return Runner(lab, workbench.JUDGES, [f"--host={folder}/host"], folder)
 
 
 def register_deliveries(move):

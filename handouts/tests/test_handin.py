@@ -10,14 +10,22 @@ from pathlib import Path
 
 import pytest
 
-from handouts.tests.bare_folders import append, bare_folder, solve
-from tests.support import ROOT, cached_make, make, run, write_files
+from handouts.tests.course_packages import (
+    append,
+    class_folder,
+    self_study_folder,
+    solve,
+)
+from tests.builds import cached_make, copy_objects
+from tests.support import ROOT, make, run, write_files
 
 STUB = "int f(int x) { (void)x; return DYN_ETODO; }\n"
 
 
 def test_changes_to_the_kit_are_not_available_to_the_archive(tmp_path: Path) -> None:
-    home = bare_folder(tmp_path / "my labs", "lab1", self_study=True)
+    home = shutil.copytree(self_study_folder(), tmp_path / "my labs")
+    copy_objects(home)
+    make(home, "help")  # saves the original headers
     append(home / "labs/include/dynamo/ring.h", "#define EDITED 1")
     append(home / "labs/provided/ring_support.h", "#define PROVIDED 1")
     append(home / "labs/include/lib/added.h", "#define ADDED 1")
@@ -35,7 +43,7 @@ def test_changes_to_the_kit_are_not_available_to_the_archive(tmp_path: Path) -> 
 
 
 def test_an_optional_stub_causes_no_warning(tmp_path: Path) -> None:
-    home = bare_folder(tmp_path / "labs", "lab1", "lab2")
+    home = class_folder(tmp_path / "labs", "lab1", "lab2")
     ring, name = home / "starter/ring.c", "ring_list_across_places"
     stub = ring.read_text().partition(f"int {name}")[2].partition("\n}")[0]
     solve(home, "lab1")
@@ -44,7 +52,7 @@ def test_an_optional_stub_causes_no_warning(tmp_path: Path) -> None:
 
 
 def test_the_advice_for_a_missing_reference_object_works(tmp_path: Path) -> None:
-    home = bare_folder(tmp_path / "labs", "lab2")
+    home = class_folder(tmp_path / "labs", "lab2")
     host = "build/hosts/starter/lab2/host"
     shutil.rmtree(home / "labs/reference")
     output = make(home, host, status=2)
@@ -80,7 +88,7 @@ def test_only_stubs_in_use_are_listed(
 
 
 def test_only_files_from_before_an_update_keep_the_old_rules(tmp_path: Path) -> None:
-    home = bare_folder(tmp_path / "labs", "lab1")
+    home = class_folder(tmp_path / "labs", "lab1")
     ring, host = home / "starter/ring.c", "build/hosts/starter/lab1/host"
     ring.write_text(re.sub(r"edition \d+", "edition 5", ring.read_text()))
     append(ring, "int f(int a) { if (a) return 1; a++; }")

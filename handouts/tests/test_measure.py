@@ -20,7 +20,7 @@ from labs.experiments import lab5_measure
 from labs.experiments.lab5_measure_cluster import running
 from labs.experiments.lab5_measure_page import P99, overload_warning
 from labs.experiments.program import FiguresError
-from tests.support import ROOT, TIMEOUT_S, wait_until
+from tests.support import ROOT, TIMEOUT_S, minimal_environment, wait_until
 
 pytestmark = pytest.mark.xdist_group("measure")  # the tests share one package
 LAB = chosen(lab_of("lab5"), parse("core", "A,B,D"))  # client.c is provided
@@ -33,8 +33,6 @@ LAB3_COORDINATOR = starter_of(lab_of("lab3"), "coordinator.c") + "struct edited;
 def package(tmp_path_factory):
     package = unpack(LAB, tmp_path_factory.mktemp("measure"))
     (package.home.parent / "tmp").mkdir()
-    make(package, "help")  # a package's first make run clears build/
-    shutil.copytree(ROOT / "build/kit/obj", package.home / "build/kit/obj")
     return package
 
 
@@ -48,7 +46,7 @@ def start(package, *words):
     return subprocess.Popen(
         ["make", *words],
         cwd=package.home,
-        env={"PATH": os.environ["PATH"], "TMPDIR": str(package.home.parent / "tmp")},
+        env=minimal_environment(TMPDIR=str(package.home.parent / "tmp")),
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,

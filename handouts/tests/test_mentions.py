@@ -23,10 +23,11 @@ import pytest
 from handouts.tests import mentions, package_commands, sessions
 from handouts.tests.course_packages import Package, recommended, unpack
 from handouts.tests.documents import documents, from_html
-from handouts.tests.package_commands import Command
+from handouts.tests.package_commands import Command, fewer_trials
 from handouts.tools.directives import expand, read, text_of
 from handouts.tools.steps import SECTION
 from labs.course.lab import lab_of
+from tests.builds import copy_objects
 from tests.support import ROOT
 from tests.thorough import is_thorough
 
@@ -125,22 +126,12 @@ def test_make_accepts_every_command(package: Package) -> None:
 
 
 def prepare(package: Package) -> None:
-    """Installs the solution, and reuses the host's object files to save time."""
+    """Installs the solution and a scenario."""
     package.install_solution()
     if package.lab.id == "lab2":
         warmup = package.home / "starter/warmup"
         shutil.copytree(ROOT / "solution/warmup", warmup, dirs_exist_ok=True)
     (package.home / package_commands.OWN_SCENARIO).write_text("put x a\nget x\n")
-    objects = ROOT / "build/kit/obj"
-    others = [path.name for path in objects.glob("lab*")]
-    others.remove(package.lab.slug)
-    shutil.copytree(
-        objects,
-        package.home / "build/kit/obj",
-        ignore=shutil.ignore_patterns(*others),
-        copy_function=shutil.copy,
-        dirs_exist_ok=True,
-    )
 
 
 def check_figures(package: Package) -> set[str]:
@@ -152,14 +143,6 @@ def check_figures(package: Package) -> set[str]:
             if name.startswith("build/figures/") and not (package.home / name).exists():
                 problems.add(f"{document.name} mentions {name}, which was not created")
     return problems
-
-
-def fewer_trials(package: Package) -> str:
-    """Returns a make argument that speeds up lab 2's figures."""
-    python = package.home.parent / "python"
-    python.write_text('#!/bin/sh\nexec /usr/bin/python3 "$@" --trials=10\n')
-    python.chmod(0o755)
-    return f"PY={python}"
 
 
 already_run: set[tuple[str, Command]] = set()
@@ -183,14 +166,16 @@ def test_commands_run(package: Package) -> None:
     else:
         return
     problems = set()
-    documents_of(package)  # a package's first make run clears build/
     for command in commands:
-        prepare(package)  # the previous command may have been `make clean`
+        prepare(package)
         is_figures = command[0].startswith("figures-")
-        extra = [fewer_trials(package)] if is_figures and not is_thorough() else []
+        is_shortened = is_figures and not is_thorough()
+        extra = [fewer_trials(package.home.parent)] if is_shortened else []
         with tempfile.TemporaryDirectory() as scratch:
             words = package_commands.adapted(command, scratch)
             output = package_commands.run(package, *words, *extra)
+        if command[0] == "clean":
+            copy_objects(package.home)
         if output:
             problems.add(f"make {shlex.join(command)} failed:\n{output[-1500:]}")
         elif is_figures:
@@ -202,7 +187,6 @@ def test_the_prompt_prints_what_the_handout_shows(package: Package) -> None:
     lab = package.lab
     if not is_thorough() and lab is not SESSION_COURSES[lab.id]:
         return
-    documents_of(package)  # a package's first make run clears build/
     prepare(package)
     count = sessions.replay_page(package.home / f"handouts/{lab.id}.html", package.home)
     assert count == expand(lab).count(f"\n{sessions.START}")
@@ -215,7 +199,6 @@ def test_editors_get_the_flags_of_the_build(package: Package) -> None:
         r"-(?:std|D)\S+", package.read("labs/framework/host/compile/build-host.sh")
     )
     assert set(build_flags[:2]) <= set(flags)
-    documents_of(package)  # the first make run creates starter/
     sources = [str(Path("starter", name)) for name in package.lab.files]
     command = ["gcc", "-fsyntax-only", "-Werror", *flags, *sources]
     subprocess.run(command, cwd=package.home, check=True)

@@ -1,7 +1,6 @@
 """Tests that lab 5's package omits the latency race, but can still run its tests."""
 
 import re
-import shutil
 
 import pytest
 
@@ -18,9 +17,7 @@ RACE = (ROOT / "solution/race.c").read_text()
 def package(tmp_path_factory):
     lab = chosen(lab_of("lab5"), Syllabus("core"))
     package = unpack(lab, tmp_path_factory.mktemp("optional"))
-    make(package.home, "help")  # a package's first make run clears build/
     assert not (package.home / "starter/race.c").exists()
-    shutil.copytree(ROOT / "build/kit/obj", package.home / "build/kit/obj")
     package.install_solution()
     return package
 

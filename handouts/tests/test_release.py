@@ -16,8 +16,7 @@ import pytest
 
 from grader.cli.handout import sources
 from handouts import build
-from handouts.tests.course_packages import shortcuts
-from handouts.tests.test_class_folder import LABS
+from handouts.tests.course_packages import CORE_LABS, shortcuts
 from handouts.tools import compatibility, package, release
 from labs.course.lab import Lab
 from tests.support import ROOT, make, run
@@ -39,7 +38,7 @@ def files_of(lab: Lab) -> dict[str, bytes]:
 def hand_out(site: Path, labs: list[str], appended: dict[str, bytes]) -> Path:
     """Publishes the labs as if text had been appended to files of the kit."""
     staging = site / "staging"
-    for lab in (LABS[name] for name in labs):
+    for lab in (CORE_LABS[name] for name in labs):
         files = files_of(lab)
         edited = {
             name: files.get(name, b"") + text
@@ -48,7 +47,7 @@ def hand_out(site: Path, labs: list[str], appended: dict[str, bytes]) -> Path:
         }
         with shortcuts(), mock.patch.object(package, "check_nothing_leaks"):
             package.write(lab, edited, staging)
-    release.publish([LABS[name] for name in labs], staging, site)
+    release.publish([CORE_LABS[name] for name in labs], staging, site)
     return site
 
 
@@ -155,9 +154,9 @@ def test_only_unedited_starters_are_updated(site, home):
     assert (home / "starter/register.c").read_bytes().endswith(CODE)
 
 
-@pytest.mark.parametrize("name", LABS)
+@pytest.mark.parametrize("name", CORE_LABS)
 def test_handout_notices_a_change_to_any_packaged_file(name):
-    lab = LABS[name]
+    lab = CORE_LABS[name]
     assert {ROOT / path for path in package.selected(lab)} <= set(sources(lab))
 
 

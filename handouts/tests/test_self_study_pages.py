@@ -9,14 +9,12 @@ from posixpath import normpath
 import pytest
 
 from handouts import build
-from handouts.tests.course_packages import shortcuts
+from handouts.tests.course_packages import self_study_folder
 from handouts.tests.documents import from_html, from_markdown
 from handouts.tests.links import dead_links
 from handouts.tools import directives, package, tour
 from handouts.tools.errors import HandoutError
 from labs.course import questions
-
-pytestmark = pytest.mark.xdist_group("self-study-pages")
 
 LABS = build.self_study_labs()
 CLASS_WORDS = re.compile(
@@ -28,24 +26,15 @@ CLASS_WORDS = re.compile(
 READERS = {".html": from_html, ".md": from_markdown}
 
 
-@pytest.fixture(scope="module")
-def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Writes the documents of all labs to the paths that they have after unpacking."""
-    home = tmp_path_factory.mktemp("self-study")
-    for lab in reversed(LABS):
-        with shortcuts():
-            page = build.build_html(lab, home / "handouts")
-            files = build.package_documents(lab, page)
-        files[f"starter/answers-{lab.id}.md"] = questions.blank_file(lab).encode()
-        for name, data in files.items():
-            path = home / name.removeprefix("labs/all-labs/").removesuffix(".in")
-            path.parent.mkdir(parents=True, exist_ok=True)
-            path.write_bytes(data)
-    return home
+@pytest.fixture
+def folder() -> Path:
+    return self_study_folder()
 
 
 def test_no_document_assumes_a_class(folder: Path) -> None:
-    texts = {path: path.read_text("utf-8") for path in folder.rglob("*.*")}
+    patterns = "README.md", "tests/nemesis/*", "handouts/**/*.*", "starter/*.md"
+    paths = (path for pattern in patterns for path in folder.glob(pattern))
+    texts = {path: path.read_text("utf-8") for path in paths}
     for lab in LABS:
         for path in lab.root.glob(f"labs/experiments/{lab.id}*.html"):
             texts[path] = directives.fill_file(lab, path)

@@ -13,44 +13,26 @@ import pytest
 
 from handouts import start
 from handouts.build import self_study_labs
-from handouts.tests.course_packages import shortcuts
+from handouts.tests.course_packages import CORE_LABS, self_study_folder, shortcuts
 from handouts.tests.links import dead_links
-from handouts.tests.test_class_folder import LABS
 from handouts.tools import package
 from labs.course import puzzles
 from labs.course.starter import partly_solved
-from tests.support import ROOT, git, make
+from tests.builds import copy_objects
+from tests.support import git, make
 
 pytestmark = pytest.mark.xdist_group("start")
 
 
-def reuse_objects(home: Path, *words: str) -> None:
-    """Copies the C++ objects that a command needs into a self-study folder, after
-    checking that the folder has all of their sources."""
-    for unit in re.findall(r"\] c\+\+ (\S+)'", make(home, "-n", *words)):
-        built = Path(f"build/judge/{unit}.o")
-        inputs = (ROOT / built).with_suffix(".d").read_text()
-        names = re.findall(r" ((?:labs|tests)/\S+)", inputs)
-        assert names and [name for name in names if not (home / name).exists()] == []
-        (home / built).parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy(ROOT / built, home / built)
-
-
 @pytest.fixture(scope="module")
 def clone(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
-    """A git clone of a folder that no longer exists."""
-    original = tmp_path_factory.mktemp("start") / "original"
-    path = original.with_name("my labs")
-    with shortcuts():
-        assert start.main([f"--folder={original}"]) == 0
+    """A git clone of a folder whose original path no longer exists."""
+    original = self_study_folder()  # built under another name, and then renamed
+    path = tmp_path_factory.mktemp("start") / "my labs"
     assert git(original, "status", "--porcelain", "--ignored", ":!.python") == (
         "!! build/\n"
     )
     git(original, "clone", ".", path)
-    shutil.rmtree(original)
-    make(path, "help")
-    for name in ("build/kit/obj", "build/judge/c"):
-        shutil.copytree(ROOT / name, path / name, copy_function=shutil.copy)
     yield path
     shutil.rmtree(path)
 
@@ -111,11 +93,12 @@ def test_real_tests_are_deferred_until_the_store_can_start(
 
 
 def test_the_folder_has_the_sources_of_every_command(home: Path) -> None:
-    for name in LABS:
-        reuse_objects(home, f"test-{name}", f"figures-{name}", "cluster", "step")
-    reuse_objects(home, "test", "LAB=lab1")
-    reuse_objects(home, "shop", "measure-lab5")
-    store = puzzles.store_object(min(puzzles.paths(LABS["lab2"])))
+    """If the folder lacks a source file, the objects that need it are not copied."""
+    copy_objects(home, judges=True)
+    commands = [f"test-{name} figures-{name} cluster step" for name in CORE_LABS]
+    for command in (*commands, "test LAB=lab1", "shop measure-lab5"):
+        assert not re.findall(r"\] c\+\+ \S+'", make(home, "-n", *command.split()))
+    store = puzzles.store_object(min(puzzles.paths(CORE_LABS["lab2"])))
     make(home, "build/hosts/starter/lab2/host", f"build/judge/{store}")
 
 
@@ -153,7 +136,7 @@ def test_judges_are_compiled_with_the_original_headers(home: Path) -> None:
 
 def test_a_folder_of_binary_packages_is_updated(tmp_path: Path) -> None:
     """Earlier releases filled the folder with a class's packages."""
-    lab, home = LABS["lab1"], tmp_path / "old"
+    lab, home = CORE_LABS["lab1"], tmp_path / "old"
     home.mkdir()
     old = {"labs/judges/x86_64/lab1-public": package.ELF, "starter/ring.c": b"outdated"}
     add = [

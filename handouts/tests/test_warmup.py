@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shutil
 
 import pytest
 
@@ -24,11 +23,7 @@ MISTAKES = {
 
 @pytest.fixture(scope="module")
 def package(tmp_path_factory):
-    package = unpack(recommended()["lab2-core-AB"], tmp_path_factory.mktemp("warmup"))
-    make(package.home, "help")  # a package's first make run clears build/
-    objects = "build/kit/obj"
-    shutil.copytree(ROOT / objects, package.home / objects)
-    return package
+    return unpack(recommended()["lab2-core-AB"], tmp_path_factory.mktemp("warmup"))
 
 
 def check(package, text, status=2):

@@ -6,15 +6,13 @@ directories.
 
 from __future__ import annotations
 
-import fcntl
 import hashlib
 import json
 import os
 import re
 import shutil
 import subprocess
-from collections.abc import Iterable, Iterator
-from contextlib import contextmanager
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -22,12 +20,14 @@ from pathlib import Path
 from labs.course.lab import ROOT, SUITES, Lab, lab_of
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import compile_library_file
+from tests.builds import KIT, build_host, copy_compiled
+from tests.run_folder import built_once, file_lock
+from tests.support import write_files
 from tests.thorough import is_thorough
 from tests.verdicts.event_count import count_events
 
 SOLUTIONS = ROOT / "tests" / "solutions"
 PROVIDED = ROOT / "solution" / "provided"  # the core track's helpers
-KIT = ROOT / "build" / "kit"
 JUDGES = ROOT / "build" / "judge"
 HOSTS = ROOT / "build" / "hosts" / "solution"  # built by `make ready`
 WORK = ROOT / "build" / "mutants"
@@ -110,7 +110,12 @@ def fingerprint(lab: Lab) -> str:
     change it.
     """
     digest = hashlib.sha256(lab.path.read_bytes())
-    for module in ("workbench.py", "event_count.py", "mutants/mutant.py"):
+    for module in (
+        "../builds.py",
+        "workbench.py",
+        "event_count.py",
+        "mutants/mutant.py",
+    ):
         digest.update((HERE / module).read_bytes())
     parts = sorted(path for path in KIT.rglob("*") if path.is_file())
     parts += [judge_of(lab, suite) for suite in SUITES if judge_of(lab, suite).exists()]
@@ -149,70 +154,49 @@ def sources(lab: Lab, folder: Path) -> list[Path]:
     return paths
 
 
-@contextmanager
-def file_lock(path: Path) -> Iterator[None]:
-    """Holds an exclusive lock on `path`, so that only one worker builds at a time."""
-    path.parent.mkdir(parents=True, exist_ok=True)
-    with path.open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        yield
-
-
-def run_build_script(
-    lab: Lab,
-    files: Iterable[Path],
-    out: Path,
-    kit: Path = KIT,
-    provided: Path | None = None,
-) -> tuple[int, str]:
-    """Runs build-host.sh and returns its exit status and output."""
-    process = subprocess.run(
-        ["sh", kit / "build-host.sh", kit, out, lab.id, *files],
-        cwd=ROOT,
-        env=os.environ | ({"PROVIDED": str(provided)} if provided else {}),
-        capture_output=True,
-        text=True,
-        errors="replace",
-    )
-    return process.returncode, process.stdout + process.stderr
-
-
 @cache
 def reference_objects(lab_id: str) -> Path:
     """Builds the reference solution if it is out of date, and returns the build
     directory."""
-    lab = lab_of(lab_id)
     out = WORK / "references" / lab_id
     with file_lock(out / "lock"):
-        code, output = run_build_script(lab, sources(lab, out / "nothing"), out)
-    assert code == 0, output
+        built = build_host(lab_id, map(reference, lab_of(lab_id).sources), out)
+    assert built.returncode == 0, built.stderr
     return out
 
 
 def build(lab: Lab, folder: Path, out: Path) -> tuple[int, str]:
     """Builds a host the same way as for a student. Returns the exit status and output.
 
-    Most source files come from the reference solution. They are compiled only once, and
-    their objects are copied to `out`. build-host.sh then finds that the copies are up
-    to date and does not recompile them. Files in `folder`/lib replace the library's.
+    Files that `folder` lacks come from the reference solution, which is compiled only
+    once. Files in `folder`/lib replace the library's.
     """
-    reference = reference_objects(lab.id)
-    objects = out / "compiled"
-    objects.mkdir(parents=True, exist_ok=True)
-    for path in sources(lab, folder):
-        if path.parent != REFERENCE:
-            continue
-        for artifact in (reference / "compiled").glob(f"{path.stem}.o*"):
-            if artifact.suffix in (".d", ".from"):
-                text = artifact.read_text().replace(str(reference), str(out))
-                (objects / artifact.name).write_text(text)
-            else:
-                shutil.copy2(artifact, objects / artifact.name)
-        # Also copy the final object file, which is the one that gets linked.
-        linked = f"{path.stem}.o"
-        shutil.copy2(reference / linked, out / linked)
-    library = [compile_library_file(KIT, path, out) for path in folder.glob("lib/*.c")]
-    return run_build_script(lab, sources(lab, folder) + library, out, provided=PROVIDED)
+    files = sources(lab, folder)
+    for path in files:
+        if path.parent == REFERENCE:
+            copy_compiled(path, reference_objects(lab.id), out)
+    files += [compile_library_file(KIT, path, out) for path in folder.glob("lib/*.c")]
+    built = build_host(lab.id, files, out, PROVIDED=str(PROVIDED))
+    return built.returncode, built.stdout + built.stderr
+
+
+def build_texts(lab: Lab, texts: Mapping[str, str], out: Path) -> tuple[int, str]:
+    """Writes the files to an empty `out`/source, and builds them like `build`."""
+    shutil.rmtree(out / "source", ignore_errors=True)
+    write_files(out / "source", {name: text.encode() for name, text in texts.items()})
+    return build(lab, out / "source", out)
+
+
+def copy_alternative(folder: Path, out: Path) -> Path:
+    """Copies the host of an alternative solution into `out`, and returns `out`."""
+
+    def build_into(shared: Path) -> None:
+        require_built(lab_of(folder.name))
+        status, output = build(lab_of(folder.name), folder, shared)
+        assert (status, output) == (0, ""), output
+
+    shutil.copy(built_once(folder.name, build_into) / "host", out)
+    return out
 
 
 def link_explorer(lab: Lab, out: Path) -> Path:

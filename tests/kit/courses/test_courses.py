@@ -11,7 +11,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import shutil
 import subprocess
 from functools import cache
 from pathlib import Path
@@ -38,6 +37,10 @@ def course(lab_id: str, track: str, parts: str = "") -> Lab:
     return syllabus.chosen(lab_of(lab_id), syllabus.parse(track, parts))
 
 
+def default_parts(lab_id: str, track: str) -> set[str]:
+    return {part.id for part in course(lab_id, track).parts}
+
+
 CHOICES = {f"{lab.id}-core": course(lab.id, "core") for lab in LABS}
 CHOICES |= {
     f"{lab}-{each.track}-{''.join(each.parts).lower()}": syllabus.chosen(
@@ -45,7 +48,7 @@ CHOICES |= {
     )
     for recommended in course_file.recommended().values()
     for lab, each in recommended.labs.items()
-    if each.parts
+    if each.parts and set(each.parts) != default_parts(lab, each.track)
 }
 
 
@@ -56,17 +59,13 @@ def build_host(lab: Lab, texts: dict[str, str]) -> Path:
     """
     whole = lab_of(lab.id)
     workbench.require_built(whole)
-    source = WORK / lab.id / "source"
-    shutil.rmtree(source, ignore_errors=True)
-    source.mkdir(parents=True)
-    for file, data in starter.provided_files(lab).items():
-        (source / file).write_bytes(data)
-    for file, text in texts.items():
-        (source / file).write_text(text)
-    code, output = workbench.build(whole, source, source.parent)
+    provided = {
+        name: data.decode() for name, data in starter.provided_files(lab).items()
+    }
+    code, output = workbench.build_texts(whole, provided | texts, WORK / lab.id)
     assert code == 0, output
     assert not output, f"The build produced warnings:\n{output}"
-    return source.parent
+    return WORK / lab.id
 
 
 def is_shop_test(name: str) -> bool:
@@ -89,11 +88,8 @@ def test_the_starter_scores_zero(name: str) -> None:
         "that students write, set core = 0 on the tests or core = false on their "
         "part in lab.toml: " + ", ".join(earned)
     )
-    crashed = [
-        r
-        for r in results.values()
-        if r.kind in ("sanitizer", "memory", "crash", "hang")
-    ]
+    assert len(results) == len(lab.tests)
+    crashed = [r for r in results.values() if r.kind != "expectation"]
     assert not crashed, crashed[0].message
     lines = map(json.loads, (out / "results.jsonl").read_text().splitlines())
     failed = [line["test"] for line in lines if "unimplemented" not in line]

@@ -43,12 +43,12 @@ def calls_by_test(lab: Lab, *judge: str | Path) -> dict[str, list[int]]:
     return tests
 
 
-def check_same_cases(kit: Path, lab: Lab, suite: str, *flags: str) -> None:
+def check_same_cases(kit: Path, lab: Lab, suite: str) -> None:
     """Compares the native judge with the one that was cross-compiled in `kit`."""
     judge = judge_of(lab, suite)
     cross = kit / "build/cross" / OTHER_MACHINE / "judge" / judge.name
-    native = calls_by_test(lab, judge, *flags)
-    emulated = calls_by_test(lab, f"qemu-{OTHER_MACHINE}", cross, *flags)
+    native = calls_by_test(lab, judge)
+    emulated = calls_by_test(lab, f"qemu-{OTHER_MACHINE}", cross)
     different = [test for test in native if native[test] != emulated.get(test)]
     assert not different, (
         f"These tests make different calls on {OTHER_MACHINE}: {', '.join(different)}. "

@@ -16,7 +16,8 @@ from handouts.build import self_study_labs
 from handouts.tools import checkpoints, directives
 from labs.course import course_file
 from labs.course.starter import starter_of
-from tests.kit.journeys.clone import Shell, compiler_cache
+from tests.builds import copy_objects
+from tests.kit.journeys.clone import Shell
 from tests.support import PYTHON, ROOT, run
 from tests.terminal import COLUMNS, ROWS, run_at_terminal
 from tests.thorough import is_thorough
@@ -33,15 +34,15 @@ def checkpoints_of(lab):
 def learner(tmp_path_factory):
     home = tmp_path_factory.mktemp("checkpoints")
     shell = Shell(home, ROOT)
-    shell.path = f"{compiler_cache(home / 'cache')}:{shell.path}"
-    shell(f"{PYTHON} -B -m handouts.start --folder=~/my-labs && cd ~/my-labs")
+    shell(f"{PYTHON} -m handouts.start --folder=~/my-labs && cd ~/my-labs")
+    copy_objects(shell.folder, judges=True)
     yield shell
     shutil.rmtree(shell.folder)
 
 
 def at_terminal(learner, line):
-    environment = {"HOME": str(learner.home), "PATH": learner.path, "SEED": "0x1"}
-    _, output = run_at_terminal(*shlex.split(line), cwd=learner.folder, env=environment)
+    words = shlex.split(line)
+    _, output = run_at_terminal(*words, cwd=learner.folder, env=learner.environment)
     print(f"$ {line}\n{output}")
     return output
 

@@ -1,6 +1,10 @@
 """Follows a class from `init` to `import.csv`, with the commands of the manual.
 
 Each step gets the real output of the previous one, and no part of the kit is stubbed.
+
+Cross-compiling takes minutes, so only `make test-more` does it. It then requires the
+binaries of both architectures, and compares their cases. Other runs start with a broken
+cross compiler, and accept only the warning about that.
 """
 
 import csv
@@ -14,16 +18,18 @@ from functools import partial
 
 import pytest
 
-from labs.course.lab import lab_of
-from tests.kit.journeys.clone import (
-    Shell,
-    add_compiled_objects,
-    clean_clone,
-    compiler_cache,
-)
+from labs.course.lab import SUITES, all_labs, lab_of
+from tests.builds import ccache_variables, copy_objects
+from tests.kit.journeys.clone import Shell, clean_clone
 from tests.kit.journeys.same_cases import IS_PORTABLE, OTHER_MACHINE, check_same_cases
-from tests.support import ROOT, git, run
+from tests.support import ROOT, git, make, run
+from tests.thorough import is_thorough
 
+pytestmark = pytest.mark.thorough
+
+# Gradescope runs on x86, so an Arm machine cannot do without its cross compiler.
+CROSS_COMPILES = IS_PORTABLE and (is_thorough() or OTHER_MACHINE == "x86_64")
+NO_CROSS_BINARIES = f"contain no {OTHER_MACHINE} binaries"
 EXPORT = """\
 Student,ID,SIS User ID,SIS Login ID,Section,\
 Lab 1: The ring (71),Lab 2: Quorums (72),Lab 2 check-off (73)
@@ -50,6 +56,16 @@ def commit(folder):
     git(folder, "commit", "-m", "Work on the lab")
 
 
+def check_warnings(output):
+    warnings = re.findall(r"Warning.*", output)
+    if CROSS_COMPILES:
+        assert warnings == []
+    elif IS_PORTABLE:
+        assert len(warnings) == 1 and NO_CROSS_BINARIES in warnings[0], warnings
+    else:
+        assert warnings
+
+
 def hand_out(instructor):
     """Releases lab 1, then lab 2 with a policy and a check-off. Returns the site."""
     for start in ("export PATH", "dynamo-labs init", "cd ~"):
@@ -57,8 +73,8 @@ def hand_out(instructor):
     # A fixed secret makes the grader's random inputs the same in every run.
     (instructor.folder / "grades/.checkoff-secret").write_text("0" * 64)
     handout = manual("dynamo-labs handout")
-    output = instructor("(cd ~/kit && make handout COURSE=~/cs244b-fall LAB=lab1)")
-    assert ("Warning" not in output) == IS_PORTABLE
+    by_make = "(cd ~/kit && make handout COURSE=~/cs244b-fall LAB=lab1)"
+    check_warnings(instructor(by_make))
     # The student's download of lab 1 must keep working after a contract is reworded.
     instructor("cp handout/dynamo-lab1.tar.gz ~")
     instructor("echo '/* A clarification. */' >>~/kit/labs/include/dynamo/fanout.h")
@@ -66,7 +82,7 @@ def hand_out(instructor):
     policy = 'policy = """You may use:\n- <the paper>\n- your notes"""'
     text = settings.read_text().replace('policy = ""', policy)
     settings.write_text(text.replace("# checkoff = 40", manual("checkoff = ")))
-    assert ("Warning" not in instructor(handout)) == IS_PORTABLE
+    check_warnings(instructor(handout))
     for page in ("index.html", "lab1.html", "lab2.html"):
         assert "<br>- &lt;the paper&gt;<br>- your" in (site / page).read_text()
     assert (site / "lab2.pdf").read_bytes().startswith(b"%PDF")
@@ -75,7 +91,8 @@ def hand_out(instructor):
 
 def check_programs(folder):
     """The packaged programs must run without the libraries of this machine."""
-    for machine in (platform.machine(), OTHER_MACHINE) if IS_PORTABLE else ():
+    machines = [platform.machine()] * IS_PORTABLE + [OTHER_MACHINE] * CROSS_COMPILES
+    for machine in machines:
         for name in ("lab1-public", "lab2-public", "trace-tool", "dynamo-cluster"):
             program = folder.with_name(name)  # make also runs an executable copy
             shutil.copy(folder / "labs/judges" / machine / name, program)
@@ -105,6 +122,7 @@ def take_lab_2(student, site, download):
     student(f"gzip -dc {package} | head -c {size} >~/cut.tar")
     assert "incomplete" in student("make add-lab PACKAGE=~/cut.tar", status=2)
     student(f"make add-lab PACKAGE={package}")
+    copy_objects(student.folder)
     uploads = {"quorum.c": "belloquinn_12_501", "register.c": "ardenmia_11_502"}
     flawed = (
         (ROOT / "solution/register.c")
@@ -175,15 +193,30 @@ def check_upcoming_deadline(instructor):
     assert "earlier settings for upcoming labs" in instructor("dynamo-labs report")
 
 
-def break_cross_compiler(kit):
+def install_broken_cross_compiler(kit):
+    cross = kit / "build/cross" / OTHER_MACHINE
+    (cross / "bin").mkdir(parents=True)
+    shutil.copy(kit / "handouts/tools/cross-compiler.sh", cross / "tools")
+    for name in ("gcc", "g++"):
+        (cross / "bin" / name).symlink_to(shutil.which("false"))
+
+
+def compare_architectures(kit):
+    for lab in all_labs():
+        make(kit, "cross-judges", f"MACHINE={OTHER_MACHINE}", f"LAB={lab.id}")
+        for suite in SUITES:
+            check_same_cases(kit, lab, suite)
+
+
+def remove_cross_library(kit):
     cross = kit / "build/cross" / OTHER_MACHINE
     for path in (*cross.glob("root/**/libedit.*"), cross / "judge/dynamo-cluster"):
         path.unlink()
 
 
 def check_native_fallback(instructor, output):
-    """Packages are written even if a library for the other architecture is missing."""
-    assert f"no {OTHER_MACHINE} binaries" in output
+    """Packages are written even if the build for the other architecture fails."""
+    assert NO_CROSS_BINARIES in output
     listing = instructor("tar tf handout/dynamo-lab1.tar.gz | grep lab1-public")
     assert platform.machine() in listing and OTHER_MACHINE not in listing
 
@@ -206,6 +239,7 @@ def correct_a_test(instructor, student):
 
     student(f"cp {instructor.folder}/handout/dynamo-lab1.tar.gz ~/Downloads")
     assert "disabled" not in student(documented("make add-lab"))
+    copy_objects(student.folder)
     (version,) = re.findall(r"lab1: package \w+", output)
     assert version in student(documented("make version")) and version not in original
     for words in (f"test-lab1 T={test}", "test-lab2 PART=voting"):
@@ -216,11 +250,13 @@ def correct_a_test(instructor, student):
 
 def test_a_class(tmp_path):
     kit = clean_clone(tmp_path / "kit")
-    add_compiled_objects(kit)
-    instructor, student = Shell(tmp_path, kit), Shell(tmp_path, tmp_path)
+    copy_objects(kit, judges=True)
+    if IS_PORTABLE and not CROSS_COMPILES:
+        install_broken_cross_compiler(kit)
+    instructor = Shell(tmp_path, kit)
     site = hand_out(instructor)
 
-    student.path = f"{compiler_cache(tmp_path / 'cache')}:{student.path}"
+    student = Shell(tmp_path, tmp_path, **ccache_variables())
     take_lab_1(student, tmp_path / "repositories")
     output = instructor("dynamo-labs grade ~/repositories")
     assert re.search(r"(?s)^Lab 1.*marden +100/100", output, re.MULTILINE)
@@ -251,10 +287,10 @@ def test_a_class(tmp_path):
     }
     check_gradescope_seeds(instructor)
     check_upcoming_deadline(instructor)
-    if IS_PORTABLE:
-        check_same_cases(kit, lab_of("lab1"), "public")
-        check_same_cases(kit, lab_of("lab2"), "public", "--case=1")
-        break_cross_compiler(kit)
+    if CROSS_COMPILES:
+        if is_thorough():
+            compare_architectures(kit)
+        remove_cross_library(kit)
     output = correct_a_test(instructor, student)
     if IS_PORTABLE:
         check_native_fallback(instructor, output)

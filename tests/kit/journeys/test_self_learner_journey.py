@@ -2,8 +2,9 @@
 
 The learner types only the commands that the kit prints. The code comes from the
 alternative solutions, so that the journey does not depend on the reference's design.
-Only `make test-more` compiles the kit and the judges again, and takes the side trips
-of labs 2 to 5.
+After `make start`, the journey reuses the repository's objects of the kit and the
+judges. Only `make test-more` compiles them again, and takes the side trips of labs 2
+to 5.
 """
 
 import re
@@ -12,11 +13,13 @@ import shutil
 import pytest
 
 from handouts.build import self_study_labs
+from handouts.tests.package_commands import fewer_trials
 from handouts.tests.sessions import free_ports
 from handouts.tests.test_export import assert_serves
 from labs.course.short_path import side_trips
 from labs.course.starter import partly_solved, to_write
-from tests.kit.journeys.clone import Shell, clean_clone, compiler_cache
+from tests.builds import ccache_variables, copy_objects
+from tests.kit.journeys.clone import Shell, clean_clone
 from tests.support import ROOT
 from tests.thorough import is_thorough
 
@@ -73,19 +76,22 @@ def follow(learner, output):
                 script = "printf 'put tea green\\nget tea\\nquit\\n'"
                 session = learner(f"{script} | {command} PORT={free_ports(5)}")
                 assert "\ngreen" in session and "error" not in session
-            elif target == "measure-lab5":
-                output = learner(command if is_thorough() else f"{command} SECONDS=1")
+            elif target == "measure-lab5" and not is_thorough():
+                output = learner(f"{command} SECONDS=1")
+            elif target == "figures-lab1" and not is_thorough():
+                output = learner(f"{command} {fewer_trials(learner.home)}")
             else:
                 do_the_work(learner, target)
                 output = learner(command)
 
 
 def test_a_self_learner(tmp_path):
-    learner = Shell(tmp_path, clean_clone(tmp_path / "kit"))
-    if not is_thorough():
-        learner.path = f"{compiler_cache(tmp_path / 'cache')}:{learner.path}"
+    variables = {} if is_thorough() else ccache_variables()
+    learner = Shell(tmp_path, clean_clone(tmp_path / "kit"), **variables)
     change_folder, command = commands_in(learner("make start"))
     learner(change_folder)
+    if not is_thorough():
+        copy_objects(learner.folder, judges=True)
     assert "(handouts/lab1.html#positions)" in learner(command, status=2)
 
     typed = follow(learner, f"Next:\n  {command}")
@@ -104,11 +110,6 @@ def test_a_self_learner(tmp_path):
     assert re.findall(r"reference version of (\S+):", output) == ["coordinator.c"]
     assert {*(f"make test-{lab}" for lab in LABS), "make shop"} <= set(typed)
     assert "Next: ring_shares" in learner("make test-lab1 PART=metrics", status=2)
-    # An unfinished handler must not be mistaken for a stub in an optional part.
-    stubs = (learner.folder / "labs/starter/coordinator").read_text()
-    stubs = stubs.replace("return DYN_ETODO", "return DYN_OK")
-    (learner.folder / "starter/coordinator.c").write_text(stubs)
-    assert "Next: on_request" in learner("make test-lab3 'T=Get.*'", status=2)
 
     revisited = list(LABS.values()) if is_thorough() else [LABS["lab1"]]
     for lab in filter(side_trips, revisited):
@@ -125,4 +126,10 @@ def test_a_self_learner(tmp_path):
     readme = (export / "README.md").read_text()
     assert "(the full day with seed 1, simulated) **meets the goal**" in readme
     assert_serves(export)
+
+    # An unfinished handler must not be mistaken for a stub in an optional part.
+    stubs = (learner.folder / "labs/starter/coordinator").read_text()
+    stubs = stubs.replace("return DYN_ETODO", "return DYN_OK")
+    (learner.folder / "starter/coordinator.c").write_text(stubs)
+    assert "Next: on_request" in learner("make test-lab3 'T=Get.*'", status=2)
     shutil.rmtree(tmp_path / "kit")

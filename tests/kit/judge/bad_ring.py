@@ -15,11 +15,10 @@ import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
+from tests.builds import KIT, build_host, kit_without_rules
 from tests.support import ROOT, command_lines
 
-BUILD = Path(os.environ.get("BUILD", ROOT / "build"))
-KIT = BUILD / "kit"
-JUDGE = BUILD / "judge" / "lab1-public"
+JUDGE = ROOT / "build/judge/lab1-public"
 LAB = ROOT / "labs" / "lab1-ring" / "lab.toml"
 
 # This test calls ring_open and then ring_leave.
@@ -145,50 +144,14 @@ def line_of(text: str, function: str) -> int:
     return next(i for i in range(start, len(lines)) if "/* here */" in lines[i]) + 1
 
 
-def remove_traps(kit: Path) -> None:
-    """Lets student code write to global variables and call any library function."""
-    rules = kit / "object-rules.awk"
-    text = rules.read_text()
-    assert text.count(" guards[object] >names") == 1, "object-rules.awk has changed"
-    rules.unlink()  # it may be a link to the original
-    rules.write_text(text.replace(" guards[object] >names", " >names"))
-
-
-def kit_without_rules(folder: Path) -> Path:
-    """Returns a copy of the kit that does not enforce the coding rules.
-
-    The judge must also cope with behaviours that the build would normally reject.
-    """
-    kit = folder / "kit"
-    kit.mkdir()
-    for path in KIT.iterdir():
-        (kit / path.name).symlink_to(path.resolve())
-    script = kit / "build-host.sh"
-    text = script.read_text()
-    assert (
-        text.count("\n    exit 2\n") == 1
-    ), "build-host.sh has changed: cannot find the exit after the rule checks"
-    script.unlink()
-    script.write_text(text.replace("\n    exit 2\n", "\n"))
-    remove_traps(kit)
-    return kit
-
-
 def compile_host(
     folder: Path, text: str, rules: bool = True
 ) -> subprocess.CompletedProcess[str]:
     """Builds folder/out/host from a ring.c with the given text, as `make` would."""
     folder.mkdir(parents=True, exist_ok=True)
     (folder / "ring.c").write_text(text)
-    kit = KIT if rules else kit_without_rules(folder)
-    return subprocess.run(
-        ["sh", f"{kit}/build-host.sh", str(kit), f"{folder}/out", "lab1"]
-        + [f"{folder}/ring.c"],
-        capture_output=True,
-        text=True,
-        errors="replace",
-        check=False,
-    )
+    kit = KIT if rules else kit_without_rules()
+    return build_host("lab1", [folder / "ring.c"], folder / "out", kit)
 
 
 def committing(program: bytes, number: int, host: Path) -> Path:

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import contextlib
+import json
 import os
+import re
 import signal
 import subprocess
 import time
@@ -14,7 +16,7 @@ import yaml
 
 from tests import prove
 from tests.kit.judge.bad_ring import processes_of
-from tests.support import PYTHON, ROOT
+from tests.support import PYTHON, ROOT, run
 
 # Runs a step that waits for its own child process. The child signals through a FIFO
 # that it has started.
@@ -24,7 +26,7 @@ from pathlib import Path
 from tests import prove
 prove.LOGS = Path(sys.argv[1])
 command = ["sh", "-c", "sh -c 'echo >$0/ready; sleep 1000; true' $0; true", sys.argv[1]]
-prove.run_all([prove.Step("sleeper", command, prove.by_status)], jobs=1)
+prove.run_all([prove.Step("sleeper", ".", command)], jobs=1)
 """
 
 
@@ -62,6 +64,7 @@ prove.steps = lambda *_: [{step}]
 sys.argv[1:] = []
 sys.exit(prove.main())
 """
+SLOWEST = "The slowest tests, in wall-clock time:"
 SKIPPING_TESTS = """
 import pytest
 def test_passes(): pass
@@ -79,14 +82,16 @@ TEST(Sample, Skips) { GTEST_SKIP() << "needs a feature"; }
 """
 
 
+def output_of(step: str, logs: Path, status: int = 0) -> list[str]:
+    """Runs a single step and returns the lines of the output."""
+    output = run(PYTHON, "-c", REPORTER.format(step=step), logs, status=status)
+    return [line.strip() for line in output.splitlines()]
+
+
 def report_of(step: str, logs: Path) -> list[str]:
-    """Runs a single step and returns the output, without the step's status line."""
-    output = subprocess.check_output(
-        [PYTHON, "-B", "-c", REPORTER.format(step=step), str(logs)],
-        cwd=ROOT,
-        text=True,
-    )
-    return [line.strip() for line in output.splitlines()[1:]]
+    """Returns the output without the step's status line and the times."""
+    lines = output_of(step, logs)
+    return [*lines[1 : lines.index(SLOWEST)], lines[-1]]
 
 
 def test_skipped_pytest_tests_are_listed_by_reason(tmp_path: Path) -> None:
@@ -103,10 +108,32 @@ def test_a_skipped_gtest_is_listed_and_does_not_pass(tmp_path: Path) -> None:
     (tmp_path / "sample.cc").write_text(SKIPPING_GTEST)
     command = ["g++", "sample.cc", "-lgtest_main", "-lgtest", "-pthread"]
     subprocess.run(command, cwd=tmp_path, check=True)
-    assert report_of("prove.gtest('sample', [f'{prove.LOGS}/a.out'])", tmp_path) == [
+    assert report_of(
+        "prove.gtest('sample', '.', [f'{prove.LOGS}/a.out'])", tmp_path
+    ) == [
         "1 skipped: needs a feature",
         "1 passed, 0 failed",
     ]
+
+
+def test_a_run_ends_with_its_slowest_tests_and_cpu_time(tmp_path: Path) -> None:
+    results = [dict(test=f"T{n}", verdict="passed", ms=n * 1000) for n in range(12)]
+    (tmp_path / "given").write_text("\n".join(map(json.dumps, results)))
+    command = ["cp", f"{tmp_path}/given", f"{tmp_path}/sample.jsonl"]
+    step = f"prove.Step('sample', 'tests/here', {command}, prove.by_results)"
+    first, heading, *slowest, cpu, last = output_of(step, tmp_path)
+    assert first.split()[:4] == ["sample", "tests/here", "12", "passed"]
+    assert [line.split()[-1] for line in slowest] == [f"T{n}" for n in range(11, 1, -1)]
+    assert re.match(r"Total: \d+ s of CPU", cpu) and last == "12 passed, 0 failed"
+
+
+@pytest.mark.parametrize(
+    "arguments",
+    ["['false']", "['false'], prove.by_results", "['true'], prove.by_junit"],
+)
+def test_a_crash_or_a_missing_report_is_a_failure(arguments, tmp_path: Path) -> None:
+    lines = output_of(f"prove.Step('sample', '.', {arguments})", tmp_path, status=1)
+    assert lines[-1] == "0 passed, 1 failed"
 
 
 def test_the_github_jobs_run_every_step_once() -> None:

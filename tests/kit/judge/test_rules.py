@@ -14,6 +14,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.builds import build_host
 from tests.kit.judge import bad_ring
 
 HEAD = r"""#define _GNU_SOURCE
@@ -272,12 +273,6 @@ def test_the_kit_path_may_contain_a_space(tmp_path: Path) -> None:
     kit = tmp_path / "a kit"
     kit.symlink_to(bad_ring.KIT)
     (tmp_path / "ring.c").write_text('#include "dynamo/ring.h"\n')
-    built = subprocess.run(
-        ["sh", f"{kit}/build-host.sh", str(kit), "out", "lab1", "ring.c"],
-        cwd=tmp_path,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+    built = build_host("lab1", ["ring.c"], "out", kit, cwd=tmp_path)
     assert "would be missing" not in built.stderr
     assert (tmp_path / "out/compiled/ring.o.from").is_file()  # the header check passed

@@ -15,6 +15,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.builds import build_host
 from tests.kit.judge import bad_ring
 from tests.support import ROOT
 
@@ -48,12 +49,7 @@ class Workspace:
             (self.folder / file).write_text(text)
 
     def build(self, lab: str = "lab1") -> subprocess.CompletedProcess[str]:
-        return subprocess.run(
-            ["sh", bad_ring.KIT / "build-host.sh", bad_ring.KIT, self.out, lab]
-            + [self.folder / file for file in self.files],
-            capture_output=True,
-            text=True,
-        )
+        return build_host(lab, [self.folder / file for file in self.files], self.out)
 
     def used(self) -> list[str]:
         """Returns the names of the files that the host was built from."""

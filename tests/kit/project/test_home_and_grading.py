@@ -20,8 +20,8 @@ from grader.legacy.old_submissions import read_submission
 from labs.course import marked
 from labs.course.lab import ROOT, all_labs, lab_of
 from labs.course.merged_source import whole
+from tests.builds import KIT, build_host
 
-KIT = ROOT / "build/kit"
 RING = (ROOT / "starter/ring.c").read_text("utf-8")
 CALLS = "int helper(void);\n" + RING.replace("return DYN_ETODO;", "return helper();", 1)
 HELPER = "int helper(void) { return 1; }\n"
@@ -77,13 +77,7 @@ class Student:
         source.mkdir(parents=True)
         for name, data in submission.files.items():
             (source / name).write_bytes(data)
-        built = subprocess.run(
-            ["sh", KIT / "build-host.sh", KIT, out, "lab1", "ring.c"],
-            cwd=source,
-            capture_output=True,
-            text=True,
-        )
-        return outcome(built, out)
+        return outcome(build_host("lab1", ["ring.c"], out, cwd=source), out)
 
     def both(self) -> Outcome:
         home = self.home()

@@ -16,6 +16,7 @@ import pytest
 from grader.packaging import wheel_of_kit
 from handouts.tools import package
 from labs.course.lab import all_labs
+from tests.builds import copy_objects
 from tests.support import PYTHON, ROOT
 
 CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
@@ -49,20 +50,6 @@ def prefix(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     subprocess.run(["chmod", "-R", "u+w", stage], check=True)
 
 
-def copy_build_outputs(copy: Path) -> None:
-    """Copies this checkout's build outputs to a user's cache to avoid a rebuild."""
-    build = ROOT / "build"
-    judges = [build / "judge/lab1-public", build / "judge/lab1-hidden"]
-    judges += build.glob("judge/units/*.o")  # some are direct prerequisites of grading
-    for path in [build / "kit", build / "confine", *judges, *build.glob("deps-*")]:
-        target = copy / path.relative_to(ROOT)
-        target.parent.mkdir(parents=True, exist_ok=True)
-        (shutil.copytree if path.is_dir() else shutil.copy)(path, target)
-    now = (copy.stat().st_mtime + 1,) * 2  # newer than every source file
-    for path in (copy / "build").rglob("*"):
-        os.utime(path, now)
-
-
 def test_grades_a_class_in_the_working_directory(prefix: Path, tmp_path: Path) -> None:
     before = content(prefix)
     program, cache = prefix / "bin/dynamo-labs", tmp_path / "cache of 'Ada'"
@@ -74,7 +61,7 @@ def test_grades_a_class_in_the_working_directory(prefix: Path, tmp_path: Path) -
     version = run(program, "--version", cwd=course, XDG_CACHE_HOME=str(cache))
     assert version.stdout.startswith("dynamo-labs "), version.stderr
     (copy,) = (cache / "dynamo-labs").iterdir()
-    copy_build_outputs(copy)
+    copy_objects(copy, judges=True)
 
     command = [program, "grade", "lab 1's class", "--lab=lab1"]
     result = run(*command, cwd=course, XDG_CACHE_HOME=str(cache))

@@ -6,8 +6,8 @@ import shutil
 import pytest
 
 from labs.course.merged_source import whole
+from tests.builds import build_host
 from tests.support import ROOT, run, write_files
-from tests.verdicts.workbench import KIT
 
 SCRIPTS = ROOT / "labs/framework/scripts"
 LIMIT = "Max processes             64                   {}                  processes"
@@ -56,7 +56,7 @@ def test_gcc_11_warns_if_the_class_checks_uninitialised_variables(
     gcc += f'exec {shutil.which("gcc")} "$@"\n'
     write_files(tmp_path, {"gcc": gcc.encode(), "ring.c": whole("ring.c").encode()})
     (tmp_path / "gcc").chmod(0o755)
-    environment = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "EDITION": edition}
-    command = ["sh", KIT / "build-host.sh", KIT, tmp_path / "out", "lab1"]
-    output = run(*command, tmp_path / "ring.c", env=os.environ | environment)
-    assert ("gcc 11 may miss uninitialised variables" in output) == warns
+    variables = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "EDITION": edition}
+    built = build_host("lab1", [tmp_path / "ring.c"], tmp_path / "out", **variables)
+    assert built.returncode == 0, built.stderr
+    assert ("gcc 11 may miss uninitialised variables" in built.stderr) == warns

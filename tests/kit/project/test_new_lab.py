@@ -10,16 +10,14 @@ import hashlib
 import json
 import re
 import shutil
-import subprocess
 from pathlib import Path
 
 import pytest
 
-from tests.support import PYTHON, ROOT, make, run
+from tests.builds import copy_objects
+from tests.kit.journeys.clone import clean_clone
+from tests.support import PYTHON, make, run
 
-# Build outputs that are shared by all labs.
-BUILT = ["kit", "confine"]
-BUILT += [f"judge/{name}" for name in "c cluster judge simulator units".split()]
 STEPS = "build/steps.txt"  # the output of make new-lab
 
 
@@ -35,20 +33,8 @@ def files_of(project: Path) -> dict[str, str]:
 @pytest.fixture(scope="module")
 def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Returns a copy of the project and its build outputs, with a sixth lab added."""
-    copy = tmp_path_factory.mktemp("sixth") / "project"
-    listed = ["git", "ls-files", "-co", "--exclude-standard", "-z"]
-    names = subprocess.run(listed, cwd=ROOT, capture_output=True, text=True, check=True)
-    for name in names.stdout.split("\0"):
-        if name and (ROOT / name).is_file():
-            (copy / name).parent.mkdir(parents=True, exist_ok=True)
-            shutil.copy2(ROOT / name, copy / name)
-    for output_path in BUILT + [path.name for path in ROOT.glob("build/deps-*")]:
-        source, target = ROOT / "build" / output_path, copy / "build" / output_path
-        target.parent.mkdir(parents=True, exist_ok=True)
-        if source.is_dir():
-            shutil.copytree(source, target)
-        else:
-            shutil.copy2(source, target)
+    copy = clean_clone(tmp_path_factory.mktemp("sixth") / "project")
+    copy_objects(copy, judges=True)
     before = files_of(copy)
     (copy / STEPS).write_text(make(copy, "new-lab", "NAME=leases"))
     after = files_of(copy)

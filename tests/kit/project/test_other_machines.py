@@ -13,6 +13,7 @@ import pytest
 
 from labs.course.merged_source import whole
 from labs.framework.scripts import fetch_library
+from tests.builds import build_host
 from tests.support import ROOT, run, write_files
 
 
@@ -38,15 +39,19 @@ def test_a_soft_limit_is_lifted_and_a_hard_limit_is_named(limit, name):
     assert f"(ulimit {name}) must be" in message
 
 
+def build_ring(folder, status, **variables):
+    built = build_host("lab1", [folder / "ring.c"], folder / "out", **variables)
+    assert built.returncode == status, built.stderr
+    return built.stderr
+
+
 def build_with_header(folder, header, include_path, status):
     ring = whole("ring.c") + f"#include <{header}>\n"
     write_files(folder, {"ring.c": ring.encode(), "my env/plain.h": b"", "a.h": b""})
     (folder / "my env/link.h").symlink_to("../a.h")
     (folder / "bin").mkdir()
     (folder / "alias").symlink_to("my env")
-    command = ["sh", "build/kit/build-host.sh", "build/kit", folder / "out", "lab1"]
-    environment = os.environ | {"C_INCLUDE_PATH": f"{folder}/{include_path}"}
-    return run(*command, folder / "ring.c", env=environment, status=status)
+    return build_ring(folder, status, C_INCLUDE_PATH=f"{folder}/{include_path}")
 
 
 @pytest.mark.parametrize("header", ["plain.h", "link.h"])
@@ -74,9 +79,7 @@ def test_a_host_links_beside_another_toolchain(tmp_path, name, script):
     files = {name: f"#!/bin/sh\n{script}\n", "ring.c": whole("ring.c")}
     write_files(tmp_path, {path: text.encode() for path, text in files.items()})
     (tmp_path / name).chmod(0o755)
-    command = ["sh", "build/kit/build-host.sh", "build/kit", tmp_path / "out", "lab1"]
-    environment = os.environ | {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
-    assert run(*command, tmp_path / "ring.c", env=environment) == ""
+    assert build_ring(tmp_path, 0, PATH=f"{tmp_path}:{os.environ['PATH']}") == ""
     assert (tmp_path / "out/host").exists() and not list(tmp_path.glob("*.ran"))
 
 

@@ -17,7 +17,7 @@ from labs.course.puzzles import with_points
 from labs.course.starter import effort
 from labs.course.syllabus import TRACKS, Syllabus, chosen
 from tests.verdicts import workbench
-from tests.verdicts.mutants.mutant import NO_ASSERTIONS, edited, load
+from tests.verdicts.mutants.mutant import build_mutant, load
 
 each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 
@@ -114,22 +114,12 @@ def test_the_judge_and_the_handout_show_the_same_whole_points(
     assert abs(sum(shown.values()) - lab.points) <= 0.5
 
 
-def build(name: str, folder: Path) -> Lab:
-    mutant = load(name)
-    for file, text in edited(mutant).items():
-        (folder / file).parent.mkdir(exist_ok=True)
-        (folder / file).write_text(NO_ASSERTIONS + text)
-    status, output = workbench.build(mutant.lab, folder, folder / "out")
-    assert status == 0, output
-    return mutant.lab
-
-
 @pytest.mark.parametrize(
     "name", ["lab2-operation-numbers-from-the-clock", "lab2-register-no-write-back"]
 )
 def test_one_safety_mistake_costs_10_to_25(name: str, tmp_path: Path) -> None:
-    whole = build(name, tmp_path)
-    results = workbench.judge(whole, tmp_path / "out", None, shrink_s=0)
+    whole = build_mutant(name, tmp_path).lab
+    results = workbench.judge(whole, tmp_path, None, shrink_s=0)
     for track in TRACKS:
         lab = chosen(whole, Syllabus(track))
         outcomes = [
@@ -145,9 +135,9 @@ def test_one_safety_mistake_costs_10_to_25(name: str, tmp_path: Path) -> None:
 @pytest.mark.parametrize("share", [0, 0.25])
 def test_students_see_the_minimum_cost_at_home(share: float, tmp_path: Path) -> None:
     name = "lab2-register-no-write-back"
-    lab = replace(build(name, tmp_path), harm_share=share)
+    lab = replace(build_mutant(name, tmp_path).lab, harm_share=share)
     (tmp_path / "lab.toml").write_bytes(public_lab_toml(lab))
     flags = f"--lab={tmp_path}/lab.toml", f"--gtest_filter={load(name).caught_by[0]}"
-    printed = summary(lab, tmp_path / "out/host", *flags)
+    printed = summary(lab, tmp_path / "host", *flags)
     assert "0 passed, 1 failed" in printed
     assert re.findall(r"cost at least (\d+)%", printed) == (["25"] if share else [])

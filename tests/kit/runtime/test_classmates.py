@@ -6,12 +6,13 @@ from contextlib import ExitStack
 
 import pytest
 
+from tests.builds import cached_make
 from tests.kit.real_store import NODE
 from tests.kit.runtime import test_safe_disks, test_standalone
 from tests.kit.runtime.faulty_cluster import FaultyCluster
 from tests.kit.runtime.random_history import run_history
 from tests.kit.runtime.refill import refill
-from tests.support import ROOT, cached_make, wait_until
+from tests.support import ROOT, wait_until
 from tests.thorough import is_thorough
 
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
@@ -52,7 +53,7 @@ def nodes(tmp_path_factory):
     }
     for name, (file, text) in variants.items():
         (export / "src" / file).write_text(text)
-        cached_make(export, "CFLAGS=-O0")
+        cached_make(export)
         (export / "dynamo-node").rename(export / name)
     return {name: [export / name] for name in variants} | {"reference": [NODE]}
 

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 from selenium.webdriver import Chrome
 
-from handouts.tests.test_compiled import unpacked, with_common_objects
+from handouts.tests.test_compiled import unpacked
 from tests.kit.browser import headless_chromium
 
 Unpack = Callable[[str], Path]
@@ -23,7 +23,7 @@ def package(tmp_path_factory: pytest.TempPathFactory) -> Unpack:
 
     @cache
     def unpack(lab: str) -> Path:
-        home = with_common_objects(unpacked(lab, tmp_path_factory.mktemp(lab)))
+        home = unpacked(lab, tmp_path_factory.mktemp(lab))
         shutil.copytree(home / "starter", home.parent / "solved")
         return home
 

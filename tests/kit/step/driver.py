@@ -14,6 +14,7 @@ from selenium.webdriver.common.by import By
 from selenium.webdriver.support.wait import WebDriverWait
 
 from tests.kit.browser import set_viewport
+from tests.support import minimal_environment
 
 
 @contextmanager
@@ -22,7 +23,7 @@ def serving(home: Path, *arguments: str) -> Iterator[str]:
     with subprocess.Popen(
         ["make", *arguments, "PORT=0"],
         cwd=home,
-        env={"PATH": os.environ["PATH"]},
+        env=minimal_environment(),
         stdout=subprocess.PIPE,
         text=True,
         start_new_session=True,

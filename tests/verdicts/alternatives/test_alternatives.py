@@ -12,7 +12,6 @@ edits of the reference solution:
 
 from __future__ import annotations
 
-import shutil
 import tomllib
 from pathlib import Path
 
@@ -20,7 +19,6 @@ import pytest
 
 from labs.course.lab import SUITES, Lab, lab_of
 from labs.course.mutant_edits import apply_edits
-from tests.support import ROOT
 from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.workbench import world_tests
@@ -58,12 +56,10 @@ def check_passed(results: dict[str, workbench.Result], tests: list[str]) -> None
 
 
 @pytest.mark.parametrize("lab, folder, suite", CASES)
-def test_correct_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
-    workbench.require_built(lab)
-    out = ROOT / "build" / "alternatives" / f"{lab.id}-{folder.name}-{suite}"
-    code, output = workbench.build(lab, folder, out)
-    assert code == 0, output
-    assert not output, f"The solution builds with warnings:\n{output}"
+def test_correct_solution_passes(
+    lab: Lab, folder: Path, suite: str, tmp_path: Path
+) -> None:
+    out = workbench.copy_alternative(folder, tmp_path)
     tests = [test for test, of in lab.suites.items() if of == suite]
     results = workbench.judge(lab, out, tests)
     check_passed(results, tests)
@@ -82,41 +78,33 @@ def test_correct_solution_passes(lab: Lab, folder: Path, suite: str) -> None:
         pytest.param(ALTERNATIVES / "lab4-eager.toml", "0x10", id="lab4-eager-0x10"),
     ],
 )
-def test_edited_reference_passes(path: Path, seed: str) -> None:
+def test_edited_reference_passes(path: Path, seed: str, tmp_path: Path) -> None:
     lab = lab_of(path.stem)
     workbench.require_built(lab)
     data = tomllib.loads(path.read_text())
-    folder = ROOT / "build" / "alternatives" / f"{path.stem}-{seed}" / "source"
-    shutil.rmtree(folder, ignore_errors=True)
-    (folder / "lib").mkdir(parents=True)
     texts = apply_edits(path.name, data["edit"], lab)
-    for file, text in texts.items():
-        (folder / file).write_text(text)
-    code, output = workbench.build(lab, folder, folder.parent)
+    code, output = workbench.build_texts(lab, texts, tmp_path)
     assert code == 0, output
     assert not output, f"The solution builds with warnings:\n{output}"
     tests = list(lab.suites) if is_thorough() else data["tests"]
-    check_passed(workbench.judge(lab, folder.parent, tests, seed=seed), tests)
+    check_passed(workbench.judge(lab, tmp_path, tests, seed=seed), tests)
 
 
 @pytest.mark.parametrize("suite", SUITES if is_thorough() else ["public"])
 @pytest.mark.parametrize("folder", MIXED, ids=[folder.name for folder in MIXED])
-def test_a_cluster_of_two_solutions_passes(folder: Path, suite: str) -> None:
-    lab = lab_of(folder.name)
-    out = ROOT / "build" / "alternatives" / f"mixed-{folder.name}-{suite}"
-    code, output = workbench.build(lab, folder, out)
-    assert code == 0, output
+def test_a_cluster_of_two_solutions_passes(
+    folder: Path, suite: str, tmp_path: Path
+) -> None:
+    lab, out = lab_of(folder.name), workbench.copy_alternative(folder, tmp_path)
     tests = list(world_tests(lab, suite))
     assert len(tests) > 3
     results = workbench.judge(lab, out, tests, peers=workbench.HOSTS / lab.id / "host")
     check_passed(results, tests)
 
 
-def test_a_write_back_may_restart_the_retry_interval() -> None:
+def test_a_write_back_may_restart_the_retry_interval(tmp_path: Path) -> None:
     """With this seed, a get writes back a version that its own coordinator created, and
     sends it to only some of the silent replicas before the next retry."""
     lab, tests = lab_of("lab2"), ["RegisterSizes.IsLinearizableWithOverlappingQuorums"]
-    out = ROOT / "build" / "alternatives" / "write-back"
-    code, output = workbench.build(lab, ALTERNATIVES / "lab2-list", out)
-    assert code == 0, output
+    out = workbench.copy_alternative(ALTERNATIVES / "lab2-list", tmp_path)
     check_passed(workbench.judge(lab, out, tests, seed="0x1f"), tests)

@@ -12,6 +12,7 @@ import pytest
 
 from labs.course.lab import ROOT, lab_of
 from labs.course.mutant_edits import apply_edits
+from tests.builds import build_host
 from tests.verdicts import workbench
 
 pytestmark = pytest.mark.thorough
@@ -63,7 +64,8 @@ def test_precompiled_register_ignores_such_helpers(tmp_path: Path) -> None:
     register = workbench.reference_objects(LAB.id) / "register.o"
     files = workbench.sources(LAB, tmp_path)
     files = [register if path.stem == "register" else path for path in files]
-    assert workbench.run_build_script(LAB, files, tmp_path) == (0, "")
+    built = build_host(LAB.id, files, tmp_path)
+    assert (built.returncode, built.stderr) == (0, "")
     assert run(tmp_path).verdict == "passed"
 
 

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from labs.course.lab import ROOT, lab_of
+from tests.builds import build_host
 from tests.verdicts import workbench
 
 pytestmark = pytest.mark.thorough
@@ -20,7 +21,8 @@ def test_register_works_without_part_c(tmp_path: Path, provided: bool) -> None:
         objects / "masking.o" if provided else ROOT / "starter/masking.c",
         *(objects / name for name in ("quorum.o", "staleness.o", "ring.o")),
     ]
-    assert workbench.run_build_script(lab, files, tmp_path) == (0, "")
+    built = build_host(lab.id, files, tmp_path)
+    assert (built.returncode, built.stderr) == (0, "")
     (result,) = workbench.judge(
         lab, tmp_path, ["Register.GetReturnsLatestPut"]
     ).values()

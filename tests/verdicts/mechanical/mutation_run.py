@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import hashlib
 import json
-import shutil
 import subprocess
 import threading
 from bisect import bisect_left
@@ -23,6 +22,7 @@ from queue import SimpleQueue
 
 from labs.course.lab import SUITES, Lab, lab_of
 from tests.support import ROOT
+from tests.run_folder import file_lock
 from tests.verdicts import workbench
 from tests.verdicts.mechanical.changes import Change, changes
 from tests.verdicts.mechanical.outcome import (
@@ -163,7 +163,7 @@ class MutationRun:
             return
         self.progress("testing the reference solution")
         out = workbench.reference_objects(self.lab.id)
-        with workbench.file_lock(out / "judging"):
+        with file_lock(out / "judging"):
             workbench.clear_results(out)
             for suite in SUITES:
                 workbench.run_judge(self.lab, suite, out, f"--seed={workbench.SEED}")
@@ -256,11 +256,8 @@ class MutationRun:
         """Builds a mutant and runs only this lab's tests on it."""
         text = self.text(change)
         key = digest(self.judges, text)
-        source = out / "source"
-        shutil.rmtree(source, ignore_errors=True)
-        source.mkdir(parents=True)
-        (source / change.file).write_text(NO_ASSERTIONS + text)
-        code, output = workbench.build(self.lab, source, out)
+        texts = {change.file: NO_ASSERTIONS + text}
+        code, output = workbench.build_texts(self.lab, texts, out)
         if "terminated program" in output:
             raise RuntimeError(f"The compiler was killed externally:\n{output}")
         if code != 0 or output:
@@ -304,7 +301,7 @@ class MutationRun:
             return outcome
 
         order = iter(candidates)
-        with workbench.file_lock(self.out / "lock"):
+        with file_lock(self.out / "lock"):
             with ThreadPoolExecutor(self.jobs) as pool:
                 while len(found) < count:
                     # Never take more changes than are still needed, so that the sample

@@ -1,8 +1,9 @@
 """Builds mutants and runs the graded tests on them.
 
 `make test-all` checks enough mutants to make every graded test fail at least once, and
-`make test-more` checks all mutants. Builds and results are cached in build/mutants
-until the kit, a judge, the lab, the reference solution or the mutant changes.
+`make test-more` checks all mutants. The sources, results and traces stay in
+build/mutants until the kit, a judge, the lab, the reference solution or the mutant
+changes. The executables and objects are deleted, because they would take gigabytes.
 """
 
 from __future__ import annotations
@@ -19,14 +20,10 @@ from typing import Any
 from labs.course.lab import Lab, all_labs, lab_of
 from labs.course.mutant_edits import apply_edits
 from labs.course.mutants import Mutant, load_mutants
+from tests.run_folder import file_lock
 from tests.thorough import is_thorough
 from tests.verdicts import workbench
-from tests.verdicts.workbench import (
-    WORK,
-    Result,
-    file_lock,
-    reference_text,
-)
+from tests.verdicts.workbench import WORK, Result, reference_text
 
 MUTANTS = {
     mutant.name: mutant
@@ -64,6 +61,18 @@ def edited(mutant: Mutant) -> dict[str, str]:
     return apply_edits(mutant.origin, mutant.edits, mutant.lab)
 
 
+def without_assertions(mutant: Mutant) -> dict[str, str]:
+    return {file: NO_ASSERTIONS + text for file, text in edited(mutant).items()}
+
+
+def build_mutant(name: str, out: Path) -> Mutant:
+    """Builds the named mutant's host in `out`, and returns the mutant."""
+    mutant = load(name)
+    status, output = workbench.build_texts(mutant.lab, without_assertions(mutant), out)
+    assert status == 0, output
+    return mutant
+
+
 @cache
 def selected_mutants(lab_id: str) -> dict[str, list[str]]:
     """Selects the lab's mutants to check, and maps each to the tests that must fail.
@@ -77,11 +86,11 @@ def selected_mutants(lab_id: str) -> dict[str, list[str]]:
     tests: dict[str, list[str]] = {each.name: [] for each in mutants if each.refused}
     missing = {test for each in mutants for test in each.caught_by}
     while missing:
-        # Greedy set cover: pick the mutant that fails the most uncovered tests. Break
-        # ties in favour of mutants that are not slow.
+        # Greedy set cover: pick the mutant that fails the most uncovered tests. A slow
+        # mutant gets only the tests that no other mutant fails.
         best = max(
-            mutants,
-            key=lambda each: (len(missing & set(each.caught_by)), not each.slow),
+            (each for each in mutants if not missing.isdisjoint(each.caught_by)),
+            key=lambda each: (not each.slow, len(missing & set(each.caught_by))),
         )
         tests[best.name] = [test for test in best.caught_by if test in missing]
         missing -= set(best.caught_by)
@@ -132,19 +141,21 @@ def evaluate_cached(request: JudgeRequest, out: Path) -> Evaluation:
                 data["results"] = [Result(**each) for each in data["results"]]
                 return Evaluation(**data)
         evaluation = build_and_judge(request, out)
+        delete_binaries(out)
         temporary = cache_file.with_suffix(".part")
         temporary.write_text(json.dumps({"key": key, **asdict(evaluation)}, indent=1))
         temporary.rename(cache_file)
         return evaluation
 
 
+def delete_binaries(out: Path) -> None:
+    shutil.rmtree(out / "compiled", ignore_errors=True)
+    for path in (out / "host", out / "direct", out / "symbols", *out.glob("*.o")):
+        path.unlink(missing_ok=True)
+
+
 def build_and_judge(request: JudgeRequest, out: Path) -> Evaluation:
-    folder = out / "source"
-    shutil.rmtree(folder, ignore_errors=True)
-    (folder / "lib").mkdir(parents=True)
-    for file, text in request.texts.items():
-        (folder / file).write_text(text)
-    code, output = workbench.build(request.lab, folder, out)
+    code, output = workbench.build_texts(request.lab, request.texts, out)
     if code != 0:
         return Evaluation(code, output, [])
     explorer = workbench.link_explorer(request.lab, out) if request.explored else None
@@ -174,7 +185,7 @@ def evaluate(name: str) -> Evaluation:
     mutant = load(name)
     request = JudgeRequest(
         mutant.lab,
-        {file: NO_ASSERTIONS + text for file, text in edited(mutant).items()},
+        without_assertions(mutant),
         required_tests(mutant),
         explored=bool(mutant.explored),
         replay=not mutant.random

@@ -6,11 +6,10 @@ import pytest
 
 from labs.course.syllabus import Syllabus, chosen
 from tests.verdicts.mutants.mutant import (
-    NO_ASSERTIONS,
     JudgeRequest,
-    edited,
     evaluate_cached,
     load,
+    without_assertions,
 )
 from tests.verdicts.workbench import WORK
 
@@ -23,9 +22,8 @@ SHORT = Syllabus("core", ("A", "C"))
 def cost(name: str, syllabus: Syllabus) -> float:
     """Returns the total points of the tests that a mutant fails."""
     mutant = load(name)
-    texts = {file: NO_ASSERTIONS + text for file, text in edited(mutant).items()}
     points = {test.name: test.points for test in chosen(mutant.lab, syllabus).tests}
-    request = JudgeRequest(mutant.lab, texts, list(points))
+    request = JudgeRequest(mutant.lab, without_assertions(mutant), list(points))
     found = evaluate_cached(request, WORK / f"{name}-cost-{syllabus.track}")
     assert found.build_status == 0, found.build_output
     return sum(points[r.test] for r in found.results if r.verdict != "passed")

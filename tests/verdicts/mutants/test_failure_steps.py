@@ -46,10 +46,8 @@ finish carol
 
 
 def build(lab: Lab, texts: dict[str, str], out: Path) -> dict[str, Path]:
-    (out / "source/lib").mkdir(parents=True)
-    for file, text in texts.items():
-        (out / "source" / file).write_text(mutant.NO_ASSERTIONS + text)
-    status, output = workbench.build(lab, out / "source", out)
+    texts = {file: mutant.NO_ASSERTIONS + text for file, text in texts.items()}
+    status, output = workbench.build_texts(lab, texts, out)
     assert status == 0, output
     return {lab.id: out / "host"}
 

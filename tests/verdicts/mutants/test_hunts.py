@@ -16,7 +16,7 @@ import pytest
 from labs.course.lab import ROOT, lab_of
 from tests.thorough import is_thorough
 from tests.verdicts import workbench
-from tests.verdicts.mutants.mutant import edited, load
+from tests.verdicts.mutants.mutant import build_mutant
 from tests.verdicts.workbench import judge_of
 
 pytestmark = pytest.mark.thorough
@@ -106,11 +106,7 @@ def test_write_is_lost_only_if_its_own_entry_is_truncated(tmp_path: Path) -> Non
     assert (result.verdict, result.kind) == ("failed", "not found"), result.message
     # This solution's truncation can drop even the clock entry of the new version.
     out, lab = tmp_path / "mutant", lab_of("lab3")
-    out.mkdir()
-    for file, text in edited(load("lab3-siblings-put-keeps-quiet")).items():
-        (out / file).write_text(text)
-    code, output = workbench.build(lab, out, out)
-    assert code == 0, output
+    build_mutant("lab3-siblings-put-keeps-quiet", out)
     explorer = workbench.link_explorer(lab, out)
     result = run_search(SEARCHES[2], out, "--seed=0x1", f"--direct={explorer}")
     assert result.verdict == "found", result.message
@@ -118,10 +114,7 @@ def test_write_is_lost_only_if_its_own_entry_is_truncated(tmp_path: Path) -> Non
 
 @pytest.mark.parametrize("search", LARGE)
 def test_is_not_found_without_truncation(search: str, tmp_path: Path) -> None:
-    for file, text in edited(load("lab3-siblings-put-never-truncates")).items():
-        (tmp_path / file).write_text(text)
-    code, output = workbench.build(lab_of("lab3"), tmp_path, tmp_path)
-    assert code == 0, output
+    build_mutant("lab3-siblings-put-never-truncates", tmp_path)
     result = run_search(search, tmp_path, "--seed=0x1", "--cases=40")
     assert (result.verdict, result.kind) == ("failed", "not found"), result.message
     assert "none of the 40 runs violated this rule" in result.message

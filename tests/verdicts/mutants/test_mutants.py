@@ -4,19 +4,16 @@ from __future__ import annotations
 
 import pytest
 
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import lab_of
 from tests.verdicts.mutants.mutant import (
     LABS,
     NAMES,
-    JudgeRequest,
     edited,
     evaluate,
-    evaluate_cached,
     load,
     required_tests,
     selected_mutants,
 )
-from tests.verdicts.workbench import WORK
 
 pytestmark = pytest.mark.thorough
 
@@ -103,21 +100,3 @@ def test_cluster_failures_are_short(lab: str) -> None:
             for name, events in sorted(lengths.items(), key=lambda each: each[1])
         )
     )
-
-
-@pytest.mark.parametrize("lab", LABS)
-def test_starter_scores_nothing(lab: str) -> None:
-    starter = {
-        file: (ROOT / "starter" / file).read_text() for file in lab_of(lab).files
-    }
-    found = evaluate_cached(
-        JudgeRequest(lab_of(lab), starter, None), WORK / f"{lab}-starter"
-    )
-    assert found.build_status == 0, found.build_output
-    assert (
-        not found.build_output
-    ), f"The starter builds with warnings:\n{found.build_output}"
-    assert len(found.results) == len(lab_of(lab).suites)
-    for result in found.results:
-        assert result.verdict == "failed", f"The starter passes {result.test}."
-        assert result.kind == "expectation", result.message

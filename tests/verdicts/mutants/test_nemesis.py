@@ -12,8 +12,7 @@ from pathlib import Path
 import pytest
 
 from tests.verdicts import workbench
-from tests.verdicts.mutants.mutant import evaluate, load
-from tests.verdicts.workbench import WORK
+from tests.verdicts.mutants.mutant import build_mutant
 
 pytestmark = pytest.mark.thorough
 
@@ -54,12 +53,10 @@ def rule(message: str) -> str:
 def test_saved_script_reproduces_the_failure(
     name: str, test: str, word: str, tmp_path: Path
 ) -> None:
-    assert evaluate(name).build_status == 0
-    lab, explorer = load(name).lab, WORK / name / "direct"
-    (tmp_path / "host").symlink_to(WORK / name / "host")
-    first = workbench.judge(
-        lab, tmp_path, [test], explorer=explorer if explorer.exists() else None
-    )[test]
+    mutant = build_mutant(name, tmp_path)
+    lab = mutant.lab
+    explorer = workbench.link_explorer(lab, tmp_path) if mutant.explored else None
+    first = workbench.judge(lab, tmp_path, [test], explorer=explorer)[test]
     assert first.verdict == "failed"
     saved = tmp_path / "steps" / f"{test}.nemesis"
     assert saved.exists(), first.message

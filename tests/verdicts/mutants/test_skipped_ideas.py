@@ -8,6 +8,7 @@ With THOROUGH=1, all of the part's tests run, and further mutants are checked.
 from __future__ import annotations
 
 from fnmatch import fnmatchcase
+from pathlib import Path
 from typing import NamedTuple
 
 import pytest
@@ -18,8 +19,8 @@ from labs.course.lab import Lab
 from labs.course.short_path import PATH
 from tests.thorough import is_thorough
 from tests.verdicts import workbench
-from tests.verdicts.mutants.mutant import NO_ASSERTIONS, edited, load
-from tests.verdicts.workbench import WORK, Result
+from tests.verdicts.mutants.mutant import build_mutant, load
+from tests.verdicts.workbench import Result
 
 pytestmark = pytest.mark.thorough
 
@@ -70,18 +71,13 @@ if is_thorough():
     ]
 
 
-def failures(shortcut: Shortcut, tests: list[str]) -> dict[str, Result]:
+def failures(shortcut: Shortcut, tests: list[str], out: Path) -> dict[str, Result]:
     mutant = load(shortcut.mutant)
     patterns = ["*"] if is_thorough() else shortcut.tests.split()
     if not patterns:
         caught = (test for test in tests if test in mutant.caught_by)
         return {test: Result(test, "failed", "", "", None) for test in caught}
-    out = WORK / "skipped-ideas" / mutant.name
-    (out / "source").mkdir(parents=True, exist_ok=True)
-    for file, text in edited(mutant).items():
-        (out / "source" / file).write_text(NO_ASSERTIONS + text)
-    status, output = workbench.build(mutant.lab, out / "source", out)
-    assert status == 0, output
+    build_mutant(shortcut.mutant, out)
     selected = [t for t in tests if any(fnmatchcase(t, each) for each in patterns)]
     results = workbench.judge(mutant.lab, out, selected, shrink_s=0)
     return {test: r for test, r in results.items() if r.verdict == "failed"}
@@ -105,9 +101,9 @@ def test_every_part_of_the_path_has_a_shortcut() -> None:
 
 
 @pytest.mark.parametrize("shortcut", SHORTCUTS, ids=lambda each: each.mutant)
-def test_skipping_an_idea_is_expensive(shortcut: Shortcut) -> None:
+def test_skipping_an_idea_is_expensive(shortcut: Shortcut, tmp_path: Path) -> None:
     lab = LABS[load(shortcut.mutant).lab.id]
     (part,) = (each.id for each in lab.parts if each.name == shortcut.part)
     target = min(shortcut.share * lab.points_of(part=part), MAX_TARGET)
-    failed = failures(shortcut, [test.name for test in lab.of(part=part)])
+    failed = failures(shortcut, [test.name for test in lab.of(part=part)], tmp_path)
     assert cost(lab, failed) >= (1 - TOLERANCE) * target, sorted(failed)

@@ -66,16 +66,21 @@ EVENT_CLAIMS = [
 def story_of(trace):
     command = [JUDGES / "trace-tool", "links", trace, "-"]
     story = json.loads(subprocess.check_output(command))["story"]
-    return story["steps"], [json.loads(x) for x in trace.read_text().splitlines()[1:]]
+    events = [json.loads(line) for line in trace.read_text().splitlines()[1:]]
+    requests = [e for e in events if e.get("do") or e["e"] == "return"]
+    return story["steps"], events, requests
 
 
 @cache
 def stories(name):
-    evaluate(name)
-    return [story_of(path) for path in sorted((WORK / name / "steps").glob("*.jsonl"))]
+    traced = [each.test for each in evaluate(name).results if each.events is not None]
+    paths = sorted((WORK / name / "steps").glob("*.jsonl"))
+    assert paths or not traced, f"the traces of {name} are gone"
+    return list(map(story_of, paths))
 
 
-def unsupported_claims(step, trace):
+def unsupported_claims(step, trace, requests):
+    """`requests` are the trace's invocations and results."""
     text, events = step["text"], [trace[index] for index in step["events"]]
     # Notes logged by the test are quoted verbatim.
     if events[0]["e"] == "note" and events[0]["text"][1:] in text:
@@ -92,10 +97,12 @@ def unsupported_claims(step, trace):
             yield pattern
     # A put is identified by its value, which may come from an earlier step.
     for value in re.findall(r'put of "([^"]*?)(?:"|\.\.\.)', text):
-        if not any(e.get("do") and e.get("value", "").startswith(value) for e in trace):
+        if not any(
+            e.get("do") and e.get("value", "").startswith(value) for e in requests
+        ):
             yield value
     contexts = {event.get("context_of") for event in events}
-    events += [e for e in trace if e["e"] == "return" and e["op"] in contexts]
+    events += [e for e in requests if e["e"] == "return" and e["op"] in contexts]
     strings = [
         string
         for event in events
@@ -111,12 +118,12 @@ def unsupported_claims(step, trace):
 
 @pytest.mark.parametrize("name", HARMFUL)
 def test_every_step_is_backed_by_events(name):
-    for steps, trace in stories(name):
+    for steps, trace, requests in stories(name):
         violation = next(event for event in trace if event["e"] == "violation")
         latest_write = {}
         assert steps
         for step in steps:
-            assert not list(unsupported_claims(step, trace)), step["text"]
+            assert not list(unsupported_claims(step, trace, requests)), step["text"]
             assert not re.search(r"\b(would|could)\b|\bo\\x00|\\xf1", step["text"])
             for event in (trace[index] for index in step["events"]):
                 assert event["i"] <= violation["i"]
@@ -138,9 +145,9 @@ def test_every_step_is_backed_by_events(name):
     ],
 )
 def test_an_invented_sentence_is_detected(invention):
-    steps, trace = story_of(ROOT / "handouts/diagrams/lab2-no-write-back.jsonl")
-    assert not list(unsupported_claims(steps[0], trace))
-    assert list(unsupported_claims({**steps[0], "text": invention}, trace))
+    steps, *events = story_of(ROOT / "handouts/diagrams/lab2-no-write-back.jsonl")
+    assert not list(unsupported_claims(steps[0], *events))
+    assert list(unsupported_claims({**steps[0], "text": invention}, *events))
 
 
 @pytest.mark.parametrize(
@@ -151,11 +158,13 @@ def test_an_invented_sentence_is_detected(invention):
     ],
 )
 def test_a_late_write_is_distinguished_from_a_missing_one(name, is_late):
-    texts = [step["text"] for steps, _ in stories(name) for step in steps]
+    texts = [step["text"] for steps, *_ in stories(name) for step in steps]
+    assert texts
     assert any("a later write in this handler" in text for text in texts) == is_late
 
 
 def test_most_stories_are_short():
-    lengths = [len(steps) for name in reversed(HARMFUL) for steps, _ in stories(name)]
+    lengths = [len(steps) for name in reversed(HARMFUL) for steps, *_ in stories(name)]
     print("Stories by number of steps:", sorted(Counter(lengths).items()))
-    assert sum(length <= 12 for length in lengths) >= 0.75 * len(lengths) > 0
+    assert sum(length <= 12 for length in lengths) >= 0.75 * len(lengths)
+    assert len(lengths) >= len(HARMFUL) / 2

@@ -16,6 +16,8 @@ from pathlib import Path
 import pytest
 
 from labs.course.lab import SUITES, lab_of
+from tests.builds import build_host
+from tests.run_folder import file_lock
 from tests.support import ROOT
 from tests.thorough import is_thorough
 from tests.verdicts import workbench
@@ -179,15 +181,10 @@ def build(layer: Layer, lab: str, text: str, name: str) -> Path:
     )
     out = common / name
     out.mkdir(parents=True, exist_ok=True)
-    with workbench.file_lock(common / "lock"):
+    with file_lock(common / "lock"):
         kit_with(text, lab, common / "kit")
-        code, output = workbench.run_build_script(
-            lab_of(lab),
-            [workbench.reference(file) for file in files],
-            common,
-            common / "kit",
-        )
-        assert code == 0, output
+        built = build_host(lab, map(workbench.reference, files), common, common / "kit")
+        assert built.returncode == 0, built.stderr
         shutil.copy2(common / "host", out / "host")
     return out
 

@@ -11,6 +11,7 @@ import pytest
 
 from labs.course.lab import lab_of
 from labs.course.merged_source import whole
+from tests.builds import build_host
 from tests.support import ROOT, run
 from tests.verdicts import workbench
 
@@ -64,8 +65,9 @@ def build(folder: Path, text: str, status: int = 0, **variables: str) -> str:
     check = r"static bool works(void);\n\1    if (!works())\n        abort();\n"
     ring = re.sub(r"(?m)^(int ring_open\([^)]*\)\n\{\n)", check, whole("ring.c"))
     (folder / "ring.c").write_text(ring + text)
-    command = ["sh", workbench.KIT / "build-host.sh", workbench.KIT, folder, LAB.id]
-    return run(*command, folder / "ring.c", env=os.environ | variables, status=status)
+    built = build_host(LAB.id, [folder / "ring.c"], folder, **variables)
+    assert built.returncode == status, built.stderr
+    return built.stderr
 
 
 def failure(folder: Path) -> str:

@@ -10,7 +10,7 @@ import pytest
 
 from grader.common.students import Source, Student
 from grader.legacy.old_submissions import read_submission
-from handouts.tests.test_compiled import make, unpacked, with_common_objects
+from handouts.tests.test_compiled import make, unpacked
 from labs.course import puzzles
 from labs.course.lab import ROOT, lab_of
 from tests.kit.browser import headless_chromium
@@ -22,7 +22,7 @@ COURSE = '[lab2]\ntrack = "full"\n'
 
 
 def package_with_broken_code(lab_id, folder):
-    home = with_common_objects(unpacked(lab_id, folder))
+    home = unpacked(lab_id, folder)
     (home / "starter" / lab_of(lab_id).files[0]).write_text("int broken = ;\n")
     return home
 

@@ -13,6 +13,7 @@ from typing import Any
 from labs.course.lab import ROOT, Lab, lab_of, read_toml
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
+from tests.builds import build_host
 
 LADDER = ROOT / "tests/solutions/shops/ladder.toml"
 TUNABLE = LADDER.with_name("tunable.c")
@@ -88,7 +89,8 @@ def build(design: Design) -> list[str | Path]:
         else Path("build/reference", name).with_suffix(".o")
         for name in sorted(LAB.sources, key=lambda name: name not in design.files)
     ]
-    _run("sh", "build/kit/build-host.sh", "build/kit", folder / "out", LAB.id, *inputs)
+    built = build_host(LAB.id, inputs, folder / "out")
+    assert built.returncode == 0, built.stderr
     program = REFERENCE_PROGRAM
     if design.files.keys() - set(LAB.sources):
         program = Path("build/hosts", str(folder).replace("/", "_"), "lab5-shop-own")

@@ -4,6 +4,7 @@ import html
 import json
 import os
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -190,9 +191,11 @@ def test_a_broken_shop_gets_a_clear_message(tmp_path, name, find, replace, messa
     assert done.returncode == 1 and message in done.stderr, done.stderr
 
 
-def make_shop(name, files, *options):
-    """Runs make shop in a folder with the reference's lab 5 and these files."""
-    folder = ROOT / "build/shops" / name
+def make_shop(files, *options):
+    """Runs make shop in a folder with the reference's lab 5 and these files. All calls
+    use the same folder, so that make compiles only the files that differ."""
+    folder = ROOT / "build/shops/own-store"
+    shutil.rmtree(folder, ignore_errors=True)
     write_files(folder, {n: whole(n).encode() for n in designs.LAB.files})
     write_files(folder, {n: text.encode() for n, text in files.items()})
     return subprocess.run(
@@ -207,10 +210,10 @@ def make_shop(name, files, *options):
 def test_a_failed_day_names_the_store_file_or_the_shop():
     store = {name: whole(name) for name in ("antientropy.c", "dvv.c", "sloppy.c")}
     weak = LADDER["`detector.c` never suspects a node"].files
-    output = " ".join(make_shop("blame", store | weak, "DAY=outage").stdout.split())
+    output = " ".join(make_shop(store | weak, "DAY=outage").stdout.split())
     assert "The store is at fault" in output and "your detector.c makes" in output
     assert "detector.c makes" in (ROOT / "build/shop/scorecard.html").read_text()
-    output = make_shop("blame", LADDER["the starter"].files, "DAY=outage").stdout
+    output = make_shop(store | weak | LADDER["the starter"].files, "DAY=outage").stdout
     assert re.search(r"The shop is at fault.* \(\d+ missed", " ".join(output.split()))
 
 
@@ -237,7 +240,7 @@ def test_the_part_that_makes_a_store_expensive_is_named(part):
     source, (find, replace) = whole("coordinator.c"), WASTE[part]
     assert source.count(find) == 1
     files = {"coordinator.c": source.replace(find, replace)}
-    done = make_shop("costly", files, "DAY=crashes", "shop_flags=--traces=0")
+    done = make_shop(files, "DAY=crashes", "shop_flags=--traces=0")
     print(done.stdout, done.stderr)
     last_lines = " ".join(done.stdout.splitlines()[-14:])
     page = (ROOT / "build/shop/scorecard.html").read_text()
@@ -289,7 +292,7 @@ def test_only_an_exhausted_hedging_budget_is_reported(starter, tmp_path):
 def test_the_lecture_demo_collapses_and_claims_nothing_unchecked():
     demo = (ROOT / "grader/demos.md").read_text().split("metastable overload")[1]
     script = re.findall(r"(?s)```sh\n(.*?)```", demo)[0]
-    output = support.run("sh", "-ec", script, env={"PATH": os.environ["PATH"]})
+    output = support.run("sh", "-ec", script, env=support.minimal_environment())
     assert (
         "during a flash sale" in " ".join(output.split()) and "collapsed at" in output
     )
@@ -384,6 +387,6 @@ def test_a_crash_in_the_students_store_is_located():
     line = "    return found && now_ms"
     crash = "    if (found)\n        *(volatile int *)(size_t)(4 * node) = 1;\n"
     files = {"detector.c": whole("detector.c").replace(line, crash + line)}
-    done = make_shop("crashing-store", files, "DAY=crashes")
+    done = make_shop(files, "DAY=crashes")
     assert "your own detector.c" in done.stdout
     assert done.returncode != 0 and "detector_suspects" in done.stderr, done.stderr
