@@ -76,10 +76,15 @@ def _sources_of(dependency_file: Path) -> list[str]:
     return re.findall(r" ((?:labs|tests)/\S+)", dependency_file.read_text("utf-8"))
 
 
+def _is_up_to_date(built: Path, sources: list[str]) -> bool:
+    edited = max((ROOT / name).stat().st_mtime_ns for name in sources)
+    return built.exists() and built.stat().st_mtime_ns >= edited
+
+
 def copy_objects(folder: Path, judges: bool = False) -> None:
-    """Copies the repository's objects of the kit, and optionally of the judges, to a
-    clone or a student's folder. An object is copied only if the folder has identical
-    copies of all its sources."""
+    """Copies the kit's object files, and optionally the judges', from the repository to
+    a clone or a student's folder. An object is copied only if it is up to date, and the
+    folder has identical copies of all its sources."""
 
     @cache
     def is_identical(name: str) -> bool:
@@ -101,8 +106,8 @@ def copy_objects(folder: Path, judges: bool = False) -> None:
         for header in ROOT.glob("build/judge/**/*.gch/*"):
             copy(header)
     for path in dependency_files:
-        built = path.with_suffix(".o")
-        if built.exists() and all(map(is_identical, _sources_of(path))):
+        built, sources = path.with_suffix(".o"), _sources_of(path)
+        if all(map(is_identical, sources)) and _is_up_to_date(built, sources):
             # The object goes last, so that it is newer than its prerequisites.
             for each in filter(Path.exists, (path, path.with_suffix(".unit"), built)):
                 copy(each)
@@ -115,8 +120,8 @@ def ccache_variables() -> dict[str, str]:
         "PATH": f"/usr/lib/ccache:{os.environ['PATH']}",
         "CCACHE_DIR": str(run_folder() / "ccache"),
         "CCACHE_NOHASHDIR": "1",
-        # Most files are new, and Python sets the locale of the commands that it runs.
-        # Neither must cause a cache miss.
+        # Ignore timestamps (most files were just created) and the locale (Python sets
+        # it for subprocesses), so that neither causes a cache miss.
         "CCACHE_SLOPPINESS": "include_file_mtime,include_file_ctime,locale",
     }
 

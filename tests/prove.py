@@ -272,7 +272,8 @@ def run(step: Step) -> Outcome:
         text = log.read_text(encoding="utf-8", errors="replace").splitlines()
         summary += f"\n\n    last lines of {os.path.relpath(log, ROOT)}:\n"
         summary += "\n".join("    " + line for line in text[-60:]) + "\n"
-    print(summary, flush=True)
+    with start_lock:  # blocks after a signal, so that a killed step reports nothing
+        print(summary, flush=True)
     return Outcome(step, results, cpu_s)
 
 
@@ -338,7 +339,7 @@ def print_times(outcomes: list[Outcome]) -> None:
     for seconds, step, test in sorted(tests, reverse=True)[:SLOWEST_SHOWN]:
         print(f"{seconds:8.1f} s  {step:<17}{test}")
     cpu_s = sum(each.cpu_s for each in outcomes)
-    print(f"Total: {cpu_s:.0f} s of CPU, without the build.")
+    print(f"Total CPU time: {cpu_s:.0f} s, excluding the build.")
 
 
 def main() -> int:

@@ -37,8 +37,8 @@ def file_lock(path: Path) -> Iterator[None]:
 
 
 def built_once(name: str, build: Callable[[Path], object]) -> Path:
-    """Returns the run's folder `name`, which the first caller fills with `build`.
-    Callers must copy anything that they want to modify."""
+    """Returns the subfolder `name` of the run folder. The first caller populates it by
+    calling `build`. Callers must copy anything that they want to modify."""
     folder = run_folder() / name
     partial = run_folder() / f"{name}.part"
     with file_lock(run_folder() / f"{name}.lock"):

@@ -43,8 +43,8 @@ def run(
 
 
 def minimal_environment(**variables: str) -> dict[str, str]:
-    """Returns `variables` with the user's PATH, and with a bytecode cache for the whole
-    run. With a cache of its own, each folder would recompile Python's libraries."""
+    """Returns `variables`, the user's PATH and a bytecode cache that the whole run
+    shares. Per-folder caches would recompile Python's libraries each time."""
     cache = str(run_folder() / "pycache")
     return {"PATH": os.environ["PATH"], "PYTHONPYCACHEPREFIX": cache} | variables
 

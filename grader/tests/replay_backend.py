@@ -3,14 +3,11 @@
 A class of forty has only eight distinct solutions. The real tools build and judge each
 of them once, and this module and replay_judge.py replay the outcome for every
 submission with the same text. Archives are still opened in the real sandbox.
-
-Running this module runs the grader's command line with this backend.
 """
 
 from __future__ import annotations
 
 import json
-import sys
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
@@ -40,12 +37,3 @@ class ReplayBackend(FakeBackend):
         build = recorded[key_of(source)]["build"]
         slot.host_file(out).write_bytes(source)
         return Built(BuildStatus(build["status"]), build["log"])
-
-
-if __name__ == "__main__":
-    from grader.cli import main
-
-    # Import the class by name, because a worker cannot unpickle it from __main__.
-    from grader.tests import replay_backend
-
-    sys.exit(main(backend=replay_backend.ReplayBackend()))

@@ -73,11 +73,6 @@ def grade(lab: str, place: Path, files: dict[str, str], *words: object) -> None:
     (place / "out" / folder.SECRET).write_bytes(SECRET)
 
 
-def build_reference(lab: Lab) -> None:
-    objects = [f"build/reference/{n[:-2]}.o" for n in lab.for_earlier_package().needs]
-    subprocess.run(["make", "-s", *objects], cwd=ROOT, check=True)
-
-
 def contents(root: Path) -> dict[str, bytes]:
     paths = (path for path in root.rglob("*") if path.is_file())
     return {str(path.relative_to(root)): path.read_bytes() for path in paths}
@@ -241,7 +236,6 @@ def test_keys_of_the_other_labs(name: str, track: str, tmp_path: Path) -> None:
         for file, path in paths.items()
     }
     files = {name: EDITION + text for name, text in files.items()}
-    build_reference(lab)
     grade(lab.id, tmp_path, files, f"--track={track}", "--seed=0x1")
     assert run("checkoffs", lab.id, tmp_path) == 0
     check_key(lab, tmp_path, "student", tmp_path)
@@ -256,7 +250,6 @@ def test_an_earlier_package_is_not_asked_about_added_parts(
         f"student/{name}": (ALTERNATIVES / "lab3-lists" / name).read_text("utf-8")
         for name in older
     }
-    build_reference(lab)
     options = "--track=core", "--earlier-packages=yes"
     grade(lab.id, tmp_path, files, *options, "--", "-k", "Clock.")
     # Of these two topics, a student with the current package would get both.

@@ -8,9 +8,13 @@ from pathlib import Path
 
 import pytest
 
+from grader.cli import main
 from grader.results.result import Result, load
+from grader.run import scheduler
 from grader.tests import classes
 from grader.tests.classes import EXPORT_WRITERS, SOLUTIONS, FakeStudent
+from grader.tests.in_process_server import InProcessServer
+from grader.tests.replay_backend import ReplayBackend
 from grader.tests.replay_judge import key_of
 from labs.course.lab import ROOT, SUITES, Lab, find_lab, load_lab
 from tests.support import PYTHON
@@ -19,7 +23,6 @@ from tests.thorough import is_thorough, sampled
 # Judge each solution only once.
 pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("class")]
 HERE = Path(__file__).parent
-GRADER = "grader" if is_thorough() else "grader.tests.replay_backend"
 # Expected scores. The mutant is omitted, because any score below the maximum is
 # acceptable for it.
 EXPECTED_SCORES = {
@@ -34,16 +37,23 @@ EXPECTED_SCORES = {
 HAND_WRITTEN = {16: "EX", 20: "55.00"}  # cells that are already filled in the roster
 
 
-def grader(*words: object, module: str = "grader") -> str:
-    done = subprocess.run(
-        [PYTHON, "-m", module, *map(str, words)],
-        cwd=ROOT,
-        capture_output=True,
-        text=True,
-        check=False,
-    )
+def grader(*words: object) -> str:
+    command = [PYTHON, "-m", "grader", *map(str, words)]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     assert done.returncode in (0, 1), done.stdout + done.stderr
     return done.stdout + done.stderr
+
+
+@pytest.fixture
+def class_grader(capsys, monkeypatch):
+    """Like grader(), but replays the recorded results unless THOROUGH is set."""
+
+    def replay(*words: object) -> str:
+        assert main(list(map(str, words)), ReplayBackend()) in (0, 1)
+        return "".join(capsys.readouterr())
+
+    monkeypatch.setattr(scheduler, "ForkServer", InProcessServer)
+    return grader if is_thorough() else replay
 
 
 @pytest.fixture(scope="module")
@@ -131,7 +141,11 @@ def cells_of(text: str, students: list[FakeStudent]) -> dict[int, float | str]:
 
 @pytest.mark.parametrize("form", sampled(EXPORT_WRITERS, "canvas"))
 def test_every_gradebook_cell_is_correct(
-    form: str, solutions: dict[str, Result], tools: list[str], tmp_path: Path
+    form: str,
+    solutions: dict[str, Result],
+    tools: list[str],
+    class_grader,
+    tmp_path: Path,
 ) -> None:
     students = classes.forty_students()
     out, roster = tmp_path / "out", tmp_path / "canvas.csv"
@@ -139,9 +153,7 @@ def test_every_gradebook_cell_is_correct(
 
     def grade(round_: str) -> str:
         place = EXPORT_WRITERS[form](tmp_path / round_, students)
-        output = grader(
-            "grade", "--lab", "lab1", "--out", out, *tools, place, module=GRADER
-        )
+        output = class_grader("grade", "--lab", "lab1", "--out", out, *tools, place)
         classes.write_roster(roster, students, cells)
         lab_results = tmp_path / f"{round_}.csv"
         output += grader(

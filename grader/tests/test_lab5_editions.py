@@ -155,8 +155,6 @@ def test_files_that_define_every_function_get_full_marks(released, tmp_path, is_
             "int next(const struct client *, uint64_t *);\n"
             f"{own} {{ return next(client, at_us); }}\n"
         )
-    lab = frozen.apply(KIT, editions.freeze(KIT, syllabus.parse("core", "A,C,D"), 3))
-    test_checkoffs.build_reference(lab)
     submitted = {f"ada/{name}": text for name, text in files.items()}
     test_checkoffs.grade("lab5", tmp_path, submitted, "--track=core", "--parts=A,C,D")
     result = json.loads((tmp_path / "out/results/ada.json").read_text())
@@ -232,7 +230,6 @@ def test_an_instructors_copy_of_lab_toml_builds(tmp_path, edition, part):
     source = KIT.path if edition == EDITION else tmp_path / "released/lab.toml"
     write_files(copy.parent, {copy.name: source.read_bytes()})
     lab = syllabus.chosen(as_of(KIT, edition), syllabus.Syllabus())
-    test_checkoffs.build_reference(replace(KIT, needs=KIT.sources))
     files = {f"ada/{name}": whole(name) for name in lab.files}
     test_checkoffs.grade(str(copy), tmp_path, files, "--", "-k", "Fanout")
     result = json.loads((tmp_path / "out/results/ada.json").read_text())

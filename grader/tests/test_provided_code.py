@@ -8,7 +8,7 @@ import pytest
 from grader.checkoffs.candidates import ranked
 from grader.legacy import old_starters
 from grader.report.similarity.documents import Document, own_code
-from grader.tests.test_checkoffs import build_reference, run
+from grader.tests.test_checkoffs import run
 from labs.course.lab import ROOT, lab_of
 from labs.course.starter import PROVIDED, provided_files
 from labs.course.syllabus import Syllabus, chosen
@@ -29,7 +29,6 @@ def submit(place, finished):
     for name, text in files.items():
         (place / "in/ada" / name).parent.mkdir(parents=True, exist_ok=True)
         (place / "in/ada" / name).write_text(text)
-    build_reference(CORE)
 
 
 @pytest.mark.parametrize("finished", [current, old_starters.finished])

@@ -133,7 +133,7 @@ def class_folder(home: Path, *lab_ids: str) -> Path:
 
 
 def self_study_folder() -> Path:
-    """Returns the run's folder from `make start`, in which nothing is compiled."""
+    """Returns the shared self-study folder. Nothing in it has been compiled yet."""
 
     def fill(folder: Path) -> None:
         with shortcuts():

@@ -138,7 +138,7 @@ def adapted(command: Command, scratch: str) -> Command:
 
 
 def fewer_trials(scratch: Path) -> str:
-    """Returns a make argument that speeds up the figures of labs 1 and 2."""
+    """Returns a make argument that runs fewer trials in the figures of labs 1 and 2."""
     python = scratch / "python"
     python.write_text('#!/bin/sh\nexec /usr/bin/python3 "$@" --trials=10\n')
     python.chmod(0o755)

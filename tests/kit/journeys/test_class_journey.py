@@ -2,9 +2,9 @@
 
 Each step gets the real output of the previous one, and no part of the kit is stubbed.
 
-Cross-compiling takes minutes, so only `make test-more` does it. It then requires the
-binaries of both architectures, and compares their cases. Other runs start with a broken
-cross compiler, and accept only the warning about that.
+Cross-compiling takes minutes, so only `make test-more` does it. In that mode, the
+test requires binaries for both architectures, and checks that they generate the same
+cases. Other runs install a broken cross compiler, and allow only the resulting warning.
 """
 
 import csv

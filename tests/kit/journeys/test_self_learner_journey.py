@@ -2,9 +2,8 @@
 
 The learner types only the commands that the kit prints. The code comes from the
 alternative solutions, so that the journey does not depend on the reference's design.
-After `make start`, the journey reuses the repository's objects of the kit and the
-judges. Only `make test-more` compiles them again, and takes the side trips of labs 2
-to 5.
+After `make start`, the test reuses the kit and judge objects that the repository has
+built. Only `make test-more` recompiles them, and takes the side trips of labs 2 to 5.
 """
 
 import re

@@ -124,7 +124,7 @@ def test_a_run_ends_with_its_slowest_tests_and_cpu_time(tmp_path: Path) -> None:
     first, heading, *slowest, cpu, last = output_of(step, tmp_path)
     assert first.split()[:4] == ["sample", "tests/here", "12", "passed"]
     assert [line.split()[-1] for line in slowest] == [f"T{n}" for n in range(11, 1, -1)]
-    assert re.match(r"Total: \d+ s of CPU", cpu) and last == "12 passed, 0 failed"
+    assert re.match(r"Total CPU time: \d+ s", cpu) and last == "12 passed, 0 failed"
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import fcntl
 import json
 import os
 import re
@@ -14,6 +13,7 @@ from typing import Any
 
 import pytest
 
+from tests.run_folder import file_lock
 from tests.support import ROOT
 
 WORK = ROOT / "build" / "debug-tests"
@@ -61,9 +61,7 @@ def exclusive_build() -> Iterator[None]:
     """Serialises the tests, because they share hosts and replay scripts."""
     if not shutil.which("gdb"):
         pytest.skip("gdb is not installed")
-    WORK.mkdir(parents=True, exist_ok=True)
-    with (WORK / "lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with file_lock(WORK / "lock"):
         yield
 
 

@@ -86,8 +86,8 @@ def selected_mutants(lab_id: str) -> dict[str, list[str]]:
     tests: dict[str, list[str]] = {each.name: [] for each in mutants if each.refused}
     missing = {test for each in mutants for test in each.caught_by}
     while missing:
-        # Greedy set cover: pick the mutant that fails the most uncovered tests. A slow
-        # mutant gets only the tests that no other mutant fails.
+        # Greedy set cover: pick the mutant that fails the most tests not yet covered.
+        # Use a slow mutant only for tests that no fast mutant fails.
         best = max(
             (each for each in mutants if not missing.isdisjoint(each.caught_by)),
             key=lambda each: (not each.slow, len(missing & set(each.caught_by))),

@@ -2,8 +2,6 @@
 
 import json
 import shutil
-import subprocess
-import sys
 import zipfile
 
 import pytest
@@ -15,6 +13,7 @@ from labs.course import puzzles
 from labs.course.lab import ROOT, lab_of
 from tests.kit.browser import headless_chromium
 from tests.kit.step.driver import Page, serving
+from tests.support import PYTHON, run
 from tests.thorough import sampled
 
 ANSWERS = ROOT / "tests/solutions/puzzles"
@@ -28,10 +27,7 @@ def package_with_broken_code(lab_id, folder):
 
 
 def grader(*words, status=0, kit=ROOT):
-    command = [sys.executable, "-m", "grader", *map(str, words)]
-    done = subprocess.run(command, cwd=kit, capture_output=True, text=True)
-    assert done.returncode == status, done.stdout + done.stderr
-    return done.stdout + done.stderr
+    return run(PYTHON, "-m", "grader", *words, cwd=kit, status=status)
 
 
 @pytest.mark.parametrize("lab_id", sampled(["lab2", "lab3", "lab4"], "lab4"))
