@@ -15,6 +15,7 @@ from grader.legacy import old_scoring
 from grader.legacy.old_submissions import read_submission
 from grader.report.class_results import Row
 from grader.run import reference_files
+from grader.run.starter_fallback import starter_files
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
 from labs.framework.checkoff_questions.questions import PER_SHEET, draw, flawed_run
@@ -77,7 +78,7 @@ def _why_unusable(result: Result) -> str:
         return "the submission is the unmodified starter"
     if result.build and result.build.status in reference_files.REFUSED:
         return DOES_NOT_BUILD
-    return ""
+    return DOES_NOT_BUILD if starter_files(result.needs) else ""
 
 
 def _build(bench: Workbench, out: Path, result: Result) -> bool:

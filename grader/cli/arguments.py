@@ -30,8 +30,8 @@ from grader.report import (
     waivers,
 )
 from grader.report.class_results import LabResults
-from grader.report.import_file import EVERYBODY
 from grader.results import seeds
+from grader.results.statuses import Waiver
 from grader.run import reference_files
 from labs.course.lab import Lab, all_labs, find_lab, load_lab
 
@@ -87,9 +87,9 @@ def _check_column(args: argparse.Namespace, setup: Setup) -> None:
     is_new = args.column not in setup.options.column
     has_checkoff = setup.lab.id in args.course.checkoff_points
     if is_new and has_checkoff and columns.is_checkoff(args.column):
-        raise GraderError(
-            f"{args.column!r} is the column for check-off marks, which you enter on "
-            "your platform; pass the title of the code's column to --column"
+        setup.notices.append(
+            f"the title {args.column!r} suggests a check-off, but this column will get "
+            "the lab's grades."
         )
 
 
@@ -113,6 +113,8 @@ def _update_settings(args: argparse.Namespace, setups: Sequence[Setup]) -> None:
                 f"{name} is now {changes[name] or 'restored'} for everybody."
                 for name in named
             ]
+            if Waiver.DROPPED in map(changes.get, named):
+                setup.notices.append(waivers.DROP_WARNING)
         # The test command changes no grade, so its options apply only once.
         if args.command != "test" and not setup.is_read_only:
             new = stored_options.updated(kept, setup.lab, args)
@@ -154,6 +156,7 @@ def remember(
         raise GraderError("--new-teams requires --roster, and one lab named with --lab")
     _update_settings(args, setups)
     for setup in setups:
+        checkoff_column.migrate(args.course, setup.out)
         # Record the grades and marks before anything that they depend on changes.
         grades = args.command in ("grade", "regrade")
         if setup.notices or grades or args.add or args.new_teams:
@@ -166,16 +169,6 @@ def remember(
         if args.new_teams:
             teams.replace_recorded(setup.lab, setup.out)
         setup.save()
-        if given is not None or args.command in ("grade", "checkoffs"):
-            overwrite = EVERYBODY in vars(args).get("overwrite", ())
-            checkoff_column.update(
-                args.course,
-                setup.lab,
-                setup.out,
-                given,
-                setup.options.column,
-                overwrite,
-            )
 
 
 def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:

@@ -16,6 +16,7 @@ from grader.common.text import counted
 from grader.report import (
     accounting,
     attention,
+    checkoff_column,
     class_results,
     gradebook,
     import_file,
@@ -51,10 +52,10 @@ def collect(args: argparse.Namespace) -> int:
     for finding in attention.findings(course_results, accounted=True):
         print(finding.listing(), file=sys.stderr)
     output.warn(warnings)
-    fresh = Freshness(course_results)
     if args.export:
-        _write_import_file(args, out, fresh, warnings)
+        fresh = _write_import_file(args, out, course_results, warnings)
     else:
+        fresh = Freshness(course_results)
         _write_gradebook(args, out, fresh)
     output.flag_outdated_files(fresh)
     return 0
@@ -141,10 +142,13 @@ def _write_gradebook(args: argparse.Namespace, out: Path, fresh: Freshness) -> N
 
 
 def _write_import_file(
-    args: argparse.Namespace, out: Path, fresh: Freshness, warnings: Sequence[str]
-) -> None:
+    args: argparse.Namespace,
+    out: Path,
+    course_results: Sequence[LabResults],
+    warnings: Sequence[str],
+) -> Freshness:
     """Fills in the export. Also updates the reports, so that they agree with it."""
-    export, course_results = args.export, fresh.course_results
+    export = args.export
     choices = import_file.Choices(
         stored={each.lab.id: _options(args, each) for each in course_results},
         has_typed_column=bool(args.column),
@@ -153,6 +157,10 @@ def _write_import_file(
         tabs=(args.to or "").lower().endswith(".xls"),
     )
     written = {each.lab.id: written_cells.load(each.folder) for each in course_results}
+    course_results = import_file.with_checkoffs_decided(
+        export, course_results, choices, written
+    )
+    fresh = Freshness(course_results)
     filled = import_file.fill(export, course_results, choices, written)
     summary = accounting.summary(course_results, filled.skipped, one_section=True)
     for line in (*summary, *filled.notes):
@@ -168,9 +176,11 @@ def _write_import_file(
         fresh.record(out / GRADEBOOK)
     for each in course_results:
         written_cells.save(each.folder, written[each.lab.id])
+        checkoff_column.save(each)
     if args.to != "-" and export.platform in FORMATS:
         upload = FORMATS[export.platform].upload.format(file=target)
         step = upload if filled.changed else "there is nothing to import"
         print(f"In {export.platform}, {step}.")
         for line in attention.feedback_instructions(course_results):
             print(line)
+    return fresh

@@ -10,7 +10,7 @@ directory           looks up students by any identifier or name
 attention           finds missing, late and unmatched submissions
 adjustments         reads the instructor's overrides, bonuses and comments
 marks               reads the marks for written work and check-offs
-checkoff_column     decides whether a check-off has its own column on the platform
+checkoff_column     decides whether a lab's column includes its check-off
 checkoff_advice     tells the instructor where a check-off's marks go
 decision_files      combines the files of several markers
 stale_marks         finds marks whose basis has changed
@@ -23,6 +23,7 @@ teams               records in each result the team that submitted it
 stored_answers      reads a student's written answers from the results folder
 visibility          decides which parts of a result a student may see
 causes              attributes a student's lost points to their causes
+part_scores         divides a student's score among the lab's parts
 gradebook           writes the table of all scores as CSV
 roster              reads a gradebook exported from a platform
 roster_formats      describes each platform's gradebook
@@ -31,6 +32,7 @@ accounting          explains why students on the roster have no grade
 freshness           detects outdated gradebooks, import files and reports
 json_lines          reads and writes files that git can union-merge
 import_file         fills the grades into a platform's gradebook
+import_format       formats that gradebook as a file for the platform to import
 written_cells       remembers which gradebook cells the grader wrote
 cell_basis          explains why an exported cell changes
 gradescope_results  writes Gradescope's results.json

@@ -109,14 +109,31 @@ class Adjustments:
     skip_unknown: bool = False
     zone: tzinfo | None = None  # the course's, or else that of the class's deadline
     checkoff: marks.Table | None = None  # whether or not its marks count
-    checkoff_column: str = ""  # the check-off's own column on the platform, if any
+    # Whether the check-off's marks are entered on the platform instead of in the kit.
+    separate_checkoff: bool = False
+    # Whether course.toml or an earlier export has decided `separate_checkoff`.
+    is_checkoff_decided: bool = False
 
     @property
     def sheet_points(self) -> float:
         """The maximum raw check-off mark, or 0 if unknown."""
         if self.checkoff is None:
             return 0
-        return self.checkoff.blank.max if self.checkoff_column else self.checkoff.scale
+        table = self.checkoff
+        return table.blank.max if self.separate_checkoff else table.scale
+
+    @property
+    def has_checkoff(self) -> bool:
+        """Whether a check-off counts, either in the lab's column or in its own."""
+        return self.separate_checkoff or self.checkoff in self.tables
+
+    def with_checkoff(self, included: bool) -> Adjustments:
+        """Returns a copy in which the lab's grade includes or excludes the
+        check-off."""
+        assert self.checkoff is not None
+        tables = [each for each in self.tables if each is not self.checkoff]
+        tables += [self.checkoff] * included
+        return replace(self, tables=tuple(tables), separate_checkoff=not included)
 
     def is_late(self, own: Adjustment, submitted: str, flagged: bool) -> bool | None:
         """Returns whether a submission is late, or None if that is unknown. `submitted`
@@ -189,26 +206,32 @@ def _class_due(course: Course, out: Path, line: Line | None) -> datetime | None:
 
 
 def _checkoff_points(course: Course, out: Path) -> Line | None:
-    for lab, points in course.checkoff_points.items():
-        if course.results(lab).resolve() == out.resolve():
-            return Line(points, course.path)
-    return None
+    points = course.checkoff_points.get(course.lab_with_results(out))
+    return Line(points, course.path) if points else None
+
+
+def exported_with_checkoff(out: Path) -> bool | None:
+    """Returns whether the lab's exported grades include its check-off, or None if it
+    has not been exported since it got one."""
+    path = out / CHECKOFF_COLUMN
+    return not read_text(path).strip() if path.is_file() else None
 
 
 def _with_checkoff(typed: Adjustments, course: Course, out: Path) -> Adjustments:
-    """Excludes the check-off from the lab's grade if it was removed from course.toml,
-    or if it has its own column on the platform."""
+    """Decides whether the lab's grade includes the check-off; see
+    checkoff_column.py."""
     table = next((t for t in typed.tables if t.blank.table == marks.CHECKOFF), None)
     if table is None:
         return typed
     typed = replace(typed, checkoff=table)
-    others = tuple(each for each in typed.tables if each is not table)
     if table.is_prepared and not (course.is_implicit or _checkoff_points(course, out)):
-        return replace(typed, tables=others)
-    path = out / CHECKOFF_COLUMN
-    if path.is_file() and (title := read_text(path).strip()):
-        return replace(typed, tables=others, checkoff_column=title)
-    return typed
+        # The check-off has been removed from course.toml.
+        return replace(typed.with_checkoff(False), separate_checkoff=False)
+    lab = course.lab_with_results(out)
+    included = course.includes_checkoff.get(lab, exported_with_checkoff(out))
+    if included is None:
+        return typed.with_checkoff(not table.blank.upcoming)
+    return replace(typed.with_checkoff(included), is_checkoff_decided=True)
 
 
 def _check_consistent(who: str, own: Adjustment, lines: dict[Key, Line]) -> None:

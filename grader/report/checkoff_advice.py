@@ -4,13 +4,16 @@ from __future__ import annotations
 
 import shlex
 from collections.abc import Iterator
+from contextlib import suppress
 
+from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.students import Platform
 from grader.common.text import Advice, number
-from grader.report import class_results, columns
+from grader.report import adjustments, checkoff_column, class_results, columns
 from grader.report.entries import LabResults
 from grader.report.roster import Roster
+from labs.course.course_file import INCLUDES_CHECKOFF
 
 # If the best mark is at most this share of the maximum, the scale is probably wrong.
 LOW_SHARE = 0.25
@@ -28,16 +31,26 @@ def next_steps(lab_results: LabResults) -> Iterator[str]:
         )
 
 
+def _setting(lab_results: LabResults, included: bool) -> str:
+    """Returns the instruction for changing the meaning of the lab's column."""
+    line = f"{INCLUDES_CHECKOFF} = {str(included).lower()}"
+    step = f"set {line} under [{lab_results.lab.id}] in course.toml"
+    if lab_results.course.is_implicit:
+        return f"create a course with init --adopt, and {step}"
+    return step
+
+
 def mark_warnings(lab_results: LabResults) -> Iterator[str]:
     """Warns if a file's marks are ignored or appear to use a different scale."""
     typed, lab = lab_results.adjustments, lab_results.lab.id
     if (table := typed.checkoff) is None or not table.has_marks:
         return
     marks = f"the check-off marks in {table.path}"
-    if typed.checkoff_column:
+    if typed.separate_checkoff:
         yield (
-            f"{marks} do not count, because the platform has the column "
-            f"{typed.checkoff_column!r}; enter them there, and delete them here"
+            f"{marks} do not count, because the column of {lab} excludes the "
+            f"check-off. To count them, {_setting(lab_results, True)}. Otherwise, "
+            "enter them on your platform, and delete them from that file"
         )
     elif table not in typed.tables:
         yield (
@@ -52,35 +65,27 @@ def mark_warnings(lab_results: LabResults) -> Iterator[str]:
         )
 
 
-def export_notes(lab_results: LabResults, export: Roster, title: str) -> Iterator[str]:
-    """Says whether the lab's column, which is named `title`, includes the check-off."""
+def export_notes(lab_results: LabResults, export: Roster, index: int) -> Iterator[str]:
+    """Says whether the lab's column, which has this index, includes the check-off."""
     lab, typed, course = lab_results.lab, lab_results.adjustments, lab_results.course
     if (table := typed.checkoff) is None:
         return
-    is_moodle = export.platform == Platform.MOODLE
-    if typed.checkoff_column:
-        where = f"has its own column, {typed.checkoff_column!r}"
-        if is_moodle:
-            where = "needs its own grade item in Moodle"
+    if typed.separate_checkoff:
+        own = columns.find_checkoff(export.header, lab, export.header[index])
+        where = f"the column {own!r}" if own else "a separate column on your platform"
+        if export.platform == Platform.MOODLE:
+            where = "a separate grade item in Moodle"
         yield (
-            f"The check-off of {lab.id} {where}. Enter its marks there. The lab's "
-            f"grades are out of {number(lab_results.points)}, and do not include them."
+            f"The grades of {lab.id} are out of {number(lab_results.points)}, and "
+            f"exclude the check-off. Enter its marks in {where}."
         )
+        if not (own or typed.is_checkoff_decided):
+            yield f"To export their sum instead, {_setting(lab_results, True)}."
     elif table.blank.upcoming:
-        fix = f"create the column {columns.checkoff_title(title)!r}"
-        if is_moodle:
-            points = number(lab_results.points - table.blank.max)
-            fix = f"add a grade item and set this assignment's maximum to {points}"
         yield (
-            f"The check-off of {lab.id} has no marks yet, so the grades do not "
-            "include its points. Run collect again after you have entered them."
+            f"The grades of {lab.id} include the check-off, which counts as 0 until it "
+            "has marks. Run collect again after you have entered them."
         )
-        if not columns.find_checkoff(export.header, lab, [title]):
-            yield (
-                f"To enter the marks on your platform instead, {fix} before you import "
-                f"any grades. Then collect a new export with --lab {lab.id} "
-                "--overwrite all."
-            )
     elif (
         table in typed.tables and lab.id in course.labs.keys() - course.checkoff_points
     ):
@@ -91,22 +96,50 @@ def export_notes(lab_results: LabResults, export: Roster, title: str) -> Iterato
 
 
 def export_warnings(
-    lab_results: LabResults, export: Roster, title: str, scaled_to: float | None
+    lab_results: LabResults, export: Roster, index: int
 ) -> Iterator[str]:
-    """Warns if the platform would count the check-off's points twice."""
-    lab, typed, points = lab_results.lab, lab_results.adjustments, lab_results.points
-    if (table := typed.checkoff) is None:
+    """Warns if the meaning of the lab's column has changed, or if the export suggests
+    the opposite meaning."""
+    lab, typed = lab_results.lab, lab_results.adjustments
+    if typed.checkoff is None or not typed.has_checkoff:
         return
-    if typed.checkoff_column and scaled_to == points + table.blank.max:
+    title, included = export.header[index], not typed.separate_checkoff
+    is_sum = checkoff_column.is_sum(lab_results, export.maximum(index))
+    is_stated = lab.id in lab_results.course.includes_checkoff
+    own = columns.find_checkoff(export.header, lab, title)
+    switch = _setting(lab_results, not included)
+    if adjustments.exported_with_checkoff(lab_results.folder) == (not included):
         yield (
-            f"the maximum of {title!r} seems to include the check-off, which is graded "
-            f"separately; set it to {number(points)}, and collect a new export"
+            f"{title!r} now {'includes' if included else 'excludes'} the check-off, "
+            f"unlike the previous export. To undo this, {switch}"
         )
-    other = columns.find_checkoff(export.header, lab, [title])
-    if other and table in typed.tables:
-        move = f"move the marks there from {table.path}, " if table.has_marks else ""
+    if not included:
+        if is_sum:
+            yield (
+                f"{title!r} excludes the check-off, but its maximum seems to include "
+                f"it. Either set the maximum to {number(lab_results.points)}, or "
+                f"{switch}"
+            )
+        if own:
+            yield from _other_maximum(export, own, typed.sheet_points)
+    elif own:
         yield (
-            f"{title!r} still includes the check-off, because {lab.id} was already "
-            f"exported that way. To use {other!r} instead, {move}run collect with "
-            f"--lab {lab.id} --overwrite all, and reapply any late penalties"
+            f"{title!r} includes the check-off, but the roster also has the column "
+            f"{own!r}, so it may count twice. To use only that column, {switch}"
         )
+    elif typed.checkoff.blank.upcoming and not (is_sum or is_stated):
+        yield (
+            f"{title!r} includes the check-off, because {lab.id} was first exported "
+            f"that way. If the check-off has its own column, {switch}"
+        )
+
+
+def _other_maximum(export: Roster, title: str, sheets: float) -> Iterator[str]:
+    with suppress(GraderError):  # the column does not display points
+        maximum = export.maximum(export.header.index(title))
+        if maximum not in (None, sheets):
+            yield (
+                f"{title!r} is worth {number(maximum or 0)} points, but the check-off "
+                f"sheets are worth {number(sheets)}; change the column's maximum, or "
+                "change checkoff in course.toml"
+            )

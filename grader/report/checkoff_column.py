@@ -1,84 +1,102 @@
-"""Decides whether a lab's check-off has its own column on the platform.
+"""Decides whether a lab's column on the platform includes its check-off.
 
-If it does, TAs enter the marks there, and the lab's grade excludes the check-off. The
-decision is stored with the results, so that reports agree with the exported grades even
-if a later export omits the column.
+The first of these rules that applies decides:
+
+1. course.toml states it.
+2. The lab has been exported with a check-off, and keeps the meaning of that export.
+3. The column includes the check-off if its marks were entered in the kit, or if the
+   column's maximum is the sum of both.
+4. The column excludes the check-off, whose marks are entered on the platform.
+
+adjustments.py applies the rules that need no export. Each export stores its meaning in
+the file CHECKOFF_COLUMN, which holds a title for the check-off's own column, or is
+empty if the lab's column includes the check-off.
 """
 
 from __future__ import annotations
 
 import os
 from collections import Counter
-from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
-from grader.common.students import Platform
-from grader.report import adjustments, columns, stored_roster, written_cells
+from grader.report import adjustments, columns, written_cells
 from grader.report.adjustments import CHECKOFF_COLUMN
+from grader.report.entries import LabResults
 from grader.report.marks import CHECKOFF
 from grader.report.roster import Roster
-from grader.report.written_cells import WrittenCells
 from grader.results.result import write_shared
 from labs.course.course_file import Course
-from labs.course.lab import Lab, total
+from labs.course.lab import total
 
 
-def _includes_checkoff(written: WrittenCells, questions: Sequence[float]) -> bool:
-    """Returns whether the last export may have included a check-off. `questions` has
-    the points of the written questions, which are the only other marks."""
-    last = (
-        written.basis(key, each[-1]) for key, each in written.values.items() if each
-    )
-    return any(
-        basis is None or Counter(basis.grade.mark_maximums) - Counter(questions)
-        for basis in last
-    )
+def is_sum(lab_results: LabResults, maximum: float | None) -> bool:
+    """Returns whether `maximum` equals the lab's points plus the check-off's. The lab's
+    points may be counted with or without written questions and dropped tests."""
+    table = lab_results.adjustments.checkoff
+    assert table is not None
+    written = total(m.max for m in lab_results.marks if m.table != CHECKOFF)
+    return maximum in {
+        total([code, questions, table.blank.max])
+        for code in (lab_results.lab.points, lab_results.scheme.max)
+        for questions in (0, written)
+    }
 
 
-def _choose(
-    course: Course,
-    lab: Lab,
-    out: Path,
-    export: Roster,
-    titles: Sequence[str],
-    overwrite: bool,
-) -> str:
-    """Returns the title of the check-off's column, or "" if it has none."""
-    typed = adjustments.load(course, out)
-    if typed.checkoff is None:
-        return ""
-    written, has_marks = written_cells.load(out), typed.checkoff.has_marks
-    questions = [t.blank.max for t in typed.tables if t.blank.table != CHECKOFF]
-    may_switch = typed.checkoff_column or (overwrite and not has_marks)
-    if not may_switch and _includes_checkoff(written, questions):
-        return ""
-    if found := columns.find_checkoff(export.header, lab, [*titles, *written.columns]):
-        return found
-    if has_marks:
-        return ""
-    # A worksheet shows only one assignment, so its maximum is the only evidence.
-    if export.platform == Platform.MOODLE:
-        if export.worksheet_maximum in (lab.points, total([lab.points, *questions])):
-            return columns.checkoff_title(lab.label)
-    return typed.checkoff_column if written.values else ""
-
-
-def update(
-    course: Course,
-    lab: Lab,
-    out: Path,
-    export: Roster | None,
-    titles: Sequence[str],
-    overwrite: bool,
-) -> None:
-    """Stores the decision. `titles` are the values of --column, and `overwrite` is set
-    by --overwrite all. Without an export, the latest roster of any lab is used."""
-    path = out / CHECKOFF_COLUMN
-    if export is None and lab.id in course.checkoff_points and not path.exists():
-        export = next(iter(stored_roster.of_all_sections(lab, out)), None)
-    if export is None or not os.access(out, os.W_OK):
-        return
-    if title := _choose(course, lab, out, export, titles, overwrite):
-        write_shared(path, f"{title}\n".encode())
+def decided(
+    lab_results: LabResults, export: Roster, index: int | None, overwrites_all: bool
+) -> LabResults:
+    """Applies the rules that depend on the lab's column, which has this index in the
+    export. Returns `lab_results` itself if they change nothing."""
+    typed, lab = lab_results.adjustments, lab_results.lab
+    if index is None or typed.checkoff is None or not typed.checkoff.blank.upcoming:
+        return lab_results
+    if not typed.is_checkoff_decided:
+        switches = is_sum(lab_results, export.maximum(index))
     else:
-        path.unlink(missing_ok=True)
+        switches = overwrites_all and _is_former_switch(lab_results, export, index)
+    if not switches or lab.id in lab_results.course.includes_checkoff:
+        return lab_results
+    included = typed.separate_checkoff
+    return replace(lab_results, adjustments=typed.with_checkoff(included))
+
+
+def save(lab_results: LabResults) -> None:
+    """Records the meaning of the grades that were just exported."""
+    typed = lab_results.adjustments
+    if typed.has_checkoff:
+        title = columns.checkoff_title(lab_results.lab.label)
+        text = f"{title}\n" if typed.separate_checkoff else ""
+        write_shared(lab_results.folder / CHECKOFF_COLUMN, text.encode())
+
+
+# ---- Compatibility with version 2.4.0, which lacked the key in course.toml ----
+
+
+def _is_former_switch(lab_results: LabResults, export: Roster, index: int) -> bool:
+    """Returns whether the instructor has followed that version's steps for moving a
+    check-off into its own column, which end with --overwrite all."""
+    return (
+        not lab_results.adjustments.separate_checkoff
+        and not is_sum(lab_results, export.maximum(index))
+        and bool(
+            columns.find_checkoff(export.header, lab_results.lab, export.header[index])
+        )
+    )
+
+
+def migrate(course: Course, out: Path) -> None:
+    """Creates CHECKOFF_COLUMN for a lab that was exported as a sum. Earlier versions
+    stored that fact only in the marks of the exported cells."""
+    if (out / CHECKOFF_COLUMN).exists() or not os.access(out, os.W_OK):
+        return
+    if not any((out / name).exists() for name in written_cells.NAMES):
+        return
+    typed = adjustments.load(course, out)
+    if not typed.has_checkoff:
+        return
+    written = written_cells.load(out)
+    questions = Counter(t.blank.max for t in typed.tables if t is not typed.checkoff)
+    last = (written.basis(key, own[-1]) for key, own in written.values.items() if own)
+    if any(b is None or Counter(b.grade.mark_maximums) - questions for b in last):
+        write_shared(out / CHECKOFF_COLUMN, b"")

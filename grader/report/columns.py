@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Collection, Sequence
-from contextlib import suppress
 from difflib import SequenceMatcher
 
 from grader.common.errors import GraderError
@@ -41,8 +40,7 @@ def _split(title: str) -> tuple[str, str]:
     return (f"lab{found[1]}", found[2] or "") if found else ("", text)
 
 
-def _only(header: Sequence[str], lab: Lab, test: Callable[[str], bool]) -> int | None:
-    found = [i for i, title in enumerate(header) if title and test(title)]
+def _only(header: Sequence[str], lab: Lab, found: Sequence[int]) -> int | None:
     if len(found) > 1:
         names = " or ".join(repr(header[i]) for i in found)
         raise GraderError(
@@ -52,36 +50,36 @@ def _only(header: Sequence[str], lab: Lab, test: Callable[[str], bool]) -> int |
     return found[0] if found else None
 
 
-def _first(
-    header: Sequence[str], lab: Lab, *tests: Callable[[str], bool]
-) -> int | None:
-    found = (_only(header, lab, test) for test in tests)
-    return next((index for index in found if index is not None), None)
+def _matching(header: Sequence[str], test: Callable[[str], bool]) -> list[int]:
+    return [i for i, title in enumerate(header) if title and test(title)]
 
 
 def find_named(header: Sequence[str], lab: Lab, name: str) -> int | None:
     """Returns the index of the column with this title, ignoring assignment IDs unless
     they are needed to tell two columns apart."""
-    return _first(
-        header,
-        lab,
-        lambda title: title == name,
-        lambda title: _bare(title) == normalize_text(name),
-        lambda title: _bare(title) == _bare(name),
+    found = (
+        _matching(header, lambda title: title == name)
+        or _matching(header, lambda title: _bare(title) == normalize_text(name))
+        or _matching(header, lambda title: _bare(title) == _bare(name))
     )
+    return _only(header, lab, found)
 
 
-def find_column(header: Sequence[str], lab: Lab) -> int | None:
-    """Returns the index of the column with the lab's title or number, or None."""
-    if (index := find_named(header, lab, lab.label)) is not None:
-        return index
-    short = set(map(normalize_text, (lab.title, lab.id, lab.slug)))
-    return _first(
-        header,
-        lab,
-        lambda title: _bare(title) in short,
-        lambda t: _split(t)[0] == lab.id and not t.endswith("Scheme Symbol"),
-    )
+def find_column(
+    header: Sequence[str], lab: Lab, exported: Collection[str] = ()
+) -> int | None:
+    """Returns the index of the column with the lab's title or number, or None. If there
+    are several, the lab must have been exported to exactly one of them before."""
+    names = set(map(normalize_text, (lab.label, lab.title, lab.id, lab.slug)))
+    has_label = normalize_text(lab.label) in map(_bare, header)
+
+    def is_candidate(title: str) -> bool:
+        # Next to the lab's full title, "Lab 2: Quiz" is another assignment.
+        is_numbered = _split(title)[0] == lab.id and not title.endswith("Scheme Symbol")
+        return _bare(title) in names or is_numbered and not has_label
+
+    found = _matching(header, is_candidate)
+    return _only(header, lab, [i for i in found if header[i] in exported] or found)
 
 
 def is_checkoff(title: str) -> bool:
@@ -110,21 +108,19 @@ def checkoff_title(lab_title: str) -> str:
     return f"{name or _DECORATION.sub('', lab_title)} check-off"
 
 
-def find_checkoff(header: Sequence[str], lab: Lab, titles: Sequence[str]) -> str:
-    """Returns the title of the lab's check-off column, or "". `titles` are the known
-    titles of the lab's own column, whose number takes precedence over the kit's."""
-    with suppress(GraderError):  # collect reports an ambiguous column
-        if not titles and (index := find_column(without_checkoffs(header), lab)):
-            titles = [header[index]]
-    numbers = set(map(_numbering, titles)) - {("", "")}
+def find_checkoff(header: Sequence[str], lab: Lab, own: str) -> str:
+    """Returns the title of a column that appears to be for the lab's check-off, or "".
+    `own` is the title of the lab's column, whose number takes precedence over the
+    kit's.
+    """
+    numbers = {_numbering(own)} - {("", "")}
     if not any(kind == "lab" for kind, _ in numbers):
         numbers.add(_numbering(lab.id))
     numbers |= {("", number) for _, number in numbers}  # as in "Check-off 2"
-    names = set(map(_bare, titles))
     for title in filter(is_checkoff, header):
         rest = _CHECKOFF.sub("", title)
-        has_name = _bare(rest) in names or normalize_text(lab.title) in _bare(rest)
-        if _bare(title) not in names and (has_name or _numbering(rest) in numbers):
+        has_name = _bare(rest) == _bare(own) or normalize_text(lab.title) in _bare(rest)
+        if title != own and (has_name or _numbering(rest) in numbers):
             return title
     return ""
 
@@ -173,18 +169,15 @@ def _doubt(
     return ""
 
 
-def check_guess(
+def _check_guess(
     header: Sequence[str],
     lab: Lab,
     index: int | None,
     assigned: Collection[str],
     used: bool,
 ) -> None:
-    """Raises GraderError if the result of find_column() may be another assignment.
-
-    `assigned` has the IDs of the course's labs. `used` is true if the lab has been
-    exported before, in which case an unfamiliar title alone is no reason to stop.
-    """
+    """Raises GraderError if the result of find_column() may be another assignment. If
+    the lab has been `used` in an export, an unfamiliar title alone is accepted."""
     title = "" if index is None else header[index]
     if doubt := _doubt(header, lab, title, assigned, used):
         raise GraderError(
@@ -193,13 +186,40 @@ def check_guess(
         )
 
 
-def check_missing(header: Sequence[str], lab: Lab, stored: str) -> None:
+def _check_missing(header: Sequence[str], lab: Lab, stored: str) -> None:
     """Raises GraderError if adding the stored column would duplicate an assignment."""
     if (index := find_column(header, lab)) is not None:
         raise GraderError(
             f"the roster lacks the column {stored!r} that is stored for {lab.id}, but "
             f"has {header[index]!r}; choose one with --lab {lab.id} --column TITLE"
         )
+
+
+def of_lab(
+    header: Sequence[str],
+    lab: Lab,
+    chosen: Sequence[str],
+    is_typed: bool,
+    exported: Collection[str] | None,
+    assigned: Collection[str],
+) -> int | None:
+    """Returns the index of the column to fill in, or None if it must be added.
+
+    `chosen` has the titles from --column, and `is_typed` is true if that option is on
+    this command line. `exported` has the titles of the columns that the lab was
+    exported to, or is None before the first export. `assigned` has the IDs of the
+    course's labs.
+    """
+    candidates = without_checkoffs(header, exported or ())
+    if not chosen:
+        index = find_column(candidates, lab, exported or ())
+        _check_guess(candidates, lab, index, assigned, used=exported is not None)
+        return index
+    found = (find_named(header, lab, name) for name in chosen)
+    index = next((each for each in found if each is not None), None)
+    if index is None and not is_typed:
+        _check_missing(candidates, lab, chosen[0])
+    return index
 
 
 def _resembles(typed: str, title: str) -> bool:

@@ -7,8 +7,6 @@ get no row, because the platform could match such a row to the wrong student.
 
 from __future__ import annotations
 
-import csv
-import io
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
@@ -16,31 +14,24 @@ from decimal import ROUND_HALF_UP, Decimal
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform
-from grader.common.text import FORMULA_STARTS, format_names, number
+from grader.common.text import format_names, number
 from grader.report import (
     cell_basis,
     checkoff_advice,
+    checkoff_column,
     class_results,
     columns,
+    import_format,
     roster_formats,
 )
 from grader.report.accounting import Reason, without_score
 from grader.report.cell_basis import Basis, Inputs
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.class_results import CourseResults, Entry, LabResults, Row
 from grader.report.directory import Directory
-from grader.report.roster import (
-    FIRST,
-    GROUP,
-    LAST,
-    NAME,
-    PARTICIPANT,
-    SUBMITTED,
-    Roster,
-)
+from grader.report.roster import Roster
 from grader.report.roster_formats import (
     MOODLE_GRADE,
     MOODLE_MAX,
-    MOODLE_MODIFIED,
     MOODLE_UNLOCKED,
     value,
     without_status,
@@ -77,6 +68,45 @@ class Filled:
     warnings: list[str] = field(default_factory=list)
 
 
+def _chosen_titles(roster: Roster, lab: Lab, choices: Choices) -> Sequence[str]:
+    if roster.platform == Platform.MOODLE:  # Moodle imports no other column
+        return [MOODLE_GRADE]
+    return choices.stored.get(lab.id, StoredOptions()).column
+
+
+def _find_column(
+    roster: Roster, lab_results: LabResults, choices: Choices, written: WrittenCells
+) -> int | None:
+    return columns.of_lab(
+        roster.header,
+        lab_results.lab,
+        _chosen_titles(roster, lab_results.lab, choices),
+        choices.has_typed_column,
+        written.columns if written.values else None,
+        lab_results.course.labs,
+    )
+
+
+def with_checkoffs_decided(
+    roster: Roster,
+    course_results: Sequence[LabResults],
+    choices: Choices,
+    written: Mapping[str, WrittenCells],
+) -> Sequence[LabResults]:
+    """Returns the results with or without each check-off, as the export requires."""
+    found = CourseResults(
+        checkoff_column.decided(
+            each,
+            roster,
+            _find_column(roster, each, choices, written[each.lab.id]),
+            overwrites_all=EVERYBODY in choices.overwrite,
+        )
+        for each in course_results
+    )
+    is_same = all(new is old for new, old in zip(found, course_results))
+    return course_results if is_same else found  # reuse the rows if possible
+
+
 def _canonical(cell: str) -> str:
     """Returns a form of a cell that does not depend on how numbers are formatted."""
     cell = without_status(cell)
@@ -89,6 +119,19 @@ def _shown_decimals(worksheet: Roster) -> int:
     titles = MOODLE_GRADE, MOODLE_MAX
     cells = (worksheet.cell(line, t) for line in worksheet.students for t in titles)
     return max(map(len, re.findall(r"[.,](\d+)", " ".join(cells))), default=0)
+
+
+def _kept_despite_change(cell: str, before: str, now: str) -> Reason:
+    old, new = value(before), value(now)
+    detail = f"kept {cell}, but the grade changed from {before} to {now}"
+    if old is not None and new is not None:
+        detail += f", by {'+' if new > old else '-'}{number(abs(new - old))}"
+    return Reason(
+        "kept, although the grade has since changed",
+        "These cells lack that change. Edit them on your platform, or add --overwrite "
+        "STUDENT and then reapply any late penalty.",
+        detail,
+    )
 
 
 class _Writer:
@@ -127,19 +170,9 @@ class _Writer:
     def column(self, lab_results: LabResults, written: WrittenCells) -> int:
         """Returns the index of the lab's column, which is added if it is missing."""
         lab, header = lab_results.lab, self.roster.header
-        # Moodle imports no other column.
-        wanted = [MOODLE_GRADE] if self.moodle else self.options(lab).column
-        candidates = columns.without_checkoffs(header, written.columns)
-        if wanted:
-            found = (columns.find_named(header, lab, name) for name in wanted)
-            index = next((each for each in found if each is not None), None)
-            if index is None and not self.choices.has_typed_column:
-                columns.check_missing(candidates, lab, wanted[0])
-        else:
-            index, used = columns.find_column(candidates, lab), bool(written.values)
-            columns.check_guess(candidates, lab, index, lab_results.course.labs, used)
+        index = _find_column(self.roster, lab_results, self.choices, written)
         if index is None:
-            title = wanted[0] if wanted else lab.label
+            title, *_ = _chosen_titles(self.roster, lab, self.choices) or [lab.label]
             index = self.add_column(title, number(lab_results.points))
         if (other := self.filled_columns.setdefault(index, lab)) is not lab:
             raise GraderError(
@@ -163,15 +196,6 @@ class _Writer:
             "pass its exact title to --column"
         )
         return index
-
-    def maximum(self, index: int) -> float | None:
-        """Returns the points that a column is worth, if the roster states them."""
-        roster = self.roster
-        if self.moodle:
-            return roster.worksheet_maximum
-        if roster.points is not None:
-            return value(roster.rows[roster.points][index])
-        return roster_formats.maximum_in_title(roster.header[index])
 
     def cannot_scale(self, title: str) -> None:
         problem = (
@@ -280,12 +304,21 @@ class _Writer:
             history = values[key] = history[history.index(ours[0]) :]
         current = set(ours or [old]) == {new}
         change = f"kept {cells[index].strip() or 'empty'}, graded {new}"
+        is_foreign = not (empty or ours or line in self.forced)
+        before = new
+        if is_foreign and not current:
+            before = written.keep(key, old, new)
+        else:
+            written.kept.pop(key, None)
         locked = self.moodle and self.roster.cell(line, MOODLE_UNLOCKED).lower() == "no"
+        if is_foreign and not locked:
+            values.pop(key, None)  # the instructor has taken over this cell
+        if before != new:
+            return _kept_despite_change(cells[index].strip(), before, new)
         if locked and not current:
             advice = "Remove the lock or override in Moodle's gradebook."
             return Reason("locked", advice, change)
-        if not (empty or ours or line in self.forced):
-            values.pop(key, None)  # the instructor has taken over this cell
+        if is_foreign:
             advice = (
                 "The grader did not write these values. To replace them, add "
                 f"--overwrite STUDENT or --overwrite {EVERYBODY}, and then reapply any "
@@ -329,7 +362,7 @@ class _Writer:
         width = len(self.roster.header)
         index = self.column(lab_results, written)
         scale = not self.options(lab).no_scale
-        maximum = self.maximum(index)
+        maximum = self.roster.maximum(index)
         if not maximum and scale and len(self.roster.header) == width:
             self.cannot_scale(self.roster.header[index])
         if maximum and number(maximum) != number(points):
@@ -340,10 +373,10 @@ class _Writer:
             )
         title = self.roster.header[index]
         self.filled.notes += checkoff_advice.export_notes(
-            lab_results, self.roster, title
+            lab_results, self.roster, index
         )
         self.filled.warnings += checkoff_advice.export_warnings(
-            lab_results, self.roster, title, maximum if scale else None
+            lab_results, self.roster, index
         )
         stored = lab_results.roster
         assert stored is not None
@@ -371,54 +404,6 @@ class _Writer:
                 else:
                     self.filled.skipped[lab.id, line] = reason
 
-    def trim_worksheet(self) -> None:
-        """Removes the unchanged rows and the comments. Moodle exports rounded grades
-        and plain text, and would store them in place of the originals."""
-        roster, lines = self.roster, sorted(self.filled.changed)
-        omitted = PARTICIPANT, SUBMITTED
-        names = [i for title, i in roster.columns.items() if title not in omitted]
-        titles = [MOODLE_GRADE, MOODLE_MAX, MOODLE_MODIFIED]
-        if any(roster.cell(line, MOODLE_MODIFIED) != "-" for line in lines):
-            self.filled.notes.append(
-                "Moodle may mistake a fresh worksheet for an outdated one. If it skips "
-                "grades, tick 'Allow updating records that have been modified more "
-                "recently' when you upload the file."
-            )
-        roster.rows = [
-            [f"Participant {roster.students[line].participant}"]
-            + [roster.rows[line][i] for i in names]
-            + [roster.cell(line, title) for title in titles]
-            for line in lines
-        ]
-        roster.header = [PARTICIPANT, *(roster.header[i] for i in names), *titles]
-
-    def escape_names(self) -> None:
-        """Stops spreadsheets from running text that students chose as a formula."""
-        roster = self.roster
-        titles = {NAME, LAST, FIRST, GROUP}
-        indexes = [index for title, index in roster.columns.items() if title in titles]
-        for row in roster.rows:
-            for index in indexes:
-                harmless = re.fullmatch(r'-|="[^"]*"', row[index])
-                if row[index].startswith(FORMULA_STARTS) and not harmless:
-                    row[index] = "'" + row[index]
-
-    def text(self) -> str:
-        """Returns the roster as CSV. Only Canvas detects semicolons as delimiters, and
-        it does not accept a byte order mark before LastName."""
-        roster, out = self.roster, io.StringIO(newline="")
-        semicolons = roster.delimiter == ";" or (
-            roster.delimiter == "\t" and roster.decimal_comma
-        )
-        like_canvas = roster.platform in (Platform.CANVAS, Platform.UNKNOWN)
-        delimiter = ";" if semicolons and like_canvas else ","
-        if self.choices.tabs and roster.platform == Platform.BLACKBOARD:
-            delimiter = "\t"
-        writer = csv.writer(out, delimiter=delimiter, lineterminator="\r\n")
-        writer.writerows([roster.header, *roster.rows])
-        bom = "\ufeff" if roster.bom and roster.header[0] != LAST else ""
-        return bom + out.getvalue()
-
 
 def fill(
     roster: Roster,
@@ -440,11 +425,11 @@ def fill(
             "exported. Ask whoever ran collect to add and commit them. If you removed "
             f"them on purpose, add --overwrite STUDENT or --overwrite {EVERYBODY}"
         )
-    writer.escape_names()
-    if writer.moodle:
-        writer.trim_worksheet()
     filled = writer.filled
-    filled.text = writer.text()
+    filled.notes += import_format.notes(writer.roster, filled.changed)
+    filled.text = import_format.text(
+        writer.roster, writer.filled_columns, filled.changed, choices.tabs
+    )
     filled.warnings += [
         f"{warning}: {format_names(names, limit=None)}"
         for warning, names in writer.listed.items()

@@ -28,6 +28,7 @@ from grader.report.identity import normalize_text
 from grader.report.roster_formats import (
     MOODLE_MAX,
     detect_platform,
+    maximum_in_title,
     resembles_worksheet,
     value,
 )
@@ -110,11 +111,14 @@ class Roster:
             for line in lines
         )
 
-    @property
-    def worksheet_maximum(self) -> float | None:
-        """The maximum grade of a Moodle assignment."""
-        cells = (self.cell(line, MOODLE_MAX) for line in self.students)
-        return next(filter(None, map(value, cells)), None)
+    def maximum(self, index: int) -> float | None:
+        """Returns the points that a column is worth, if the roster states them."""
+        if self.platform == Platform.MOODLE:
+            cells = (self.cell(line, MOODLE_MAX) for line in self.students)
+            return next(filter(None, map(value, cells)), None)
+        if self.points is not None:
+            return value(self.rows[self.points][index])
+        return maximum_in_title(self.header[index])
 
     @cached_property
     def without_grades(self) -> bytes:

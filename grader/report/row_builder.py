@@ -172,7 +172,7 @@ def _entries(lab_results: LabResults, people: list[Person], index: int) -> list[
     """Returns each student's entry for one lab."""
     entries = [_entry(lab_results, person, index) for person in people]
     entries = _with_shared_marks(_with_teams(entries))
-    if lab_results.adjustments.checkoff_column:
+    if lab_results.adjustments.separate_checkoff:
         entries = [replace(entry, separate_checkoff=True) for entry in entries]
     if lab_results.withheld:
         return [_with_withheld_marks(entry, lab_results) for entry in entries]

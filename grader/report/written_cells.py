@@ -5,7 +5,8 @@ never be imported, so a value is remembered until an export shows a later one. I
 then forgotten, because the instructor may restore it by hand.
 
 The basis of each value is in the same file, so that the two are committed together. Its
-lines have the same shape as the others, so earlier releases preserve them.
+lines have the same shape as the others, so earlier releases preserve them. The same
+holds for the lines about cells that the instructor has changed on the platform.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from __future__ import annotations
 import json
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import NamedTuple
 
 from grader.common.errors import GraderError
 from grader.report import cell_basis, json_lines
@@ -22,6 +24,16 @@ from grader.results.result import read_json
 NAME = "written.jsonl"
 LEGACY_NAME = "written.json"
 BASIS = "basis of "  # key prefix for the lines that hold a Basis
+KEPT = "kept for "  # key prefix for the lines that hold a KeptCell
+NAMES = NAME, LEGACY_NAME
+
+
+class KeptCell(NamedTuple):
+    """A cell that the instructor has changed, for example to apply a late penalty."""
+
+    value: str
+    graded: str  # the computed grade at the time of that change
+    latest: str  # the computed grade in the latest export
 
 
 @dataclass
@@ -31,6 +43,17 @@ class WrittenCells:
 
     values: dict[str, list[str]] = field(default_factory=dict)  # oldest first
     bases: dict[str, dict[str, Basis]] = field(default_factory=dict)
+    kept: dict[str, KeptCell] = field(default_factory=dict)
+
+    def keep(self, key: str, value: str, graded: str) -> str:
+        """Records that a cell keeps `value` although its computed grade is `graded`.
+        Returns the grade that was last reported before the cell got that value."""
+        if old := self.kept.get(key):
+            before = old.graded if old.value == value else old.latest
+        else:
+            before = (self.values.get(key) or [graded])[-1]
+        self.kept[key] = KeptCell(value, before, graded)
+        return before
 
     def basis(self, key: str, value: str) -> Basis | None:
         return self.bases.get(key, {}).get(value)
@@ -52,6 +75,8 @@ def load(out: Path) -> WrittenCells:
             if key.startswith(BASIS):
                 bases = {each.value: each for each in map(cell_basis.parse, values)}
                 written.bases.setdefault(key.removeprefix(BASIS), {}).update(bases)
+            elif key.startswith(KEPT):
+                written.kept[key.removeprefix(KEPT)] = KeptCell(*map(str, values))
             else:
                 cells.setdefault(key, []).extend(map(str, values))
         return written
@@ -67,5 +92,6 @@ def save(out: Path, written: WrittenCells) -> None:
     for key, values in written.values.items():
         bases = filter(None, (written.basis(key, value) for value in values))
         lines[BASIS + key] = [json.dumps(each) for each in bases]
+    lines |= {KEPT + key: list(cell) for key, cell in written.kept.items()}
     json_lines.write(out / NAME, lines.items())
     (out / LEGACY_NAME).unlink(missing_ok=True)

@@ -51,6 +51,7 @@ class Platform:
     title = ""
     keeps_attempts = False  # whether a download has every attempt, or only the latest
     knows_groups = False
+    required: tuple[str, ...] = ()  # the columns that an import must have
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
@@ -59,6 +60,8 @@ class Platform:
         self.cells: dict[tuple[int, int], str] = {}  # by lab and student
         self.maximum = MAXIMUM
         self.names = [f"Lab {number}" for number in LABS]  # the titles of the columns
+        self.maximums: dict[int, int] = {}  # by lab, if they differ from `maximum`
+        self.published = list(LABS)  # the columns that an export has
 
     def download(self, lab: int) -> Path:
         attempts = self.attempts[lab]
@@ -78,19 +81,32 @@ class Platform:
         return path
 
     def upload(self, lab: int, path: Path) -> None:
-        """Imports a file, which may differ from an export only in the lab's column."""
+        """Like Canvas, clears a grade whose cell is empty, and leaves absent columns
+        alone. Any column that the platform does not know is an error."""
         with open(path, encoding="utf-8-sig", newline="") as file:
-            rows = list(csv.reader(file))
-        exported, column = self.table(lab), self.column(lab)
-        start = len(exported) - len(self.enrolled)
-        assert len(rows) == len(exported) and rows[:start] == exported[:start]
-        for person, row, old in zip(self.enrolled, rows[start:], exported[start:]):
+            header, *rows = csv.reader(file)
+        known, *exported = self.table(lab)
+        labs = {self.column_title(each): each for each in LABS}
+        assert set(self.required) <= set(header) <= {*known, *labs}
+        assert len(rows) == len(exported)
+        people = [None] * (len(rows) - len(self.enrolled)) + self.enrolled
+        for person, row, old in zip(people, rows, exported):
             assert not any(cell.startswith("=") for cell in row)
-            old[column] = cell = row[column]
-            assert [text.removeprefix("'") for text in row] == old
-            if cell not in ("", "EX"):
-                cell = f"{float(cell):.2f}"
-            self.cells[lab, person.number] = cell
+            for title, cell in zip(header, row, strict=True):
+                if person and title in labs:
+                    cell = cell if cell in ("", "EX") else f"{float(cell):.2f}"
+                    self.cells[labs[title], person.number] = cell
+                else:
+                    assert cell.removeprefix("'") == old[known.index(title)]
+
+    def maximum_of(self, lab: int) -> int:
+        return self.maximums.get(lab, self.maximum)
+
+    def titles(self) -> list[str]:
+        return [self.column_title(lab) for lab in self.published]
+
+    def exported_grades(self, person: Person) -> list[str]:
+        return [self.grades(person)[lab - 1] for lab in self.published]
 
     def grades(self, person: Person) -> list[str]:
         return [self.cells.get((lab, person.number), "") for lab in LABS]
@@ -101,7 +117,7 @@ class Platform:
     def table(self, lab: int) -> list[list[str]]:
         raise NotImplementedError
 
-    def column(self, lab: int) -> int:
+    def column_title(self, lab: int) -> str:
         raise NotImplementedError
 
     def recipients(self, lab: int, path: str) -> list[int]:
@@ -111,6 +127,7 @@ class Platform:
 
 class Canvas(Platform):
     title = "Canvas"
+    required = "Student", "ID", "SIS User ID", "SIS Login ID", "Section"
 
     def files(self, lab: int, attempt: Attempt) -> dict[str, str]:
         person = attempt.person
@@ -121,25 +138,18 @@ class Canvas(Platform):
         return {f"{name}{late}_{ids}_{attempt.file}": attempt.script}
 
     def table(self, lab: int) -> list[list[str]]:
-        titles = [f"{name} (77{n})" for n, name in zip(LABS, self.names)]
+        points = [f"{self.maximum_of(each)}.00" for each in self.published]
         return [
-            ["Student", "ID", "SIS User ID", "SIS Login ID", "Section", *titles],
-            [
-                "    Points Possible",
-                "",
-                "",
-                "",
-                "",
-                *[f"{self.maximum}.00"] * len(LABS),
-            ],
+            [*self.required, *self.titles()],
+            ["    Points Possible", "", "", "", "", *points],
         ] + [
             [f"{p.last}, {p.first}", str(8800 + p.number), "", p.login, "A"]
-            + self.grades(p)
+            + self.exported_grades(p)
             for p in self.enrolled
         ]
 
-    def column(self, lab: int) -> int:
-        return 4 + lab
+    def column_title(self, lab: int) -> str:
+        return f"{self.names[lab - 1]} (77{lab})"
 
     def recipients(self, lab: int, path: str) -> list[int]:
         user, file = [int(part) for part in path.split("_") if part.isdigit()][:2]
@@ -185,7 +195,7 @@ class OldMoodle(Platform):
             ]
             + ["Submitted for grading" + " - 2 days late" * (p in late)]
             + [self.group(p)[0], self.grades(p)[lab - 1]]
-            + [f"{self.maximum}.00", "Yes", "-", ""]
+            + [f"{self.maximum_of(lab)}.00", "Yes", "-", ""]
             for p in self.enrolled
         ]
 
@@ -211,6 +221,7 @@ class Moodle(OldMoodle):
 
 class Brightspace(Platform):
     title = "Brightspace"
+    required = "Username", "End-of-Line Indicator"
     keeps_attempts = True
 
     def files(self, lab: int, attempt: Attempt) -> dict[str, str]:
@@ -219,25 +230,22 @@ class Brightspace(Platform):
         return {f"{folder}/{attempt.file}": attempt.script}
 
     def table(self, lab: int) -> list[list[str]]:
-        titles = [
-            f"{name} Points Grade <Numeric MaxPoints:{self.maximum}>"
-            for name in self.names
-        ]
-        header = ["OrgDefinedId", "Username", "Last Name", "First Name", *titles]
+        header = ["OrgDefinedId", "Username", "Last Name", "First Name", *self.titles()]
         return [[*header, "End-of-Line Indicator"]] + [
             [
                 f"#0073{p.number:03}",
                 f"#{p.login}",
                 p.last,
                 p.first,
-                *self.grades(p),
+                *self.exported_grades(p),
                 "#",
             ]
             for p in self.enrolled
         ]
 
-    def column(self, lab: int) -> int:
-        return 3 + lab
+    def column_title(self, lab: int) -> str:
+        points = self.maximum_of(lab)
+        return f"{self.names[lab - 1]} Points Grade <Numeric MaxPoints:{points}>"
 
     def recipients(self, lab: int, path: str) -> list[int]:
         folder = re.sub("/.*", "/", path)
@@ -250,6 +258,7 @@ class Brightspace(Platform):
 
 class Blackboard(Platform):
     title = "Blackboard"
+    required = ("Username",)
     keeps_attempts = True
 
     def files(self, lab: int, attempt: Attempt) -> dict[str, str]:
@@ -261,15 +270,12 @@ class Blackboard(Platform):
         }
 
     def table(self, lab: int) -> list[list[str]]:
-        titles = [
-            f"{name} [Total Pts: {self.maximum} Score] |5501{n}"
-            for n, name in zip(LABS, self.names)
-        ]
         header = "Last Name,First Name,Username,Student ID,Last Access,Availability"
-        return [header.split(",") + titles] + [
-            [p.last, p.first, p.login, "", "", "Yes", *self.grades(p)]
+        return [header.split(",") + self.titles()] + [
+            [p.last, p.first, p.login, "", "", "Yes", *self.exported_grades(p)]
             for p in self.enrolled
         ]
 
-    def column(self, lab: int) -> int:
-        return 5 + lab
+    def column_title(self, lab: int) -> str:
+        points = self.maximum_of(lab)
+        return f"{self.names[lab - 1]} [Total Pts: {points} Score] |5501{lab}"

@@ -15,6 +15,7 @@ from grader.common.errors import GraderError
 from grader.run.scheduler import Grading
 from grader.tests import test_course_folder
 from grader.tests.test_slips import (
+    released_import,
     BROKEN,
     GOOD,
     MIA,
@@ -218,10 +219,9 @@ def test_a_course_of_version_2_2_keeps_its_grades_and_attempts(run, monkeypatch)
     with tarfile.open(Path(__file__).parent / "golden/course-ea7847a8.tar.xz") as tar:
         tar.extractall()
     monkeypatch.chdir("fall")
-    expected = Path("../expected.csv").read_text()
     for command in ("report", "regrade"):
         output = run(command) + run("collect", roster(), "--to=../import.csv")
-        assert imported() == expected
+        assert imported() == released_import()
         assert not re.search("Lowered|Raised|were updated|secret", output)
     assert re.search("earlier upload 0 .* latest .* 0 .* highest score", listed(run))
     grade(run, {MIA: BROKEN}, *CHOOSE)

@@ -1,6 +1,7 @@
 """Tests how check-off marks reach the gradebook: in their own column or from a file."""
 
 import csv
+import re
 from datetime import timedelta
 from pathlib import Path
 
@@ -21,6 +22,13 @@ HEADER = "Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (77)"
 STUDENTS = "Ávila,501,,avila,A,\nBob,502,,bob,A,\n"
 ONE_COLUMN = f"{HEADER}\nPoints Possible,,,,,140\n{STUDENTS}"
 TWO_COLUMNS = f"{HEADER},Lab 1 check-off (78)\nPoints Possible,,,,,100,40\n{STUDENTS}"
+UNPUBLISHED = ONE_COLUMN.replace("140", "100")
+WARNING = re.compile("Warning: (the |')")
+KEY = "column_includes_checkoff"
+
+
+def state(value):
+    edit(SETTINGS, "[lab1]", f"[lab1]\n{KEY} = {value}")
 
 
 @pytest.fixture
@@ -30,7 +38,7 @@ def collect(run, fall):
 
     def cells(export, *words, says=""):
         output = run("collect", roster(export), f"--to={IMPORT}", *words)
-        assert says in output and (says or "Warning: the " not in output), output
+        assert says in output and (says or not WARNING.search(output)), output
         return [row[5] for row in csv.reader(IMPORT.read_text().splitlines()[2:])]
 
     edit(SETTINGS, "[lab1]", "[lab1]\ncheckoff = 40")
@@ -56,7 +64,7 @@ def test_a_checkoff_with_a_late_penalty_and_an_extension(run, fall, kind):
     def pass_on(*words):
         run("grade", platform.download(1), "--lab=lab1", "--no-report")
         output = run("collect", "--roster", platform.export(1), "--to", IMPORT, *words)
-        assert "Enter its marks there" in output
+        assert "exclude the check-off. Enter its marks in" in output
         assert "Raised" not in output and "Lowered" not in output
         platform.upload(1, IMPORT)
 
@@ -67,7 +75,7 @@ def test_a_checkoff_with_a_late_penalty_and_an_extension(run, fall, kind):
     submit(punctual, -1)
     submit(late, 1)
     pass_on()
-    assert prepare().startswith("the column 'Lab 1")
+    assert prepare().startswith("the check-off's own column")
     platform.cells |= {(1, late.number): "86.00", (1, extended.number): "0.00"}
     platform.cells |= {(2, punctual.number): "31.00", (2, late.number): "40.00"}
     decide(f'["{extended.login}"]\ndue = 2026-10-07')
@@ -94,35 +102,102 @@ def test_a_checkoff_with_a_late_penalty_and_an_extension(run, fall, kind):
     ],
 )
 def test_titles_of_the_column(own, other, matches):
-    found = columns.find_checkoff([own, other], lab_of("lab2"), [own])
+    found = columns.find_checkoff([own, other], lab_of("lab2"), own)
     assert found == (other if matches else "")
     assert not columns.is_checkoff(own)
 
 
 def test_the_two_columns_are_never_confused(run, collect):
     only = ONE_COLUMN.replace("Lab 1 (77)", "Lab 1: The ring check-off (77)")
-    assert collect(only, says="so one was added") == ["", ""]
-    assert collect(TWO_COLUMNS, says="own column, 'Lab 1 check-off") == ["100", "100"]
-    assert "(78)" in prepare() and not MARKS.exists()
-    assert "code's column" in run("collect", "--column=Lab 1 check-off", status=2)
-    collect(TWO_COLUMNS.replace("100", "140"), says="seems to include the check-off")
-    assert collect(ONE_COLUMN.replace("140", "100")) == ["100", "100"]
+    assert collect(only, says="so one was added") == ["100", "100"]
+    assert collect(TWO_COLUMNS, says="in the column 'Lab 1 check-off") == ["100", "100"]
+    assert "check-off" not in IMPORT.read_text()
+    assert "own column" in prepare() and not MARKS.exists()
+    larger = TWO_COLUMNS.replace("100", "140")
+    assert collect(larger, says=f"{KEY} = true") == ["140", "140"]
     run("report", "--lab=lab1")
     assert "checkoffs --lab lab1" in (OUT / "overview.html").read_text()
     page = (OUT / "students/bob.html").read_text()
     assert "100 of 100</b>points, without the check-off" in page
     decide("[checkoff]\nbob = 30")
-    assert collect(TWO_COLUMNS, says="do not count") == ["100", "100"]
+    assert collect(UNPUBLISHED, says=f"To count them, set {KEY} = true")[1] == "100"
+    state("true")
+    assert collect(UNPUBLISHED, says="now includes the check-off")[1] == "92.86"
 
 
-def test_an_exported_lab_switches_only_on_request(collect):
-    assert collect(ONE_COLUMN, says="create the column 'Lab 1 check-off'")[0] == "100"
-    assert collect(TWO_COLUMNS, says="already exported")[0] == "71.43"
+def test_a_missing_column_decides_nothing(collect):
+    assert collect(UNPUBLISHED) == collect(TWO_COLUMNS) == ["100", "100"]
+
+
+def test_marks_in_the_kit_make_a_new_lab_a_sum(collect):
     decide("[checkoff]\neverybody_else = 26")
-    assert collect(TWO_COLUMNS, "--overwrite=all", says="move the marks")[0] == "90"
+    assert collect(UNPUBLISHED)[0] == "90"
     decide("")
-    assert collect(TWO_COLUMNS, "--overwrite=all")[0] == "100"
+    assert collect(UNPUBLISHED, says="was first exported that way")[0] == "71.43"
+
+
+def test_a_failed_export_decides_nothing(run, collect):
+    run("collect", roster(ONE_COLUMN), "--overwrite=nobody", status=2)
+    assert collect(UNPUBLISHED) == ["100", "100"]
+
+
+def test_the_key_overrides_the_maximum_and_is_remembered(run, collect):
+    state("false")
+    assert collect(ONE_COLUMN, says="seems to include") == ["140", "140"]
+    run("init", "../spring", "--course=.")
+    assert f"{KEY} = false" in Path("../spring/course.toml").read_text()
+    edit(SETTINGS, f"\n{KEY} = false", "")
+    assert collect(ONE_COLUMN, says="seems to include") == ["140", "140"]
+    state('"no"')
+    assert "to be true or false" in run("collect", status=2)
+
+
+@pytest.mark.parametrize("is_older_folder", [False, True])
+def test_an_exported_lab_switches_only_on_request(collect, is_older_folder):
+    assert collect(ONE_COLUMN)[0] == "100"
+    if is_older_folder:
+        (OUT / ".checkoff-column").unlink()
+    assert collect(TWO_COLUMNS, says=f"{KEY} = false")[0] == "71.43"
+    decide("[checkoff]\neverybody_else = 26")
+    assert collect(TWO_COLUMNS, "--overwrite=all", says="may count twice")[0] == "90"
+    decide("")
+    assert collect(TWO_COLUMNS, "--overwrite=all", says="now excludes")[0] == "100"
     assert collect(TWO_COLUMNS)[0] == "100"
+
+
+def test_a_checkoff_column_with_another_maximum_is_reported(collect):
+    export = TWO_COLUMNS.replace(",40", ",100")
+    collect(export, says="is worth 100 points, but the check-off sheets are worth 40")
+
+
+@pytest.mark.parametrize("other", ["Lab 1: Oral", "Lab 1: The ring", "The ring"])
+def test_two_possible_columns_need_a_choice(run, collect, other):
+    export = TWO_COLUMNS.replace("Lab 1 check-off", other)
+    assert "--column" in run("collect", roster(export), status=2)
+    collect(TWO_COLUMNS)
+    assert collect(export) == ["100", "100"]  # the check-off's column was renamed
+
+
+def test_column_wins_over_a_misleading_title(collect):
+    export = UNPUBLISHED.replace("Lab 1", "Lab 1 (check-off required)")
+    column = "--column=Lab 1 (check-off required)"
+    assert collect(export, "--lab=lab1", column) == collect(export) == ["100", "100"]
+
+
+def test_a_kept_cell_is_listed_until_it_gets_a_later_change(run, collect):
+    def output(cell):
+        return run("collect", roster(UNPUBLISHED.replace("bob,A,", f"bob,A,{cell}")))
+
+    collect(UNPUBLISHED)
+    assert "1 kept: Bob" in output(90)
+    decide("[bob]\nbonus = -3.5")
+    for _ in range(2):
+        assert "kept 90, but the grade changed from 100 to 96.50, by -3.50" in output(
+            90
+        )
+    assert "1 kept: Bob" in output(86.5)
+    decide("[bob]\nbonus = 1")
+    assert "from 96.50 to 101, by +4.50" in output(80)
 
 
 def test_a_checkoff_can_be_removed_and_added_before_it_is_held(collect):
@@ -131,12 +206,12 @@ def test_a_checkoff_can_be_removed_and_added_before_it_is_held(collect):
     edit(SETTINGS, "\ncheckoff = 40", "")
     assert collect(TWO_COLUMNS) == ["100", "100"]
     edit(SETTINGS, "[lab1]", "[lab1]\ncheckoff = 40")
-    assert collect(TWO_COLUMNS, says="own column") == ["100", "100"]
+    assert collect(TWO_COLUMNS, says="exclude the") == ["100", "100"]
 
 
 def test_marks_from_the_prepared_file(run, collect):
-    assert "not held yet" in run("collect", "--to=-")
     assert collect(ONE_COLUMN) == ["100", "100"]
+    assert "not held yet" in run("collect", "--to=-")
     assert prepare() == str(MARKS)
     assert MARKS.read_text().index("Ávila") < MARKS.read_text().index("Bob")
     assert collect(ONE_COLUMN) == ["100", "100"]

@@ -63,20 +63,25 @@ def cells(text: str, delimiter: str = ",") -> list[list[str]]:
     return list(csv.reader(io.StringIO(text, newline=""), delimiter=delimiter))
 
 
+def imported_cells() -> list[list[str]]:
+    """Returns the cells of TABLE that an import file keeps."""
+    return [row[:-1] for row in cells(TABLE)]
+
+
 def test_only_cells_with_a_grade_change(course: Course) -> None:
     refused = replace(result(course, "wtan"), status=Status.REFUSED, tests=[])
     done = filled(course, TABLE, result(course, "iferro", 61.5), refused)
-    want = cells(TABLE)
+    want = imported_cells()
     want[3][5] = "61.50"
     assert cells(done.text) == want
     assert (done.written, done.warnings) == (1, [])
     # A value that the grader did not write is replaced only on request.
     several = [result(course, "loa"), result(course, "wtan", 55)]
     done = filled(course, TABLE, *several)
-    assert cells(done.text) == cells(TABLE)
+    assert cells(done.text) == imported_cells()
     kept = [each.detail for each in done.skipped.values() if each.title == "kept"]
     assert kept == ["kept EX, graded 70"]  # 55.00 equals the new grade
-    want = cells(TABLE)
+    want = imported_cells()
     want[4][5] = "70"
     for who in ("loa", "502", "all"):
         assert cells(filled(course, TABLE, *several, overwrite=[who]).text) == want
@@ -102,7 +107,7 @@ FORMS = {
 @pytest.mark.parametrize("form", FORMS)
 def test_every_csv_variant_gives_the_same_table(course: Course, form: str) -> None:
     done = filled(course, FORMS[form], result(course, "iferro"))
-    want = cells(TABLE)
+    want = imported_cells()
     want[3][5] = "70"
     assert cells(done.text.removeprefix("\ufeff")) == want
 
@@ -115,7 +120,7 @@ def test_decimal_commas(course: Course, delimiter: str, written: str) -> None:
     done = filled(course, text.getvalue(), result(course, "iferro", 61.5))
     table = cells(done.text, written)  # Canvas does not accept tabs
     assert table[0][5] == "Lab 1: The ring (9001)" and table[3][5] == "61,50"
-    assert table[5] == ["Tan, Wei", "503", "00703", "wtan", "S1, S2", "55,00", "80,0"]
+    assert table[5] == ["Tan, Wei", "503", "00703", "wtan", "S1, S2", "55,00"]
 
 
 def test_separate_last_and_first_name_columns(course: Course) -> None:
@@ -166,7 +171,7 @@ def test_unlisted_students_get_a_warning_and_no_row(course: Course) -> None:
         result(course, "Iva Ferro", 10),
         result(course, "=1+1", 20),
     ]
-    want = cells(TABLE)
+    want = imported_cells()
     want[3][5] = "70"
     assert cells(filled(course, TABLE, *results).text) == want
     ambiguous, left, absent = attention.findings([with_roster(course, TABLE, *results)])
@@ -195,7 +200,7 @@ def test_the_labs_column_is_found(course: Course, title: str, found: bool) -> No
     if found:
         assert table == [*cells(text)[:1], ["Iva", "1", "iferro", "S1", "70"]]
     else:
-        assert table[0][4:] == [title, "Lab 1: The ring"] and table[1][4:] == ["", "70"]
+        assert table[0][4:] == ["Lab 1: The ring"] and table[1][4:] == ["70"]
         assert "no column 'Lab 1" in done.warnings[0]
 
 
@@ -229,7 +234,7 @@ def test_names_stay_text_in_spreadsheets(course: Course) -> None:
     table = TABLE.replace("Ferro, Iva", "=SUM(1), Eve")
     for _ in range(2):  # the output is a valid input, and is not escaped twice
         table = filled(course, table, result(course, "Eve =SUM(1)")).text
-        assert cells(table)[3] == ["'=SUM(1), Eve", *cells(TABLE)[3][1:5], "70", "12.5"]
+        assert cells(table)[3] == ["'=SUM(1), Eve", *cells(TABLE)[3][1:5], "70"]
 
 
 BRIGHTSPACE = """OrgDefinedId,Username,Last Name,First Name,{}End-of-Line Indicator
@@ -249,6 +254,7 @@ def test_a_new_brightspace_column_precedes_the_end_marker(course: Course) -> Non
 def test_blackboard_gets_tabs_only_in_an_xls_file(course: Course) -> None:
     text = BLACKBOARD.format("Lab 1 [Total Pts: 7 Score] |55")
     want = cells(text.replace("Needs Grading", "7"), "\t")
+    want = [row[:3] + row[4:] for row in want]  # without the column Availability
     for tabs, delimiter in ((True, "\t"), (False, ",")):
         done = filled(
             course, text.encode("utf-16"), result(course, "iferro"), tabs=tabs

@@ -50,6 +50,13 @@ def cells(run, text=ROSTER, *words):
     return [row[-1] for row in rows][2:]
 
 
+def released_import():
+    """Returns an earlier release's import file without the column Group, which Canvas
+    would take for an assignment."""
+    text = Path("../expected.csv").read_text().replace("Possible,,", "Possible,")
+    return re.sub(",(Group|Red|Blue),", ",", text)
+
+
 def decide(text, name="adjustments.toml"):
     write_files(OUT, {name: text.encode()})
 
@@ -409,7 +416,7 @@ def test_the_first_example_works_without_edition_comments(run, monkeypatch, name
             Path("export.csv").write_text(ROSTER.replace("Lab 1", lab))
         else:
             assert "another edition" not in run(*words)
-    assert Path("grades/import.csv").read_text().count("Red,20") == 2
+    assert Path("grades/import.csv").read_text().count("A,20") == 2
 
 
 @pytest.mark.parametrize("track, status", [("core", 0), ("full", 2)])
@@ -436,9 +443,7 @@ def test_a_released_course_folder_keeps_its_grades_and_can_be_adopted(run, monke
     monkeypatch.chdir("copy")
     for _ in range(2):
         output = run("collect", "--roster=../export.csv")
-        assert (
-            Path("grades/import.csv").read_text() == Path("../expected.csv").read_text()
-        )
+        assert Path("grades/import.csv").read_text() == released_import()
         assert "checkoff = 3; new code" in output and "Lowered" not in output
     assert "later attempt is already stored: red" in run("grade", "../first")
 

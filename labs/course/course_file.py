@@ -22,6 +22,8 @@ NAME = "course.toml"
 AGENTS = "student-AGENTS.md"
 RECOMMENDED = Path(__file__).with_name("recommended")
 DEFAULT = "ten-weeks"
+INCLUDES_CHECKOFF = "column_includes_checkoff"  # a key in a lab's table
+_LAB_KEYS = ("track", "parts", "due", "puzzles", "checkoff", INCLUDES_CHECKOFF)
 _CHECKOFF_LABS = ("lab2", "lab3", "lab4")  # the labs for which we recommend one
 _TEXTS = ("name", "term", "policy")
 _TOP = """\
@@ -41,7 +43,8 @@ timezone = {timezone}
 #   checkoff  optional; the points for a supervised quiz of about fifteen minutes, in
 #             addition to the code's 100. A coding assistant can earn all other points,
 #             so we recommend checkoff = 40 for labs 2 to 4. Give each check-off its own
-#             column on your platform, with a title such as "Lab 2 check-off".
+#             column on your platform, with a title such as "Lab 2 check-off". To use
+#             one column for the sum instead, add column_includes_checkoff = true.
 """
 _LAB = """
 [{lab}]
@@ -65,6 +68,8 @@ class Course:
     # and lists no labs, so the options and the stored results select the parts.
     is_implicit: bool = False
     checkoff_points: dict[str, float] = field(default_factory=dict)  # by lab ID
+    # Whether a lab's column on the platform includes its check-off, if it is stated.
+    includes_checkoff: dict[str, bool] = field(default_factory=dict)  # by lab ID
 
     @property
     def folder(self) -> Path:
@@ -77,6 +82,13 @@ class Course:
     def results(self, lab_id: str) -> Path:
         """Returns a lab's results folder."""
         return self.folder / "grades" / lab_id
+
+    def lab_with_results(self, out: Path) -> str:
+        """Returns the ID of the lab whose results folder is `out`, or ""."""
+        found = (
+            lab for lab in self.labs if self.results(lab).resolve() == out.resolve()
+        )
+        return next(found, "")
 
     def agents_file(self) -> bytes | None:
         """Returns the instructor's replacement for the packages' AGENTS.md, if any."""
@@ -129,10 +141,10 @@ def load(path: Path) -> Course:
     ids = sorted(p.parent.name.split("-")[0] for p in ROOT.glob("labs/*/lab.toml"))
     _check_keys(top, [*_TEXTS, "timezone", *ids])
     zone = _zone(top)
-    labs, due, puzzle_points, checkoffs = {}, {}, {}, {}
+    labs, due, puzzle_points, checkoffs, includes = {}, {}, {}, {}, {}
     for lab in (each for each in ids if each in table):
         reader = Reader(path, f"[{lab}]", table[lab])
-        _check_keys(reader, ("track", "parts", "due", "puzzles", "checkoff"))
+        _check_keys(reader, _LAB_KEYS)
         labs[lab] = _syllabus(reader, lab)
         if "due" in table[lab]:
             typed = typed_toml.due_date(f"{path}: in [{lab}],", table[lab]["due"])
@@ -143,6 +155,8 @@ def load(path: Path) -> Course:
             puzzle_points[lab] = points
         if points := reader.other_points("checkoff", "for the check-off"):
             checkoffs[lab] = points
+        if INCLUDES_CHECKOFF in table[lab]:
+            includes[lab] = reader.flag(INCLUDES_CHECKOFF, False)
     if not labs:
         raise top.error("lists no labs; add a table such as [lab1]")
     name, term, policy = (top.text(key, "").strip() for key in _TEXTS)
@@ -156,6 +170,7 @@ def load(path: Path) -> Course:
         puzzle_points,
         zone,
         checkoff_points=checkoffs,
+        includes_checkoff=includes,
     )
 
 
@@ -177,4 +192,8 @@ def to_toml(course: Course) -> str:
             text += f"checkoff = {points}\n"
         elif lab in _CHECKOFF_LABS:
             text += "# checkoff = 40\n"
+        if lab in course.includes_checkoff:
+            text += (
+                f"{INCLUDES_CHECKOFF} = {toml_value(course.includes_checkoff[lab])}\n"
+            )
     return text

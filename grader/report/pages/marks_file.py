@@ -4,8 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from grader.common.students import Platform
-from grader.report import columns
 from grader.report.decision_files import FOLDER
 from grader.report.entries import LabResults, Row
 from grader.report.marks import CHECKOFF, LEGACY_FILE
@@ -32,11 +30,10 @@ def _text(lab_results: LabResults, points: float, rows: Sequence[Row]) -> str:
 def prepare_marks(lab_results: LabResults, rows: Sequence[Row]) -> str:
     """Writes the file if it may be needed, but never overwrites one. Returns a
     description of where to enter the marks, or "" if the check-off has no points."""
-    lab, typed, roster = lab_results.lab, lab_results.adjustments, lab_results.roster
-    # A Moodle worksheet cannot confirm that the column exists.
-    is_moodle = roster is not None and roster.platform == Platform.MOODLE
-    if typed.checkoff_column and not is_moodle:
-        return f"the column {typed.checkoff_column!r} on your platform"
+    lab, typed = lab_results.lab, lab_results.adjustments
+    column = "the check-off's own column on your platform"
+    if typed.separate_checkoff and typed.is_checkoff_decided:
+        return column
     path = lab_results.folder / FOLDER / LEGACY_FILE
     if not path.exists():
         path = path.with_name(f"{CHECKOFF}-{lab.id}.toml")
@@ -44,7 +41,6 @@ def prepare_marks(lab_results: LabResults, rows: Sequence[Row]) -> str:
         return str(path) if path.exists() and typed.checkoff in typed.tables else ""
     if not path.exists():
         write_shared(path, _text(lab_results, typed.sheet_points, rows).encode())
-    if typed.checkoff_column or roster is None:
-        title = columns.checkoff_title(lab.label)
-        return f"the column {title!r} on your platform or, if it has none, in {path}"
+    if typed.separate_checkoff:
+        return f"{column} or, if it has none, in {path}"
     return str(path)

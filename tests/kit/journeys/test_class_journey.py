@@ -143,7 +143,9 @@ def edit_on_platform(instructor):
     for Ivy, and two check-off marks."""
     text = (instructor.folder / "grades/import.csv").read_text()
     *_, mia, quinn, ivy = rows = list(csv.reader(text.splitlines()))
-    assert (mia[6:], ivy[6:]) == (["50", ""], ["", ""])
+    assert (mia[6:], ivy[6:]) == (["50"], [""])  # the check-off's column is omitted
+    for row, exported in zip(rows, csv.reader(EXPORT.splitlines()), strict=True):
+        row.append(exported[7])
     mia[6], mia[7], quinn[7], ivy[6] = "43", "40", "25", "0"
     with (instructor.folder / "export.csv").open("w", newline="") as file:
         csv.writer(file).writerows(rows)
@@ -271,7 +273,7 @@ def test_a_class(tmp_path):
     (instructor.folder / "export.csv").write_text(EXPORT)
     assert "has its own column" in instructor(manual("dynamo-labs collect"))
     output = instructor(manual("dynamo-labs checkoffs") + " --only icole")
-    assert "Enter the marks in the column 'Lab 2 check-off" in output
+    assert "Enter the marks in the check-off's own column" in output
     edit_on_platform(instructor)
     handle_appeal(instructor, kit)
     handle_extension(instructor, student.folder / "build/handin-lab2.tar.gz")
@@ -281,9 +283,9 @@ def test_a_class(tmp_path):
     assert 0 < result["score"] < 95
     rows = list(csv.reader((grades / "lab2/import.csv").read_text().splitlines()))[2:]
     assert {row[3]: [cell and float(cell) for cell in row[5:]] for row in rows} == {
-        "marden": [20, 43, 40],
-        "quinn": [20, pytest.approx((result["score"] + 5) / 2, abs=0.006), 25],
-        "icole": ["", 50, ""],
+        "marden": [43],
+        "quinn": [pytest.approx((result["score"] + 5) / 2, abs=0.006)],
+        "icole": [50],
     }
     check_gradescope_seeds(instructor)
     check_upcoming_deadline(instructor)

@@ -1,0 +1,119 @@
+"""Formats a filled-in gradebook as the file that a platform imports.
+
+The file omits the columns of all other assignments. A platform leaves an absent column
+alone, whereas importing a copy of it would undo every mark entered since the export.
+"""
+
+from __future__ import annotations
+
+import csv
+import io
+import re
+from collections.abc import Collection, Iterator
+
+from grader.common.students import Platform
+from grader.common.text import FORMULA_STARTS
+from grader.report.roster import (
+    EMAIL,
+    FIRST,
+    GROUP,
+    LAST,
+    LOGIN,
+    NAME,
+    PARTICIPANT,
+    SECTION,
+    SIS,
+    SUBMITTED,
+    Roster,
+)
+from grader.report.roster_formats import (
+    BRIGHTSPACE_LAST,
+    MOODLE_GRADE,
+    MOODLE_MAX,
+    MOODLE_MODIFIED,
+)
+
+Table = list[list[str]]  # the header, followed by the rows
+
+
+def notes(roster: Roster, changed: Collection[int]) -> Iterator[str]:
+    if roster.platform == Platform.MOODLE and any(
+        roster.cell(line, MOODLE_MODIFIED) != "-" for line in changed
+    ):
+        yield (
+            "Moodle may mistake a fresh worksheet for an outdated one. If it skips "
+            "grades, tick 'Allow updating records that have been modified more "
+            "recently' when you upload the file."
+        )
+
+
+def _escaped_row(roster: Roster, line: int) -> list[str]:
+    """Stops spreadsheets from running text that students chose as a formula."""
+    row = list(roster.rows[line])
+    for title, index in roster.columns.items():
+        is_formula = row[index].startswith(FORMULA_STARTS)
+        is_harmless = re.fullmatch(r'-|="[^"]*"', row[index])
+        if title in (NAME, LAST, FIRST, GROUP) and is_formula and not is_harmless:
+            row[index] = "'" + row[index]
+    return row
+
+
+def _worksheet(roster: Roster, changed: Collection[int]) -> Table:
+    """Also omits the unchanged rows and the comments. Moodle exports rounded grades and
+    plain text, and would store them in place of the originals."""
+    omitted = PARTICIPANT, SUBMITTED
+    names = [i for title, i in roster.columns.items() if title not in omitted]
+    titles = [MOODLE_GRADE, MOODLE_MAX, MOODLE_MODIFIED]
+    table = [[PARTICIPANT, *(roster.header[i] for i in names), *titles]]
+    for line in sorted(changed):
+        row = _escaped_row(roster, line)
+        table.append(
+            [f"Participant {roster.students[line].participant}"]
+            + [row[i] for i in names]
+            + [roster.cell(line, title) for title in titles]
+        )
+    return table
+
+
+def _required_columns(roster: Roster) -> set[int]:
+    """Returns the columns that identify students or that the format requires."""
+    if roster.platform == Platform.UNKNOWN:  # this may be the instructor's only copy
+        return set(range(len(roster.header)))
+    if roster.platform == Platform.CANVAS:  # all later columns are editable
+        return set(range(roster.columns[SECTION] + 1))
+    identifying = NAME, LAST, FIRST, SIS, LOGIN, EMAIL
+    titles = [title.casefold() for title in roster.header]
+    return {i for title, i in roster.columns.items() if title in identifying} | {
+        i for i, title in enumerate(titles) if title == BRIGHTSPACE_LAST.casefold()
+    }
+
+
+def _gradebook(roster: Roster, filled: Collection[int]) -> Table:
+    kept = sorted(_required_columns(roster).union(filled))
+    rows = (_escaped_row(roster, line) for line in range(len(roster.rows)))
+    table = ([row[i] for i in kept] for row in (roster.header, *rows))
+    return [row for row in table if any(row)]
+
+
+def _delimiter(roster: Roster, tabs: bool) -> str:
+    """Only Canvas detects semicolons as delimiters."""
+    if tabs and roster.platform == Platform.BLACKBOARD:
+        return "\t"
+    semicolons = roster.delimiter == ";" or (
+        roster.delimiter == "\t" and roster.decimal_comma
+    )
+    like_canvas = roster.platform in (Platform.CANVAS, Platform.UNKNOWN)
+    return ";" if semicolons and like_canvas else ","
+
+
+def text(
+    roster: Roster, filled: Collection[int], changed: Collection[int], tabs: bool
+) -> str:
+    """Returns the CSV text. `filled` and `changed` are the indexes of the labs' columns
+    and of the rows with new grades. `tabs` requests Blackboard's .xls format."""
+    is_moodle, out = roster.platform == Platform.MOODLE, io.StringIO(newline="")
+    table = _worksheet(roster, changed) if is_moodle else _gradebook(roster, filled)
+    writer = csv.writer(out, delimiter=_delimiter(roster, tabs), lineterminator="\r\n")
+    writer.writerows(table)
+    # Canvas does not accept a byte order mark before LastName.
+    return ("\ufeff" if roster.bom and table[0][0] != LAST else "") + out.getvalue()
