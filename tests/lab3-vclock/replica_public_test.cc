@@ -191,8 +191,8 @@ void ExpectGetsReturnMerges(Trial &t, const std::string &program)
 }
 
 GRADED_PROPERTY(Get, MergesReplies, /*cases=*/2,
-                "A get returns the value of every version in the replies that "
-                "none of them supersedes, and the context of the merged set.")
+                "A get merges the replies, and returns the values and the "
+                "context of the merged set.")
 {
     ExpectGetsReturnMerges(t, "vclock");
 }

@@ -161,13 +161,11 @@ void HintHolder::Keep(const Hint &hint, const std::string &set)
         hints_.empty())
         t_.Guards(Harm::Unsafe);
     t_.Concerns(hint.second);
-    t_.Fail(
-        ShowHint(hint) +
-            " is stored under the key that handoff.h specifies, and holds " +
-            Text(*merged),
-        NodeName(setup.self) + " acknowledged a " + HintText(hint) +
-            " without storing the merged set. The stored hint is " +
-            Text(*Stored(hint)));
+    t_.Fail("a node merges a \"hint\" into the stored hint before it replies, "
+            "under the key that handoff.h specifies",
+            NodeName(setup.self) + " acknowledged a " + HintText(hint) +
+                " without storing the merged set, " + Text(*merged) +
+                ". The stored hint is " + Text(*Stored(hint)));
 }
 
 void HintHolder::KeepMany(node_id owner, size_t count, const std::string &set)
@@ -383,12 +381,12 @@ void HintHolder::CheckForgotten(const Hint &hint, const stores::VersionSet &old)
     t_.Guards(Harm::Unsafe);
     t_.Concerns(hint.second);
     if (!Includes(*Merged(now, delivered), old))
-        t_.Fail(ShowHint(hint) + " keeps " + Text(old) +
-                    " until that node has acknowledged all of it",
+        t_.Fail("a hint keeps each version until the owner has acknowledged it",
                 NodeName(setup.self) +
                     (now->clock.empty() ? " deleted its "
                                         : " dropped versions from its ") +
-                    HintText(hint) + ", although " + NodeName(hint.first) +
+                    HintText(hint) + ", which held " + Text(old) +
+                    ", although " + NodeName(hint.first) +
                     " had acknowledged " +
                     (delivered->clock.empty() ? "none of it"
                                               : "only " + Text(*delivered)));

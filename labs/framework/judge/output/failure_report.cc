@@ -283,7 +283,8 @@ FailureText FailureReport::Text(uint64_t number, int shrink_steps,
 
     text.cause = CauseOf(outcome);
     text.fields.again = text.again = Command("test", number);
-    text.fields.rule = Rule(*outcome.violation);
+    if (text.fields.rule.empty())
+        text.fields.rule = Rule(*outcome.violation);
     text.fields.seen = outcome.violation->seen;
     return text;
 }
@@ -399,12 +400,14 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
         finding += Paragraph("  Hint      ", timeline.hint);
     // Report the violated rule first, because it may be unrelated to what the
     // test checks.
-    std::string text =
-        is_other_rule && violation.kind == ViolationKind::Expectation
-            ? finding + Paragraph("  Test      ", Rule(violation)) +
-                  Place(violation)
-            : Paragraph("  Rule      ", Rule(violation)) + Place(violation) +
-                  finding;
+    const bool is_unrelated_test =
+        is_other_rule && violation.kind == ViolationKind::Expectation;
+    std::string text = is_unrelated_test
+                           ? finding +
+                                 Paragraph("  Test      ", Rule(violation)) +
+                                 Place(violation)
+                           : Paragraph("  Rule      ", Rule(violation)) +
+                                 Place(violation) + finding;
     text += Printed(outcome);
     if (!timeline.operations.empty())
         text += "\n" + Shifted(timeline.operations) + "\n";
@@ -448,7 +451,9 @@ FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
     }
     FailureText result = {text + picture, FormatSummary(summary)};
 
-    if (is_other_rule || !timeline.broken_rule)
+    if (is_unrelated_test)
+        result.fields.rule = violation.expected;
+    else if (is_other_rule || !timeline.broken_rule)
         result.fields.expected = violation.expected;
     result.fields.event = timeline.faulty_event;
     result.fields.setting = timeline.story.setting;

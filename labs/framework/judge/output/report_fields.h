@@ -11,7 +11,8 @@ namespace judge
 // Fields that the report omits are empty. Source lines, debug output and the
 // marker of the wrong step are excluded, because they would answer a check-off.
 struct ReportFields {
-    std::string rule, expected, event, seen, again;
+    std::string rule; // the broken rule, which may not be the test's own
+    std::string expected, event, seen, again;
     std::vector<std::string> calls; // each call with its result
     std::string setting;
     std::vector<std::string> story; // numbered steps

@@ -44,6 +44,8 @@ bool WriteResult(const Verdict &v)
         line["cause"] = v.cause;
     else if (v.stopped_by_monitor)
         line["rule"] = v.cause;
+    if (!v.site.empty())
+        line["site"] = v.site;
     if (v.passes_without_minor_errors)
         line["minor"] = true;
     if (!v.fields.empty())

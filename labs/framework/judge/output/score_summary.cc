@@ -81,12 +81,12 @@ void ScoreSummary::PrintGradingRules() const
         has_hidden |= part.hidden_points > 0 && CountsOf(part).ran > 0;
     if (has_hidden)
         std::printf("  Some of these points come from hidden tests.\n");
-    if (!unsafe_ && monitor_failures_ == 0) {
-        if (has_minor_error_ && HasRule(EditionRule::CarryForward))
-            std::printf("  Leaks and recoverable undefined behaviour cost at "
-                        "most 5%% of the lab.\n");
+    if (has_minor_error_ && HasRule(EditionRule::CarryForward))
+        std::printf("  Leaks and recoverable undefined behaviour cost at most "
+                    "5%% of the lab, but they\n  can hide other failures that "
+                    "cost more. Fix them, and rerun the tests.\n");
+    if (!unsafe_ && monitor_failures_ == 0)
         return;
-    }
     std::printf("  A failed test costs its points, but a broken rule is "
                 "charged once, however many\n  unrelated tests it stops");
     if (TheLab().harm_share > 0)

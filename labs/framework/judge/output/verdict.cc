@@ -15,6 +15,7 @@ std::string SerializeVerdict(const Verdict &v)
                              {"cause", v.cause},
                              {"again", v.again},
                              {"fields", v.fields},
+                             {"site", v.site},
                              {"seed", v.seed},
                              {"ms", v.ms},
                              {"events", v.events},
@@ -56,6 +57,7 @@ Verdict DeserializeVerdict(const std::string &line)
     v.cause = fields.at("cause");
     v.again = fields.at("again");
     v.fields = fields.value("fields", "");
+    v.site = fields.value("site", "");
     v.harm = fields.at("harm");
     v.passes_without_monitors = fields.at("passes");
     fields.at("drawn_cases").get_to(v.drawn_cases);

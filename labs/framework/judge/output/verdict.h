@@ -54,6 +54,7 @@ struct Verdict {
     std::string summary;      // the short report, which fits on one screen
     std::string cause, again; // see FailureText
     std::string fields; // from ReportFieldsJson, or empty if there is no report
+    std::string site;   // see Violation
     Harm harm = Harm::None;
     // If a monitor stopped the test, `cause` is the broken rule. The grader
     // charges each rule once.
@@ -109,6 +110,7 @@ struct Verdict {
         cause.clear();
         again.clear();
         fields.clear();
+        site.clear();
     }
 };
 

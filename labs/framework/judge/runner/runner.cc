@@ -567,6 +567,7 @@ class Runner
     void Classify(const Violation &violation, Verdict *verdict)
     {
         verdict->kind = violation.kind;
+        verdict->site = violation.site;
         verdict->stopped_by_monitor = !violation.rule.empty();
         verdict->stopped_by_minor_error = violation.is_minor;
         verdict->harm = violation.unimplemented ? Harm::None : violation.harm;
