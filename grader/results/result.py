@@ -59,7 +59,9 @@ RULE = re.compile(
     r"(?m)^[^\s:][^:\n]*:(?:\d+:)? "
     r"(?!In function |At top level|Assembler messages|Warning: ).+"
 )
-_OPTIONAL_TEST_KEYS = "harm unimplemented cause rule minor rerun shrinkable".split()
+_OPTIONAL_TEST_KEYS = (
+    "harm unimplemented cause rule minor rerun shrinkable violated site".split()
+)
 # The fields of a Result that are known before any test runs.
 METADATA_FIELDS = (
     "student",
@@ -109,6 +111,8 @@ class TestResult:
     minor: bool = False
     rerun: Rerun | None = None
     shrinkable: bool = False  # whether `message` shows a case that could be shrunk
+    violated: str = ""  # the broken rule, which may not be the test's own
+    site: str = ""  # the source line of an error, such as "take at coordinator.c:737"
 
     __test__ = False
 
@@ -135,10 +139,10 @@ class Build:
 @dataclass
 class Need:
     """Records whether the host was built with the student's or the reference version of
-    a file from an earlier lab."""
+    a file from an earlier lab, or with the starter of a file that does not compile."""
 
     file: str
-    whose: Literal["own", "reference"]
+    whose: Literal["own", "reference", "starter"]
     why: str = ""  # why the file was replaced, or why the student's file is at fault
     log: str = ""  # the log of the failed build, or advice on finding the mistake
 
@@ -204,6 +208,9 @@ class Result:
     score: float = 0
     deduction: Deduction | None = None
     allowance: Allowance | None = None
+    # Whether a time limit cut the tests or their reruns short. More time could then
+    # raise the score.
+    out_of_time: bool = False
     spent_ms: int = 0
     graded_at: str = ""
     history: list[dict[str, Any]] = field(default_factory=list)
@@ -339,6 +346,7 @@ class Result:
             (table, "edition"),
             (table, "earlier_package"),
             (table, "allowance"),
+            (table, "out_of_time"),
             *((t, key) for t in table["tests"] for key in _OPTIONAL_TEST_KEYS),
             *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):
@@ -376,6 +384,7 @@ class Result:
             "edition",
             "earlier_package",
             "allowance",
+            "out_of_time",
             "spent_ms",
             "graded_at",
             "history",
@@ -474,6 +483,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             deduction=Deduction(**deduction) if deduction else None,
             edition=FIRST if table.get("earlier_package") else table.get("edition", 0),
             allowance=_parse_allowance(table.get("allowance")),
+            out_of_time=bool(table.get("out_of_time")),
         )
     except (KeyError, TypeError, AttributeError) as error:
         raise GraderError(

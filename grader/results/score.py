@@ -291,11 +291,14 @@ def _cost(
     return min(costs)
 
 
-def _explain_caps(failed: Sequence[Outcome], returned: float) -> str:
+def _explain_caps(failed: Sequence[Outcome], cost: float) -> str:
     rule = "A broken rule is charged once, however many unrelated tests it stops"
     if any(each.minor or each.rerun for each in failed):
         rule = "The cost of a mistake that fails many tests is capped"
-    return f"{rule}, so the score is raised by {number(returned)}."
+    worth = total(each.points for each in failed)
+    return (
+        f"{rule}, so the failed tests cost {number(cost)} instead of {number(worth)}."
+    )
 
 
 def _sum(outcomes: Sequence[Outcome], lab: Lab) -> _Sum:
@@ -313,7 +316,7 @@ def _sum(outcomes: Sequence[Outcome], lab: Lab) -> _Sum:
     score = total([maximum, -cost])
     reasons, harm = [], None
     if score > earned:
-        reasons.append(_explain_caps(failed, total([score, -earned])))
+        reasons.append(_explain_caps(failed, cost))
     harmful, minimum = [each for each in failed if each.harm], harm_share * maximum
     by_part = lab.has_rule("carry_forward")
     shortfall = _cost(failed, maximum, minimum, by_part) - cost if harmful else 0

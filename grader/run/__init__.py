@@ -14,11 +14,13 @@ submission_run   builds one submission and runs its tests
 host_tests       runs tests on one host, with retries
 follow_up        updates a result with the reruns of its failed tests
 faulty_files     finds the files that cause failures
+evidence         tests a file as the only student file
 reruns           reruns tests with reference files in place of the student's
 backend          machine-dependent operations, which tests replace
 build            compiles a submission and classifies build failures
 known_good       checks the tools and the sandbox with files that must work
 reference_files  substitutes reference files for missing files of earlier labs
+starter_fallback substitutes starters for files that do not compile
 judge_process    runs a judge and reads its verdicts
 judge_check      checks that lab.toml and the judges list the same tests
 time_budget      the total time limit of a submission

@@ -2,8 +2,9 @@
 
 A part's failed tests are first rerun with the reference versions of all files except
 the part's own. If that changes an outcome, the search narrows the cause down to a
-minimal set of files, and then tries that set on the remaining failures. A faulty file
-from an earlier lab is replaced permanently, and the search restarts.
+minimal set of files. Each of them is blamed only if it also fails a test on its own
+(see evidence.py). The set is then tried on the remaining failures. A faulty file from
+an earlier lab is replaced permanently, and the search restarts.
 
 Students get a similar diagnosis from labs/framework/scripts/blame-earlier-labs.sh.
 """
@@ -11,9 +12,17 @@ Students get a similar diagnosis from labs/framework/scripts/blame-earlier-labs.
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from itertools import accumulate
 
 from grader.results.score import MINOR_SHARE
 from grader.results.statuses import Kind
+from grader.run.evidence import (
+    Evidence,
+    Symptom,
+    any_failure,
+    safety_failure,
+    wrong_result,
+)
 from grader.run.judge_process import TestOutcome
 from grader.run.reruns import Files, Reruns
 from labs.course.lab import Part, Test
@@ -21,18 +30,14 @@ from labs.course.lab import Part, Test
 # A test on real processes can pass by luck, so it must give the same results this many
 # more times before it implicates a file.
 CONFIRMATIONS = 3
-# The maximum number of a part's hung tests that are rerun to discover a faulty file.
-# Once a file is known to be faulty, all of them are rerun.
-HANG_SAMPLES = 6
-
-
-def _is_correct(outcome: TestOutcome) -> bool:
-    return outcome.passed or outcome.minor
+# The maximum number of a part's hung or timed-out tests that are rerun to discover a
+# faulty file. Once a file is known to be faulty, all of them are rerun.
+SLOW_SAMPLES = 6
 
 
 def severity(outcome: TestOutcome) -> tuple[object, ...]:
     """Returns the fields that determine a failure's cost, ignoring minor errors."""
-    return _is_correct(outcome), bool(outcome.harm), outcome.cause, outcome.rule
+    return wrong_result(outcome), bool(outcome.harm), outcome.cause, outcome.rule
 
 
 def _is_real(test: Test) -> bool:
@@ -41,7 +46,8 @@ def _is_real(test: Test) -> bool:
 
 class Search:
     """`earlier` and `own` are the files of earlier labs and of this lab that may be
-    replaced. The results are in `faulty_earlier`, `outcomes` and `blamed`."""
+    replaced. The results are in `faulty_earlier`, `leaky_earlier`, `outcomes` and
+    `blamed`."""
 
     def __init__(
         self,
@@ -49,22 +55,37 @@ class Search:
         failures: Mapping[Test, TestOutcome],
         earlier: Files,
         own: Files,
+        evidence: Evidence,
     ) -> None:
         self.reruns, self.lab = reruns, reruns.bench.job.lab
-        self.earlier, self.own = earlier, own
+        self.earlier, self.own, self.evidence = earlier, own, evidence
         self.faulty_earlier = Files()
-        self.outcomes = dict(failures)  # with `faulty_earlier` replaced
+        # These files are replaced only in tests that fail because of minor errors.
+        self.leaky_earlier = Files()
+        self.outcomes = dict(failures)  # with the files above replaced
         # Maps each test to the faulty files of other parts, and to the test's outcome
         # when the reference replaces those files.
         self.blamed: dict[Test, tuple[Files, TestOutcome]] = {}
         self.causes: set[Files] = set()  # the sets of faulty files found so far
+        # The files that are known not to show a symptom on their own.
+        self.cleared: dict[Symptom, Files] = {
+            wrong_result: Files(),
+            any_failure: Files(),
+        }
 
     def run(self) -> None:
-        while found := self._search_parts() or self._search_minor_errors():
+        while found := self._search_parts():
             self.faulty_earlier |= found
             self.blamed.clear()
-            for part in self.lab.parts:
-                self.outcomes |= self._rerun(self._failed(part), Files())
+            for part in self._parts_in_order():
+                outcomes = self._rerun(self._failed(part), Files())
+                self.outcomes |= self._credible(outcomes, Files())
+        self._search_minor_errors()
+
+    def is_cut_short(self) -> bool:
+        """Returns whether more time could change the results."""
+        kinds = (self._latest(test)[1].kind for test in self.outcomes)
+        return self.reruns.timed_out or Kind.TIME in kinds
 
     def _failed(self, part: Part) -> list[Test]:
         tests = self.outcomes.items()
@@ -74,12 +95,22 @@ class Search:
         return self.blamed.get(test, (Files(), self.outcomes[test]))
 
     def _unexplained(self, part: Part) -> list[Test]:
-        return [t for t in self._failed(part) if not _is_correct(self._latest(t)[1])]
+        return [t for t in self._failed(part) if wrong_result(self._latest(t)[1])]
 
-    # ---- Searches. Each stops at faulty files of earlier labs, and returns them. ----
+    def _parts_in_order(self) -> list[Part]:
+        """Puts the first part with a hang last. Its own file probably has the endless
+        loop, so its reruns would hang again and use up the other parts' time."""
+        hung = (t for t, outcome in self.outcomes.items() if outcome.kind == Kind.HANG)
+        parts = {test.part for test in hung}
+        first = next((part for part in self.lab.parts if part.id in parts), None)
+        return sorted(self.lab.parts, key=lambda part: part is first)
+
+    # ---- Searches ----
 
     def _search_parts(self) -> Files:
-        return next(filter(None, map(self._search_part, self.lab.parts)), Files())
+        """Stops at the first faulty files of earlier labs, and returns them."""
+        found = map(self._search_part, self._parts_in_order())
+        return next(filter(None, found), Files())
 
     def _search_part(self, part: Part) -> Files:
         others = self.own.difference(part.files or self.own)
@@ -90,7 +121,7 @@ class Search:
                 if files <= others:
                     self._try_cause(todo, files)
             todo = [t for t in self._unexplained(part) if t not in examined]
-            found = self._explain_one(todo, Files(), others, severity)
+            found = self._explain_one(todo, Files(), others, severity, wrong_result)
             if found is None:
                 return Files()
             test, files, outcome = found
@@ -98,38 +129,76 @@ class Search:
             if files & self.earlier:
                 return files & self.earlier
             if files:
-                self.blamed[test] = files, outcome
                 self.causes |= {files, *(Files([name]) for name in files)}
+            if not self._credible({test: outcome}, files):
+                continue
+            if files:
+                self.blamed[test] = files, outcome
             else:  # for example, the test had not run because others used up the time
                 self.outcomes[test] = outcome
                 self.blamed.pop(test, None)
 
-    def _search_minor_errors(self) -> Files:
+    def _search_minor_errors(self) -> None:
+        while found := self._explain_minor_error():
+            self.leaky_earlier |= found
+            for files, tests in self._minor_groups().items():
+                outcomes = self._rerun(tests, files | self.leaky_earlier)
+                for test in (test for test in outcomes if outcomes[test].passed):
+                    if files:
+                        self.blamed[test] = files, outcomes[test]
+                    else:
+                        self.outcomes[test] = outcomes[test]
+
+    def _minor_groups(self) -> dict[Files, list[Test]]:
+        """Groups the tests with only minor errors by the files that they blame."""
         groups: dict[Files, list[Test]] = {}
         for test in self.outcomes:
             files, outcome = self._latest(test)
-            group = groups.setdefault(files, [])
-            # If all errors in a capped group come from this lab's files, additional
-            # errors cannot increase the deduction.
-            is_capped = sum(t.points for t in group) > MINOR_SHARE * self.lab.points
-            if outcome.minor and not is_capped:
-                group.append(test)
-        for files, tests in groups.items():
-            if found := self._explain_one(tests, files, Files(), lambda o: o.passed):
+            if outcome.minor:
+                groups.setdefault(files, []).append(test)
+        return groups
+
+    def _explain_minor_error(self) -> Files:
+        """Returns further files of earlier labs that cause a minor error, if any."""
+        cap = MINOR_SHARE * self.lab.points
+        for files, group in self._minor_groups().items():
+            # If this lab's own errors reach the cap, the other tests cannot lower it.
+            sums = accumulate((test.points for test in group), initial=0.0)
+            tests = [test for test, before in zip(group, sums) if before <= cap]
+            base = files | self.leaky_earlier
+            found = self._explain_one(tests, base, Files(), any_failure, any_failure)
+            if found and found[1]:
                 return found[1]
         return Files()
 
     # ---- Reruns ----
 
+    def _credible(
+        self, outcomes: Mapping[Test, TestOutcome], files: Files
+    ) -> dict[Test, TestOutcome]:
+        """Omits each rerun in which a safety failure disappeared, unless the replaced
+        files cause safety failures on their own. The rerun's schedule missed the bug.
+        """
+        replaced = files | self.faulty_earlier
+        return {
+            test: new
+            for test, new in outcomes.items()
+            if new.harm
+            or not self.outcomes[test].harm
+            or (replaced and self.evidence.shows(replaced, safety_failure, test))
+        }
+
     def _try_cause(self, tests: Sequence[Test], files: Files) -> None:
         """Blames files that are known to be faulty, if they affect these tests."""
-        outcomes = self._rerun(tests, files)
+        outcomes = self._credible(self._rerun(tests, files), files)
         changed = {
             t for t, o in outcomes.items() if severity(o) != severity(self.outcomes[t])
         }
         for test, outcome in outcomes.items():
-            # Record unchanged failures too, since they show that there is another bug.
-            if test in changed or changed and test not in self.blamed:
+            # A failure of the same severity is recorded too, because it shows a bug in
+            # the part's own file, whereas its report may show the bug in `files`.
+            is_same = outcome.site and outcome.site == self.outcomes[test].site
+            if test in changed or changed and not (test in self.blamed or is_same):
                 self.blamed[test] = files, outcome
 
     def _explain_one(
@@ -138,14 +207,12 @@ class Search:
         base: Files,
         others: Files,
         key: Callable[[TestOutcome], object],
+        symptom: Symptom,
     ) -> tuple[Test, Files, TestOutcome] | None:
         """Finds a test whose `key` changes when `others` and the earlier files are
         replaced in addition to `base`. Returns the test, a minimal set of files with
-        the same effect, and the new outcome."""
+        the same effect, and the new outcome. Each file shows `symptom` on its own."""
         base |= self.faulty_earlier
-        if not tests or others | self.earlier <= base:
-            return None
-        candidates = self.reruns.replaceable(others | self.earlier, base) - base
 
         def differs(test: Test, outcome: TestOutcome) -> bool:
             return key(outcome) != key(self._latest(test)[1])
@@ -157,19 +224,33 @@ class Search:
             return matches(self._rerun([test], base | files).get(test))
 
         tests = self._sampled(tests)
-        while candidates:
+        while tests:
+            suspects = (others | self.earlier) - self.cleared[symptom] - base
+            candidates = suspects and self.reruns.replaceable(suspects, base) - base
+            if not candidates:
+                break
             best = self.reruns.outcomes(tests, base | candidates, until=differs)
             changed = [t for t in best if differs(t, best[t])]
             if not changed:
                 break
             test = changed[0]
-            is_unclear = test in self.blamed or self.outcomes[test].kind == Kind.TIME
+            # In these cases, the stored outcome may not be the one that `base` gives.
+            old = self.outcomes[test]
+            is_unclear = (
+                test in self.blamed or old.kind == Kind.TIME or old.harm and base
+            )
             if is_unclear and has_effect(Files()):
                 files = Files()
             else:
                 files = _minimal(self._by_suspicion(candidates), has_effect)
+            innocent = Files(
+                n for n in files if not self.evidence.shows(Files([n]), symptom, test)
+            )
             if self.reruns.timed_out:
                 break  # `files` may include correct ones
+            if innocent:
+                self.cleared[symptom] |= innocent
+                continue
             outcome = self._rerun([test], base | files)[test]
             if not (files and _is_real(test)) or self._confirm(
                 test, base, files, matches
@@ -201,10 +282,11 @@ class Search:
         return self.reruns.outcomes(tests, files | self.faulty_earlier)
 
     def _sampled(self, tests: Sequence[Test]) -> list[Test]:
-        """Omits all but a few evenly spaced hung tests, because hangs are expensive."""
-        hung = [test for test in tests if self._latest(test)[1].kind == Kind.HANG]
-        kept = hung[:: 1 + len(hung) // HANG_SAMPLES]
-        return [test for test in tests if test not in hung or test in kept]
+        """Omits all but a few evenly spaced tests that hung or ran out of time, because
+        they are expensive to rerun."""
+        slow = [t for t in tests if self._latest(t)[1].kind in (Kind.HANG, Kind.TIME)]
+        kept = slow[:: 1 + len(slow) // SLOW_SAMPLES]
+        return [test for test in tests if test not in slow or test in kept]
 
 
 def _minimal(names: Sequence[str], suffices: Callable[[Files], bool]) -> Files:

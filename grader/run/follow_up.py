@@ -6,12 +6,15 @@ from contextlib import suppress
 from dataclasses import replace
 
 from grader.common.errors import GraderError
+from grader.results import grouping
 from grader.results.result import Need, Result, TestResult
 from grader.results.score import Rerun
 from grader.results.statuses import Kind
+from grader.run.evidence import Evidence
 from grader.run.faulty_files import Search, severity
 from grader.run.job import ADVICE_SHARE
 from grader.run.judge_process import TestOutcome
+from grader.run.reference_files import unwritten_parts
 from grader.run.reruns import Files, RerunError
 from grader.run.submission_run import SubmissionRun
 from grader.run.time_budget import Budget
@@ -37,24 +40,37 @@ def _replaced(result: Result) -> Files:
     return Files(need.file for need in result.needs if need.whose == "reference")
 
 
+def _search(run: SubmissionRun, result: Result, budget: Budget, own: Files) -> Search:
+    """Runs a search that may replace the files of earlier labs, and those in `own`."""
+    lab, failures, reruns = run.lab, _failures(run, result), run.reruns(budget)
+    unwritten, given = unwritten_parts(lab, result.needs), _replaced(result)
+    tests = [t for t in lab.tests if not (t.puzzle or t.retired or t.part in unwritten)]
+    tests.sort(key=lambda test: test not in failures)
+    evidence = Evidence(reruns, Files(lab.sources) - given, tests)
+    search = Search(reruns, failures, Files(lab.needs) - given, own, evidence)
+    search.run()
+    return search
+
+
 def carry_errors_forward(run: SubmissionRun, result: Result) -> None:
     """Adds the reruns that affect the score. They have a time limit of their own, which
     is as long as that of the tests. An infrastructure error leaves no grade."""
     lab, failures = run.lab, _failures(run, result)
     earlier, own = (Files(each) - _replaced(result) for each in (lab.needs, lab.files))
+    result.out_of_time = any(each.kind == Kind.TIME for each in failures.values())
     if not (failures and lab.has_rule("carry_forward") and len(earlier | own) > 1):
         return
     budget = Budget(run.total_s, run.total_s)
     started_s = budget.clock_s()
     try:
-        search = Search(run.reruns(budget), failures, earlier, own)
-        search.run()
+        search = _search(run, result, budget, own)
     except _ERRORS as error:
         fault = TestOutcome.infra_error(str(error))
         fault = error.outcome if isinstance(error, RerunError) else fault
         result.add(fault.result_for(next(iter(failures))), lab)
         return
     result.spent_ms += int((budget.clock_s() - started_s) * 1000)
+    result.out_of_time = search.is_cut_short()
     for test, outcome in search.outcomes.items():
         stored = outcome.result_for(test)
         if test in search.blamed:
@@ -67,7 +83,7 @@ def carry_errors_forward(run: SubmissionRun, result: Result) -> None:
     fixed = [test for test, outcome in search.outcomes.items() if outcome.passed]
     result.needs = [
         _replaced_need(need.file, lab, fixed)
-        if need.file in search.faulty_earlier
+        if need.file in search.faulty_earlier | search.leaky_earlier
         else need
         for need in result.needs
     ]
@@ -99,8 +115,7 @@ def _name_faulty_earlier_files(
     failures, earlier = _failures(run, result), Files(run.lab.needs) - _replaced(result)
     if not (failures and earlier):
         return
-    search = Search(run.reruns(budget), failures, earlier, Files())
-    search.run()
+    search = _search(run, result, budget, Files())
     passed, faulty = [o.passed for o in search.outcomes.values()], search.faulty_earlier
     if any(passed):
         why = (
@@ -115,12 +130,9 @@ def _name_faulty_earlier_files(
 def _shrink_shown_failures(run: SubmissionRun, result: Result, budget: Budget) -> None:
     """Shrinks the first public failure of each cause, which is shown in full."""
     first: dict[object, TestResult] = {}
-    # The monitors' failures come first, as they do in the report.
-    for stored in sorted(
-        result.tests, key=lambda t: bool(t.rerun) or not (t.cause or t.rule)
-    ):
+    for stored in sorted(result.tests, key=lambda test: bool(test.rerun)):
         if stored.suite == "public" and not (stored.passed or stored.unimplemented):
-            first.setdefault(_cause(stored), stored)
+            first.setdefault(grouping.key_of(stored), stored)
     shown = {run.lab.by_name[t.name]: t for t in first.values() if t.shrinkable}
     if not shown:
         return
@@ -131,10 +143,3 @@ def _shrink_shown_failures(run: SubmissionRun, result: Result, budget: Budget) -
             result.add(
                 replace(shown[test], message=outcome.message, shrinkable=False), run.lab
             )
-
-
-def _cause(test: TestResult) -> object:
-    """Returns a key that groups failures as report/causes.py does."""
-    if test.rerun:
-        return test.rerun.files, test.rerun.passed or test.rerun.minor or test.part
-    return test.minor or (test.part, test.kind)

@@ -52,6 +52,8 @@ class TestOutcome:
     drawn_cases: tuple[int, ...] = ()  # the failed cases that depend on a secret seed
     minor: bool = False
     shrinkable: bool = False
+    violated: str = ""  # see TestResult
+    site: str = ""
     report: Report | None = None  # the fields of `message`, for check-offs
 
     __test__ = False
@@ -101,6 +103,8 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
         tuple(map(int, table.get("drawn_cases", ()))),
         bool(table.get("minor")),
         bool(table.get("shrinkable")),
+        str(table.get("report", {}).get("rule") or ""),
+        str(table.get("site") or ""),
         table.get("report"),
     )
 

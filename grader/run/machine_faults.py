@@ -19,13 +19,16 @@ import fcntl
 import os
 import tempfile
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from math import inf
 from pathlib import Path
 
 from grader.common import toolchain
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
 from grader.sandbox.users import LOCK_FOLDER
+
+CGROUP = Path("/sys/fs/cgroup")
 
 # Message prefixes for the external faults that the grader detects.
 BUILD = "the build was terminated externally"
@@ -36,6 +39,10 @@ STUDENT_AT_FAULT = (
     "This happened on every attempt, even when your code ran alone, but a test "
     "program that used the same memory allowance succeeded. The cause is therefore "
     "in your code; look for a loop that keeps allocating memory"
+)
+BUILD_AT_FAULT = (
+    "The build failed on every attempt, although known-good files build on this "
+    "machine. The cause is therefore in your code; see the messages below"
 )
 
 AT_FAULT = "This machine is at fault"
@@ -52,9 +59,22 @@ int main(void)
 """
 
 
+def _quota_cores() -> float:
+    """Returns the CPU quota of this container in cores, or infinity if it has none."""
+    for names in (["cpu.max"], ["cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us"]):
+        with suppress(OSError, ValueError):
+            texts = ((CGROUP / name).read_text() for name in names)
+            quota, period = map(int, " ".join(texts).split())
+            if quota > 0:
+                return quota / period
+    return inf
+
+
 def is_busy() -> bool:
-    """Returns whether the load average exceeds twice the number of available cores."""
-    return os.getloadavg()[0] > 2 * len(os.sched_getaffinity(0))
+    """Returns whether the load average exceeds twice the number of available cores, or
+    a quota allows less than one core."""
+    cores = min(len(os.sched_getaffinity(0)), _quota_cores())
+    return cores < 1 or os.getloadavg()[0] > 2 * cores
 
 
 def check_memory(slot: Slot, kit: Path, heap_mb: int) -> str | None:

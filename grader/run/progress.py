@@ -55,10 +55,13 @@ def remark(outcome: Result, score: Breakdown | None) -> str:
         return f"  breaks a rule: {one_line(outcome.build.rule, 140)}"
     if outcome.build is not None and outcome.build.status != BuildStatus.OK:
         return "  does not build"
-    replaced = [need.file for need in outcome.needs if need.log]
-    notes = (
-        [f"using the reference version of {', '.join(replaced)}"] if replaced else []
-    )
+    notes = [
+        f"using the {need.whose} version of {need.file}: {need.why}."
+        for need in outcome.needs
+        if need.log
+    ]
+    if outcome.out_of_time:
+        notes.append("ran out of time.")
     if blamed := [need.file for need in outcome.needs if need.is_at_fault]:
         notes.append(f"fails because of {' and '.join(blamed)} from an earlier lab")
     if outcome.untouched:
@@ -111,7 +114,10 @@ def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:
         marks = " without marks" if scores[0].max != scores[0].code_max else ""
         yield f"Mean score {mean:.1f} of {number(scores[0].code_max)}{marks}."
     if tally.seconds:
-        yield f"Median time {median(tally.seconds):.1f} s per submission (wall clock)."
+        yield (
+            f"Median time {median(tally.seconds):.1f} s per submission (wall clock, "
+            "including the grader's own checks)."
+        )
 
 
 def _names(results: list[Result]) -> str:

@@ -96,7 +96,7 @@ def build_with_reference(
 
     first = with_reference(submission.reference)
     own = list(submission.earlier)
-    if first.status not in REFUSED or not own:
+    if first.status not in REFUSED or not own or first.uncompiled in lab.files:
         return first, _needs(lab, submission.reference, {})
     # A mistake in an earlier lab must not cost points in every later lab, so check
     # whether the reference files fix the build.

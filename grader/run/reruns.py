@@ -12,6 +12,7 @@ from grader.run.build import Target
 from grader.run.host_tests import Bench, HostTests
 from grader.run.judge_process import TestOutcome
 from grader.run.reference_files import build_inputs
+from grader.run.starter_fallback import starter_files, with_starters
 from grader.sandbox.command_prefix import BUILD_LIMITS
 from labs.course.lab import Test
 
@@ -34,6 +35,8 @@ class Hosts:
     def __init__(self, bench: Bench, out: Path, needs: Sequence[Need]) -> None:
         self.bench, self.out = bench, out
         self.given = Files(need.file for need in needs if need.whose == "reference")
+        job = bench.job
+        self.submission = with_starters(job.lab, job.submission, starter_files(needs))
         self.linked: dict[Files, Path | None] = {}
         self.linked[Files()] = self._set_aside()
 
@@ -47,7 +50,7 @@ class Hosts:
     def _link(self, replaced: Files) -> Path | None:
         job, slot = self.bench.job, self.bench.slot
         names, files = build_inputs(
-            job.lab, job.submission, job.options.reference, self.given | replaced
+            job.lab, self.submission, job.options.reference, self.given | replaced
         )
         deadline = time.monotonic() + BUILD_LIMITS.wall_s
         built = job.backend.build(

@@ -14,23 +14,22 @@ from typing import Callable, Mapping, Sequence
 
 from grader.common.errors import GraderError
 from grader.run import machine_faults, puzzle_run
-from grader.run.build import Built, Target
+from grader.run.build import BuildTime, Built, Target, listed_files
 from grader.run.host_tests import Bench, HostTests
 from grader.run.job import Job
 from grader.run.judge_process import TestOutcome
 from grader.run.known_good import KnownGood
 from grader.run.reference_check import ReferenceCheck
-from grader.run.reference_files import REFUSED, build_with_reference, unwritten_parts
+from grader.run.reference_files import REFUSED, unwritten_parts
 from grader.run.reruns import Hosts, RerunError, Reruns
+from grader.run.starter_fallback import build_with_fallbacks, starter_files
 from grader.run.time_budget import Budget
-from grader.intake.folder_reader import Refusal, read_regular
 from grader.results.result import STARTER, Build, Need, Result
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
 from grader.sandbox.slot import Slot
 from labs.course.lab import Test
 
 _HOST = Path("host")
-LIST_MAX = 64 * 1024  # the maximum size of the build's list of source files, in bytes
 NOT_BUILT = "Not run, because your code did not build. See the build log for details."
 UNWRITTEN = "Not run, because your {file} is missing, unmodified or does not build."
 RETIRED = "This test no longer exists, so you get its points."
@@ -70,6 +69,9 @@ class SubmissionRun:
         spent_ms = 0 if previous.status == Status.INFRA_ERROR else previous.spent_ms
         self.remaining_s = self.total_s - spent_ms / 1000
         self.budget = Budget(self.total_s, self.remaining_s)  # build() resets the timer
+        # A low --total-s limits the tests, but must not make correct code fail to
+        # build.
+        self.build_time = BuildTime(max(self.total_s, self.lab.limits.total_s))
         self.earlier_faults = _external_faults(previous)
         self.stored_tests = {
             test.name: test
@@ -148,11 +150,11 @@ class SubmissionRun:
             self.budget,
             self.earlier_faults,
         )
-        built, self.needs = build_with_reference(
+        built, self.needs = build_with_fallbacks(
             self.lab, self.job.submission, self.options.reference, self._checked_build
         )
         if built.status == BuildStatus.OK:
-            self.files = self._built_from(slot.host_file(_HOST)) or self.files
+            self.files = self._built_from(slot) or self.files
             self.tests = HostTests(
                 self.bench,
                 _HOST,
@@ -171,7 +173,9 @@ class SubmissionRun:
 
         def build_once() -> Built:
             self.known_good.discard(slot)
-            return self.backend.build(slot, kit, target, names, files, _HOST)
+            return self.backend.build(
+                slot, kit, target, names, files, _HOST, time_left=self.build_time
+            )
 
         built = build_once()
         with self.budget.paused():
@@ -183,16 +187,11 @@ class SubmissionRun:
                     problem = self.known_good.check_build(slot)
         return Built.infra_error(problem, Fault.MACHINE) if problem else built
 
-    def _built_from(self, host: Path) -> list[str]:
-        """Returns the source files that build-host.sh reports having compiled. The list
-        comes from the sandbox and is untrusted, so only submitted files are accepted.
-        """
-        try:
-            path = host.with_name("sources")
-            listing = read_regular(path, LIST_MAX).decode("utf-8", "replace")
-        except (OSError, Refusal):
-            return []
-        used = {Path(line).name for line in listing.splitlines()}
+    def _built_from(self, slot: Slot) -> list[str]:
+        """Returns the submitted files that build-host.sh reports having compiled."""
+        used = set(listed_files(slot, _HOST, "sources")) - set(
+            starter_files(self.needs)
+        )
         submission = self.job.submission
         return [name for name in submission.files | submission.earlier if name in used]
 
@@ -207,7 +206,7 @@ class SubmissionRun:
             return replace(build, log=f"{build.log}\n{problem}")
         return Build(
             BuildStatus.COMPILE_ERROR,
-            f"{machine_faults.STUDENT_AT_FAULT}.\n{build.log}",
+            f"{machine_faults.BUILD_AT_FAULT}.\n{build.log}",
         )
 
     def outcome(self, test: Test) -> TestOutcome:

@@ -11,7 +11,7 @@ NAME.tests, next to the judge. The actions are:
   rule RULE       the same, but the test also fails without monitors
   minor           fails the test only because of a leak
   lucky FILE      fails if FILE does not exist, and creates FILE
-  shrinks         fails with a message that says whether the failure was shrunk
+  shrinks [RULE]  fails with a message that says whether the failure was shrunk
   hang SECONDS    sleeps, then reports a hang
   time            fails as if the submission's time limit had expired
   slow SECONDS    sleeps, then passes
@@ -101,7 +101,8 @@ def main():
             elif action == "shrinks":
                 skipped = flags["shrink-s"] == "0"
                 message = "long" if skipped else "short"
-                emit(out, test, "failed", "expectation", message, shrinkable=skipped)
+                fields = {"shrinkable": skipped, "report": {"rule": argument or "same"}}
+                emit(out, test, "failed", "expectation", message, **fields)
             elif action == "harm":
                 emit(out, test, "failed", "expectation", "was 3, not 4", harm=argument)
             elif action in ("cause", "rule"):

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.run.build import Built, Target, build
+from grader.run.build import BuildTime, Built, Target, build
 from grader.results.statuses import BuildStatus
 from grader.sandbox.command_prefix import BUILD_LIMITS
 from grader.sandbox.slot import Slot, detect
@@ -64,6 +64,15 @@ def make(slot: Slot, kit: Path, tmp_path: Path) -> Builder:
 def test_a_host_is_built(make: Builder) -> None:
     assert make(VALID_SOURCE) == Built(BuildStatus.OK, "")
     assert make.slot.host_file(make.folder / "out").is_file()
+
+
+def test_attempts_share_a_time_limit_and_name_the_slow_file(slot, tmp_path):
+    (tmp_path / "build-host.sh").write_text('echo "$4" >"$2/uncompiled"; sleep 100')
+    files, time_left = {"ring.c": b""}, BuildTime(4)
+    arguments = slot, tmp_path, Target("lab1"), ["ring.c"], files, Path("out")
+    built = build(*arguments, time_left=time_left)
+    assert (built.status, built.uncompiled) == ("compile-error", "ring.c")
+    assert "stopped after 1 s" in built.log and time_left.left_s <= 2
 
 
 def test_warnings_are_kept(make: Builder) -> None:

@@ -16,9 +16,10 @@ from grader.report.class_results import row
 from grader.report.pages.student_page import student_page
 from grader.results.reader import load_lazily
 from grader.results.statuses import BuildStatus, Status
+from grader.run import starter_fallback
 from grader.run.build import Built
 from grader.tests.fake_backend import FakeBackend
-from grader.tests.test_pages import titles
+from grader.tests.test_pages import text_of, titles
 from labs.course.lab import Part, Test, lab_of
 
 POINTS = {"A.1": 4, "A.2": 16, "B.1": 2, "B.2": 18, "B.3": 20}
@@ -29,11 +30,20 @@ OWN, EARLIER = ("a.c", "b.c", "c.c"), ("old.c", "older.c")
 @dataclass(frozen=True)
 class JoinsScripts(FakeBackend):
     """Concatenates the files to form the fake judge's script. Lines from earlier labs
-    and earlier parts take precedence, as if their mistakes were reached first."""
+    and earlier parts take precedence, as if their mistakes were reached first.
 
-    def build(self, slot, kit, target, names, files, out, relink_by=None):
+    A line that ends in "with NAME.c" applies only if the student's version of that file
+    is used, like a bug that only one schedule reveals. A file that starts with "syntax
+    error" does not compile.
+    """
+
+    def build(self, slot, kit, target, names, files, out, relink_by=None, **_):
+        for name in (n for n in names if files[n].startswith(b"syntax error")):
+            return Built(BuildStatus.COMPILE_ERROR, f"{name}:1: error", uncompiled=name)
         order = sorted(names, key=lambda n: (not n.startswith("old"), n), reverse=True)
         lines = b"\n".join(files[name] for name in order).splitlines()
+        split = (line.partition(b" with ") for line in lines)
+        lines = [line for line, _, name in split if name.decode() in ("", *names)]
         # As in the real judge, a minor error does not hide another failure.
         lines.sort(key=lambda line: b"minor" not in line)
         script = b"\n".join(lines)
@@ -119,6 +129,60 @@ def test_an_earlier_file_costs_nothing_and_is_named(grade, case, old):
     assert (result.score, replaced(result)) == (100 - cost, ["older.c"])
 
 
+SCHEDULES = {
+    "an earlier file": (18, [], dict(b="B.2 fail with old.c")),
+    "another part's file": (38, [], dict(b="B.2 fail with a.c; B.3 fail with a.c")),
+    "a leak": (18, ["old.c"], dict(old="C.2 minor", b="B.2 fail with old.c")),
+    "a leak in this lab": (18 + 4, [], dict(a="A.1 minor", b="B.2 fail with a.c")),
+    "a leak that needs a schedule": (5, [], dict(b="B.2 minor with old.c")),
+    "harm": (18, ["old.c"], dict(old="C.2 fail", b="B.2 harm x with old.c")),
+    "harm in this lab": (4 + 18, [], dict(a="A.1 fail", b="B.2 harm x with a.c")),
+    "an earlier file's harm": (
+        0,
+        ["old.c"],
+        dict(old="B.2 harm x with b.c; C.1 harm x"),
+    ),
+    "a second suspect": (0, ["older.c"], dict(older="B.2 fail with old.c; C.1 fail")),
+}
+
+
+@pytest.mark.parametrize("case", SCHEDULES)
+def test_a_file_is_blamed_only_for_what_it_does_on_its_own(grade, case):
+    cost, earlier, scripts = SCHEDULES[case]
+    result = grade(**scripts)
+    assert (result.score, replaced(result)) == (100 - cost, earlier)
+    assert not any(test.rerun for test in result.tests)
+
+
+@pytest.fixture
+def starters(monkeypatch):
+    scripts = {"a.c": f"A.2 fail; {A_BREAKS_B}", "b.c": "", "c.c": "C.1 fail"}
+    monkeypatch.setattr(
+        starter_fallback, "starter_of", lambda _, n: scripts[n].replace("; ", "\n")
+    )
+
+
+def test_a_file_that_does_not_compile_counts_as_its_starter(course, grade, starters):
+    broken = "syntax error"
+    result = grade(a=broken, c=broken, old=broken, b="B.2 fail")
+    assert (result.score, replaced(result)) == (100 - 20 - 10 - 18 - 3, ["old.c"])
+    page = text_of(student_page(row(course.lab, result)))
+    assert page.index("a.c:1: error") < page.index("c.c:1: error") < page.index("old.c")
+    assert page.index("old.c") < page.index("Points lost")
+
+
+@pytest.mark.parametrize(
+    "edition, b", [(7, ""), (8, "syntax error"), (8, "requires masking.c")]
+)
+def test_some_compile_errors_still_cost_the_lab(course, grade, starters, edition, b):
+    """The cases are an earlier edition, no file that compiles, and a link error."""
+    course.lab = replace(course.lab, edition=edition, needs=("masking.c",))
+    (course.root / "masking.o").touch()
+    options = {"with_reference": ("masking.c",)}
+    result = grade(options, a="syntax error", c="syntax error", b=b)
+    assert (result.score, result.build.log) == (0, "a.c:1: error")
+
+
 def test_every_faulty_earlier_file_is_named(grade):
     result = grade(old="B.1 fail", older="C.1 fail")
     assert (result.score, replaced(result)) == (100, list(EARLIER))
@@ -142,12 +206,19 @@ def test_a_lucky_rerun_earns_nothing_and_blames_no_file(course, grade):
 def test_tests_that_a_slow_file_kept_from_running_are_rerun(grade):
     result = grade(old="A.2 hang 0; B.1 hang 0; B.2 time; C.2 time")
     assert (result.score, replaced(result)) == (100, ["old.c"])
+    assert not result.out_of_time
+
+
+def test_the_part_with_an_endless_loop_is_rerun_last(grade):
+    """Its rerun uses up the time, which must not cost the other parts' points."""
+    result = grade(b="B.1 hang 0; B.2 time with b.c; C.2 hang 0; C.3 hang 0")
+    assert result.score == 100 - 2 - 18 - 10 and result.out_of_time
 
 
 def test_a_search_that_times_out_blames_no_file_and_says_so(grade):
     result = grade(a="B.2 time")
     assert (result.score, replaced(result)) == (82, [])
-    assert "The reruns timed out" in result.test("B.2").message
+    assert "The reruns timed out" in result.test("B.2").message and result.out_of_time
 
 
 def test_an_old_copy_of_a_lab_gets_the_files_of_its_parts(tmp_path):
@@ -190,7 +261,7 @@ def test_the_report_and_the_history_have_each_cost(course, grade):
     assert lazy is not None
     student = row(course.lab, lazy)
     assert titles(student_page(student)) == [
-        "Part B fails even with the reference version of a.c. Broken rule: x 18 points",
+        "Broken rule: x 18 points",
         "Tests of other parts failed because of a.c. 10 points",
         "Memory leaks or undefined behaviour 5 points",
         "was 3, not 4 4 points",
@@ -202,7 +273,7 @@ def test_the_report_and_the_history_have_each_cost(course, grade):
 
 
 def test_only_the_first_failure_of_a_cause_is_shrunk(grade):
-    result = grade(a="A.1 shrinks; A.2 shrinks", c="C.2 shrinks")
+    result = grade(a="A.1 shrinks; A.2 shrinks", c="C.2 shrinks other")
     assert [t.message for t in result.tests if t.message] == ["short", "long", "short"]
 
 

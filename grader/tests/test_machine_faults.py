@@ -26,6 +26,7 @@ from grader.sandbox.process import Completed
 from grader.sandbox.slot import LEVELS, Slot, detect
 from grader.tests.conftest import Course
 from tests.support import command_lines
+from tests.support import write_files
 
 KIT = """\
 gcc -c "$4" -o "$2/part.o" || exit 1
@@ -262,7 +263,7 @@ def test_a_build_that_is_always_killed_is_the_students_fault(course: Course) -> 
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 0)
     assert ada.build is not None and ada.build.status == "compile-error"
-    assert machine_faults.STUDENT_AT_FAULT in ada.build.log
+    assert machine_faults.BUILD_AT_FAULT in ada.build.log
 
 
 @pytest.mark.parametrize("script", ["Ring.Finds ended", "build ends"])
@@ -289,3 +290,22 @@ def test_a_repeated_kit_fault_is_never_blamed_on_the_student(course: Course) -> 
         test = course.grade().results["ada"].test("Ring.Finds")
         assert test is not None
         assert (test.verdict, test.fault) == (Verdict.INFRA_ERROR, Fault.KIT)
+
+
+@pytest.mark.parametrize(
+    "files, is_busy",
+    [
+        ({}, False),
+        ({"cpu.max": b"max 100000"}, False),
+        ({"cpu.max": b"50000 100000"}, True),
+        ({"cpu.max": b"100000 100000"}, True),
+        ({"cpu.max": b"200000 100000"}, False),
+        ({"cpu/cpu.cfs_quota_us": b"-1", "cpu/cpu.cfs_period_us": b"100000"}, False),
+        ({"cpu/cpu.cfs_quota_us": b"50000", "cpu/cpu.cfs_period_us": b"100000"}, True),
+    ],
+)
+def test_a_cpu_quota_can_make_a_machine_busy(tmp_path, monkeypatch, files, is_busy):
+    monkeypatch.setattr(machine_faults, "CGROUP", write_files(tmp_path, files))
+    monkeypatch.setattr("os.sched_getaffinity", lambda _: range(8))
+    monkeypatch.setattr("os.getloadavg", lambda: (3, 3, 3))
+    assert machine_faults.is_busy() == is_busy

@@ -11,7 +11,17 @@ from grader.cli import stored_options
 from grader.cli.parser import parser
 from grader.results import seeds
 from grader.tests import test_course_folder
-from grader.tests.test_slips import GOOD, MIA, OUT, ROSTER, cells, decide, grade, roster
+from grader.tests.test_slips import (
+    GOOD,
+    MIA,
+    OUT,
+    ROSTER,
+    cells,
+    decide,
+    grade,
+    roster,
+    released_import,
+)
 from tests.support import write_files
 
 run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
@@ -155,8 +165,7 @@ def test_a_course_of_version_2_1_keeps_its_grades_options_and_seeds(run, monkeyp
     for _ in range(2):
         output = run("collect", "--roster=../export.csv")
         assert "--with-reference=ring.c" in output and "Lowered" not in output
-        expected = Path("../expected.csv").read_text()
-        assert Path("grades/import.csv").read_text() == expected
+        assert Path("grades/import.csv").read_text() == released_import()
     before = result()
     run("regrade", "--lab=lab1", "--no-report")
     assert result()["grader"] != before["grader"] and result()["seed"] == before["seed"]

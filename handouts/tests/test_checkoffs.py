@@ -18,6 +18,7 @@ from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
 from labs.course.syllabus import chosen, parse
 from labs.framework.checkoff_questions import (
+    lab2,
     lab5_shop,
     missing_lines,
     page,
@@ -172,6 +173,15 @@ def test_memorized_runs_earn_few_points(lab_id):
     practice = answers(memorizer.PRACTICE)
     assert share(practice, practice) == 1
     assert share(practice, answers(memorizer.GRADED)) <= 0.3
+
+
+@pytest.mark.parametrize("topic", lab2.TOPICS, ids=lambda topic: topic.title)
+def test_the_last_put_with_a_quorum_is_never_the_answer(topic, tmp_path):
+    solution = reference(lab_of("lab2"), tmp_path)
+    for seed in range(10):
+        asked = topic.predict(Random(seed), solution)
+        guess = memorizer.last_put_answer(asked)
+        assert guess and len(guess) == len(asked.answer) and guess != asked.answer
 
 
 def test_a_single_topic_gives_three_different_questions(tmp_path):

@@ -186,6 +186,19 @@ def test_handin_fails_if_the_grader_could_not_build_the_files(home: Path) -> Non
     assert "histogram_fields.h" in output and "do not build" in output
 
 
+def test_handin_names_the_parts_of_a_file_that_does_not_compile(home: Path) -> None:
+    (home / "starter/vclock.c").write_text("oops")
+    output = make(home, "handin", "LAB=lab3", status=2)
+    assert "in place of vclock.c" in output and ": clocks, truncation." in output
+
+
+def test_a_summary_says_that_a_leak_can_hide_other_failures(home: Path) -> None:
+    Package(CORE_LABS["lab1"], home).install_solution()
+    ring = home / "starter/ring.c"
+    ring.write_text(ring.read_text().replace("    free(ring);", ""))
+    assert "can hide other failures" in make(home, "test-lab1", status=2)
+
+
 def test_handin_loses_no_attachment(home: Path) -> None:
     for name in ("s (1).png", "ref.png", "a/p.png", "b/p.png"):
         (home / "starter" / name).parent.mkdir(exist_ok=True)

@@ -58,6 +58,7 @@ in decreasing order of precedence:
     disks          the class's sales day loses disks
     averaged       the shop's tests average several seeds
     carried        grading carries errors forward
+    fallback       a file that does not compile is graded as its starter
     self           the text is for a self-study folder
     common         the text is the guide that all labs share, outside any package
 
@@ -398,6 +399,7 @@ CONDITIONAL = re.compile(f"{BLOCK.pattern}|{INLINE.pattern}", re.DOTALL | re.M)
 CONDITION_NAME = re.compile(
     r"[A-Z]\w*|lab\d+|puzzle_\w+"
     r"|core|full|provided|nodes|written|shop|disks|averaged|carried|self|common"
+    r"|fallback"
 )
 
 
@@ -413,6 +415,8 @@ def true_names(lab: Lab) -> set[str]:
         names |= {"shop", *shop_rules(lab.edition)}
     if lab.has_rule("carry_forward"):
         names.add("carried")
+    if lab.has_rule("starter_fallback"):
+        names.add("fallback")
     if lab.self_study:
         names.add("self")
     if lab.origin is not None and has_provided_code(lab):
@@ -512,6 +516,8 @@ def fill_common(labs: Sequence[Lab], path: Path) -> str:
     names |= {lab.id for lab in labs}
     if all(lab.has_rule("carry_forward") for lab in labs):
         names.add("carried")
+    if all(lab.has_rule("starter_fallback") for lab in labs):
+        names.add("fallback")
     if labs[0].self_study:
         names.add("self")
     text = select(read(path), names).replace("<!-- lab -->", "labN")

@@ -104,7 +104,22 @@ builds() {
         { cat "$stage/log" >&2; return 1; }
 }
 
-rm -rf "$stage" "$archive"
+# Names the parts that would lose their points because a file does not compile. Since
+# edition 8, the grader replaces such a file with its starter.
+name_affected_parts() {
+    set -- "labs/$lab"-*/lab.toml
+    [ ! -e .self-study ] && [ -s "$host/uncompiled" ] && [ "$files" != "${files#* }" ] &&
+        [ "$(sed -n 's/^edition = //p' "$1")" -ge 8 ] || return 0
+    read -r uncompiled <"$host/uncompiled"
+    for name in $files; do
+        case $uncompiled in "$name" | "${name%.c}"_*) ;; *) continue ;; esac
+        parts=$(sed -n "/^name = /h; /^\[\[part\]\]/,/^\$/ { /^files = .*\"$name\"/ { g; p } }" "$1" |
+            cut -d '"' -f 2 | paste -sd ' ' | sed 's/ /, /g')
+        echo "The grader would use the starter in place of $name, so these parts would lose their points: $parts."
+    done
+}
+
+rm -rf "$stage" "$archive" "$host/uncompiled"
 trap 'rm -rf "$stage"' EXIT
 mkdir -p "$stage/$lab" "$stage/provided" || exit
 add_code
@@ -113,6 +128,7 @@ set -- "labs/$lab"-*/answers.md.in
 [ ! -f "$1" ] || add_answers
 tar -czf "$stage/archive" -C "$stage" "$lab" && mv "$stage/archive" "$archive" || exit
 if ! builds; then
+    name_affected_parts >&2
     echo "$archive was written, but its files do not build. Fix the errors above, and run make handin again." >&2
     exit 1
 fi
