@@ -5,6 +5,9 @@ the same code: the reference solution, in the six-week course. It simulates noth
 each answer, the most similar practice questions vote. It is generous in three ways: it
 can recall any cell of a key's table, it uses the best number of voters for each kind of
 answer in hindsight, and it gets full points for code that overlaps a practised removal.
+
+It also tries a shortcut on the register's scenarios: each node holds the last put that
+reached it with a quorum.
 """
 
 from __future__ import annotations
@@ -36,6 +39,7 @@ from labs.framework.checkoff_questions.runner import Runner
 from labs.framework.checkoff_questions.sheet import (
     CodeQuestion,
     FlawedRun,
+    Prediction,
     Question,
     Sheet,
 )
@@ -98,6 +102,30 @@ def recalled_points(
             if votes and votes.most_common(1)[0][0] == answer.text:
                 earned[answer.kind][count] += answer.points
     return {kind: max(by_count.values()) for kind, by_count in earned.items()}
+
+
+def last_put_answer(asked: Prediction) -> str | None:
+    """Returns the shortcut's answer, or None if the question is not about a
+    register."""
+    cluster = asked.inputs.get("cluster")
+    if cluster is None or cluster.program != "register":
+        return None
+    held: dict[int, str] = {}
+    gets = []
+    for step in asked.inputs["steps"]:
+        if not step.value:
+            gets.append(max(held[node] for node in step.up))
+        elif len(step.up) >= cluster.w:
+            held |= dict.fromkeys(step.up, step.value)
+    nodes = re.findall(r"node (\d)", asked.ask) or sorted(held)
+    holdings = [f"node {node}: {held[int(node)]}" for node in nodes]
+    return "; ".join([", then ".join(gets)] * (len(gets) > 1) + holdings)
+
+
+def shortcut_report(graded: Sequence[Sheet]) -> Iterator[str]:
+    asked = [question.prediction for sheet in graded for question in sheet.questions]
+    if hits := [g == each.answer for each in asked if (g := last_put_answer(each))]:
+        yield f"The last-put shortcut answers {sum(hits)} of {len(hits)} scenarios."
 
 
 def overlaps(a: CodeQuestion, b: CodeQuestion) -> bool:
@@ -174,6 +202,8 @@ def main() -> None:
                 found = code_questions(lab, Path(work)).items()
                 sheets = [draw_sheet(lab, *each, Path(work)) for each in found]
             print(report(sheets[: len(PRACTICE)], sheets[len(PRACTICE) :]), flush=True)
+            for line in shortcut_report(sheets[len(PRACTICE) :]):
+                print(line, flush=True)
 
 
 if __name__ == "__main__":
