@@ -8,6 +8,7 @@ editions         compares the editions of a lab, and freezes an earlier one's po
 class_edition    decides which edition a class has
 old_submissions  recognizes and reads a submission from an earlier package
 old_scoring      lists the other ways to score such a submission
+old_reports      recovers the broken rule from an old failure report
 old_starters     the starters of earlier editions
 lab_copies       completes an instructor's copy of a lab.toml
 migrate_points   recovers the points of a class that has no frozen.toml

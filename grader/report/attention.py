@@ -28,10 +28,11 @@ from grader.report.directory import describe
 from grader.report.freshness import FEEDBACK_ZIP, IMPORT_FILE
 from grader.report.matching import looks_like_a_group
 from grader.report.roster_formats import FORMATS, format_of
-from grader.results import shard_log, unfinished
+from grader.results import settings, shard_log, unfinished
 from labs.course.lab import Lab
 
 NEW_TEAMS = "In another team on the latest roster"
+OUT_OF_TIME = "Ran out of time"
 UNSHARED = "No submission, but a member of their group submitted"
 
 
@@ -146,6 +147,25 @@ def _attempt_findings(entries: list[tuple[Row, Entry]]) -> Iterator[Finding]:
     )
 
 
+def _time_finding(lab_results: LabResults, entries: list[tuple[Row, Entry]]) -> Finding:
+    lab, out = lab_results.lab, lab_results.folder
+    students = [
+        (row, _score(entry))
+        for row, entry in entries
+        if entry.result and entry.result.out_of_time
+        if entry.adjustment.score is None and not entry.adjustment.excused
+    ]
+    options = settings.load(out).options
+    seconds = max(2 * (options and options.total_s or 0), 2 * lab.limits.total_s)
+    flags = class_results.flags(lab_results.course, [lab], out)
+    command = shlex.join([*COMMAND, "regrade", *flags, "--total-s", str(seconds)])
+    advice = (
+        "Their tests or reruns were cut short, so their scores may be too low. To "
+        f"regrade with more time, run: {command}"
+    )
+    return Finding(OUT_OF_TIME, students, Advice(advice, [command]), needs_action=True)
+
+
 def _lab_findings(
     lab_results: LabResults, entries: list[tuple[Row, Entry]]
 ) -> Iterator[Finding]:
@@ -214,6 +234,7 @@ def _lab_findings(
         f"add the submission line to their sections in {file}.",
         needs_action=True,
     )
+    yield _time_finding(lab_results, entries)
     yield Finding("No submission", [(row, "") for row in absent])
     yield _group_finding(lab_results, entries, absent)
     zeroed = [(row, "") for row, entry in entries if entry.is_zeroed]
@@ -330,7 +351,7 @@ def _mark_findings(
 
 def _is_accounted_for(finding: Finding, entry: Entry) -> bool:
     if entry.score is None:
-        return finding.title not in (NEW_TEAMS, UNSHARED)
+        return finding.title not in (NEW_TEAMS, UNSHARED, OUT_OF_TIME)
     return finding.title == ZEROED.title.capitalize()
 
 

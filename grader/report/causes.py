@@ -1,72 +1,59 @@
-"""Attributes a student's lost points to their causes, so that one bug is shown once.
+"""Lists a student's lost points by the groups of results/grouping.py.
 
 The displayed costs add up to the maximum minus the score. Only text that visibility.py
-has approved is used. No cost reveals which rule a particular hidden test broke.
+has approved is used. A cost reveals which rule a hidden test broke only if a public
+test broke that rule too.
 """
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import accumulate
 from math import isclose
 
-from grader.common.text import counted, cut, number, visible
+from grader.common.text import counted, cut, format_names, number, visible
 from grader.report.class_results import Entry
 from grader.report.visibility import ShownStatus, ShownTest
+from grader.results.grouping import GroupKey, GroupKind
+from grader.results.report_text import STORY, fields_of
 from grader.results.score import CAUSE_SHARE, MINOR_SHARE
 from grader.results.statuses import BuildStatus, Status
-from labs.course.lab import Lab, total
+from labs.course.lab import total
 
-STORY = "What happened"
-SHOWN_FIELDS = ("Expected", "Seen", STORY, "Again")
+SHOWN_FIELDS = ("Expected", "Seen", "Where", STORY, "Again")
 TITLE_MAX = 200  # characters
 FIELD_MAX = 800  # characters; the full report has the rest
-STORY_STEPS_MAX = 12  # a longer story is only in the full report
-# A field of the judge's report starts with a label. Further lines are indented.
-_FIELD = re.compile(r"(?m)^  ([A-Z][a-z]+) +(.*(?:\n {12}.*)*)")
-_STORY = re.compile(rf"(?m)^  {STORY} (\(.*\))((?:\n(?: +\d|   ).*)+)")
-_STEP_START = re.compile(r"\n {1,4}(?=\d+\. )")
-_STEP_NOTE = re.compile(r"\n {9}.*")  # output of the student's code
-_LOCATION = re.compile(r"\bin \w+ at [\w.-]+:\d+")
-_HANDOUT_LINK = re.compile(r"\(\S+\.html#\S+\)")
 _ONCE = (
-    "You lost only part of these tests' points, because a broken rule is charged once, "
-    "however many unrelated tests it stops."
+    "These tests are worth {worth} points, but they all failed because of this rule, "
+    "so their combined cost is capped."
 )
-_MINOR = "Memory leaks or undefined behaviour"
 _MINOR_NOTE = (
     "These tests gave the right results, so together they cost at most "
     f"{MINOR_SHARE:.0%} of the lab."
 )
 _INHERITED_NOTE = (
-    "These tests give the right results with the reference version of {files}. A "
-    f"faulty file costs at most {CAUSE_SHARE:.0%} of the lab in other parts."
+    "These tests give the right results with the reference version of {files}. The "
+    "failures that one file causes outside its own part are capped at "
+    f"{CAUSE_SHARE:.0%} of the lab."
 )
+_MASKED_NOTE = "Fix {files} first, because the reports below may show its mistake."
+_CAPPED = (GroupKind.MINOR, GroupKind.INHERITED)
 
 
 @dataclass(frozen=True)
 class Failure:
     name: str  # the test's real name, which the student must not see
     test: ShownTest
-    fields: dict[str, str]  # the fields of the judge's report, by label
-
-    @property
-    def is_wrong_result(self) -> bool:
-        """Whether an assertion or a monitor failed, rather than a stub or sanitizer."""
-        located = _LOCATION.search(self.fields.get("Seen", ""))
-        is_other = self.test.unimplemented or located
-        return bool(self.test.rule) or "Expected" in self.fields and not is_other
 
     @property
     def main_fields(self) -> list[tuple[str, str]]:
-        labels = filter(self.fields.__contains__, SHOWN_FIELDS)
-        return [(label, self._shown(label)) for label in labels]
-
-    def _shown(self, label: str) -> str:
-        text = self.fields[label]
-        return text if label == STORY else cut(text, FIELD_MAX)
+        fields = fields_of(self.test.message)
+        return [
+            (label, fields[label] if label == STORY else cut(fields[label], FIELD_MAX))
+            for label in SHOWN_FIELDS
+            if label in fields
+        ]
 
 
 @dataclass(frozen=True)
@@ -75,95 +62,21 @@ class Cause:
     points: float | None  # negative for a bonus; None if there is no score
     failures: Sequence[Failure] = ()
     note: str = ""
-    shows_hints: bool = True  # False if the hidden tests' hints do not apply
+    group: GroupKey | None = None  # None for hints, and for causes other than tests
+    is_safety_deduction: bool = False
 
     @property
     def cost(self) -> str:
         if self.points is None:
             return ""
+        if not self.points:
+            return "no additional cost"
         unit = "point" if abs(self.points) == 1 else "points"
         return f"{number(abs(self.points))} {unit}{' added' * (self.points < 0)}"
 
 
-def _fields(message: str) -> dict[str, str]:
-    found: dict[str, str] = {}
-    for label, text in _FIELD.findall(message):
-        found.setdefault(label, text.replace("\n" + " " * 12, "\n"))
-    if story := _STORY.search(message):
-        # Undo the terminal's line wrapping, so that the steps fit any width.
-        wrapped = _STEP_START.split(_STEP_NOTE.sub("", story[2]))[1:]
-        steps = [" ".join(step.split()) for step in wrapped]
-        if 0 < len(steps) <= STORY_STEPS_MAX:
-            found[STORY] = "\n".join([*steps, story[1]])
-    return found
-
-
-def _title(failure: Failure) -> str:
-    """Describes the cause of a failure. Failures with equal titles are grouped."""
-    test, fields = failure.test, failure.fields
-    if test.hidden:
-        return test.message
-    if test.rule:
-        return f"Broken rule: {test.rule}"
-    if test.unimplemented:
-        return "These tests call functions that are not implemented yet."
-    # If there is a "Test" field, the violated rule is not the one under test. Earlier
-    # releases stored the violated rule in the "Broken" field.
-    label = "Expected" if "Test" in fields else "Rule"
-    rule = _HANDOUT_LINK.sub("", fields.get("Broken", fields.get(label, "")))
-    if not rule.strip():
-        line = test.message.strip().partition("\n")[0]
-        return line if 0 < len(line) <= TITLE_MAX else f"{test.name} failed."
-    title = f"Broken rule: {' '.join(rule.split())}"
-    location = _LOCATION.search(fields.get("Seen", ""))
-    return f"{title} ({location[0]})" if location else title
-
-
-def _groups(failures: Sequence[Failure]) -> list[Cause]:
-    """Groups failures by title. Each group costs the full points of its tests."""
-    groups: dict[str, list[Failure]] = {}
-    for failure in failures:
-        groups.setdefault(_title(failure), []).append(failure)
-    return [Cause(title, _worth(group), group) for title, group in groups.items()]
-
-
-def _public_groups(failures: Sequence[Failure], lab: Lab) -> list[Cause]:
-    """Like _groups(), but merges each part's wrong results. They often come from a
-    single bug, even though their messages differ."""
-    groups = _groups([each for each in failures if not each.test.faulty_files])
-    for part in lab.parts:
-        related = [
-            cause
-            for cause in groups
-            if cause.failures[0].test.part == part.id
-            and cause.failures[0].is_wrong_result
-        ]
-        if len(related) > 1:
-            groups = [cause for cause in groups if cause not in related]
-            groups.append(_merged(related, part.name))
-        if tests := [
-            f for f in failures if f.test.part == part.id and f.test.faulty_files
-        ]:
-            files = _faulty_files(tests)
-            title = (
-                f"Part {part.name} fails even with the reference version of {files}."
-            )
-            note = (
-                f"Fix {files} first, because the reports below may show that mistake."
-            )
-            rules = dict.fromkeys(_title(each) for each in tests if each.test.rule)
-            groups.append(Cause("\n".join([title, *rules]), _worth(tests), tests, note))
-    return groups
-
-
-def _merged(groups: Sequence[Cause], part: str) -> Cause:
-    """Lists the monitors' rules first, because they stop a run closest to the bug."""
-    monitored = [cause for cause in groups if cause.failures[0].test.rule]
-    groups = monitored + [cause for cause in groups if cause not in monitored]
-    tests = [failure for cause in groups for failure in cause.failures]
-    lines = [f"Wrong results in part {part}."]
-    lines += [cause.title for cause in monitored or groups[:1]]
-    return Cause("\n".join(lines), _worth(tests), tests)
+def _worth(failures: Sequence[Failure]) -> float:
+    return total(failure.test.max for failure in failures)
 
 
 def _faulty_files(failures: Sequence[Failure]) -> str:
@@ -171,48 +84,71 @@ def _faulty_files(failures: Sequence[Failure]) -> str:
     return visible(" and ".join(sorted(names)))
 
 
-def _capped_groups(failures: Sequence[Failure]) -> Iterator[Cause]:
-    """Yields one cause for all minor errors, and one for each set of faulty files."""
-    if minor := [each for each in failures if each.test.minor]:
-        location = _LOCATION.search(minor[0].fields.get("Seen", ""))
-        title = f"{_MINOR} (first seen {location[0]})" if location else _MINOR
-        yield Cause(title, None, minor, _MINOR_NOTE, shows_hints=False)
-    inherited = [each for each in failures if each.test.inherited]
-    for names in sorted(dict.fromkeys(f.test.faulty_files for f in inherited), key=len):
-        tests = [each for each in inherited if each.test.faulty_files == names]
-        files = _faulty_files(tests)
+def _stub_title(entry: Entry, part_id: str) -> str:
+    needs = entry.result.needs if entry.result else []
+    files = next(part.files for part in entry.lab.parts if part.id == part_id)
+    subject = f"Part {entry.lab.part_name(part_id)}"
+    if names := [n.file for n in needs if n.whose == "starter" and n.file in files]:
+        return visible(f"{subject}: {' and '.join(names)} did not compile.")
+    return f"{subject} calls functions that are not implemented yet."
+
+
+def _described(key: GroupKey, failures: Sequence[Failure], entry: Entry) -> Cause:
+    """Returns the cause for a group. The title applies to all of its failures."""
+    files, note = _faulty_files(failures), ""
+    if key.kind == GroupKind.MINOR:
+        title, note = "Memory leaks or undefined behaviour", _MINOR_NOTE
+        if sites := [*dict.fromkeys(f.test.site for f in failures if f.test.site)]:
+            title += f" (in {format_names(sites, 3)})"
+    elif key.kind == GroupKind.INHERITED:
         title = f"Tests of other parts failed because of {files}."
         note = _INHERITED_NOTE.format(files=files)
-        yield Cause(title, None, tests, note, shows_hints=False)
+    elif key.kind == GroupKind.MASKED:
+        part = entry.lab.part_name(key.part)
+        title = f"Part {part} fails even with the reference version of {files}."
+    elif key.kind == GroupKind.STUB:
+        title = _stub_title(entry, key.part)
+    elif key.kind == GroupKind.RULE:
+        title = f"Broken rule: {key.text}" + f" (in {key.site})" * bool(key.site)
+    elif 0 < len(key.text) <= TITLE_MAX:
+        title = key.text
+    else:
+        title = f"{format_names(each.test.name for each in failures)} failed."
+    # The first report is shown in full, so prefer one without another file's mistake.
+    failures = sorted(
+        failures, key=lambda f: (f.test.hidden, bool(f.test.faulty_files))
+    )
+    if failures[0].test.faulty_files and not note:
+        note = _MASKED_NOTE.format(files=files)
+    return Cause(title, _worth(failures), failures, note, key)
 
 
-def _with_hidden(public: Sequence[Cause], hidden: Sequence[Failure]) -> list[Cause]:
-    """Adds each hidden failure to its part's wrong results or stubs, if there are any.
-    The other hidden failures are grouped by their hints."""
-    found = []
-    for cause in public:
-        parts = {
-            each.test.part
-            for each in cause.failures
-            if each.is_wrong_result or each.test.unimplemented
-        }
-        own = [each for each in hidden if each.test.part in parts]
-        hidden = [each for each in hidden if each.test.part not in parts]
-        points = (cause.points or 0) + _worth(own)
-        found.append(replace(cause, points=points, failures=[*cause.failures, *own]))
-    return found + _groups(hidden)
+def _groups(failures: Sequence[Failure], entry: Entry) -> list[Cause]:
+    """Returns a cause for each group. Capped groups come first, because a faulty file's
+    cap can lower the cost of the other groups."""
+    groups: dict[GroupKey, list[Failure]] = {GroupKey(kind): [] for kind in _CAPPED}
+    for failure in failures:
+        if failure.test.group:
+            groups.setdefault(failure.test.group, []).append(failure)
+    return [_described(key, each, entry) for key, each in groups.items() if each]
 
 
-def _worth(failures: Sequence[Failure]) -> float:
-    return total(failure.test.max for failure in failures)
+def _by_hint(failures: Sequence[Failure]) -> list[Cause]:
+    groups: dict[str, list[Failure]] = {}
+    for failure in failures:
+        groups.setdefault(failure.test.message, []).append(failure)
+    return [Cause(hint, _worth(group), group) for hint, group in groups.items()]
 
 
 def _charged(cause: Cause, points: float, entry: Entry) -> Cause:
     """Sets the cause's cost, adding a note if it differs from its tests' points."""
-    if isclose(points, _worth(cause.failures), abs_tol=1e-6):
+    worth, note = _worth(cause.failures), cause.note
+    if isclose(points, worth, abs_tol=1e-6):
         return replace(cause, points=points)
-    allowance = entry.breakdown.allowance
-    note = allowance.reason if allowance else cause.note or _ONCE
+    if allowance := entry.breakdown.allowance:
+        note = allowance.reason
+    elif points < worth and not (cause.group and cause.group.kind in _CAPPED):
+        note = f"{_ONCE.format(worth=number(worth))} {note}".strip()
     return replace(cause, points=points, note=note)
 
 
@@ -223,12 +159,10 @@ def _test_causes(entry: Entry, failures: Sequence[Failure]) -> Iterator[Cause]:
     if build and build.status != BuildStatus.OK:  # puzzles need no build
         unbuilt = [f for f in failures if not entry.lab.by_name[f.name].puzzle]
         failures = [f for f in failures if entry.lab.by_name[f.name].puzzle]
-    capped = list(_capped_groups(failures))
-    failures = [f for f in failures if not (f.test.minor or f.test.inherited)]
-    public = _public_groups([f for f in failures if not f.test.hidden], entry.lab)
-    hidden = [failure for failure in failures if failure.test.hidden]
+    groups = _groups(failures, entry)
+    hinted = [failure for failure in failures if not failure.test.group]
     if charges is None:
-        yield from _with_hidden(public, hidden) + capped
+        yield from groups + _by_hint(hinted)
         return
     names: set[str] = set()
     cost = charges.cost
@@ -240,24 +174,19 @@ def _test_causes(entry: Entry, failures: Sequence[Failure]) -> Iterator[Cause]:
 
     if unbuilt:
         yield Cause("Your code was not built.", extra_cost(unbuilt))
-    # A faulty file's cap comes first, because it can lower the cost of other causes.
-    yield from (_charged(cause, extra_cost(cause.failures), entry) for cause in capped)
-    public = [_charged(cause, extra_cost(cause.failures), entry) for cause in public]
-    points = extra_cost(hidden)
-    merged = _with_hidden(public, hidden)
-    if isclose(points, _worth(hidden), abs_tol=1e-6):
-        yield from merged
-    elif len(merged) == len(public) == 1:
-        yield _charged(merged[0], (public[0].points or 0) + points, entry)
+    yield from (_charged(cause, extra_cost(cause.failures), entry) for cause in groups)
+    points = extra_cost(hinted)
+    if isclose(points, _worth(hinted), abs_tol=1e-6):
+        yield from _by_hint(hinted)
     else:  # a cost per hint would reveal which tests a monitor stopped
-        yield from public
-        title = f"{counted(len(hidden), 'hidden test')} failed."
-        yield _charged(Cause(title, None, hidden), points, entry)
+        title = f"{counted(len(hinted), 'hidden test')} failed."
+        yield _charged(Cause(title, None, hinted), points, entry)
     if points := total([cost(charges.failed), -cost(names)]):
         yield Cause("Tests that are no longer part of this lab failed.", points)
     if harm := charges.harm:
         title = "Additional deduction for a safety failure"
-        yield Cause(title, harm.points * charges.scale, note=visible(harm.reason))
+        points, note = harm.points * charges.scale, visible(harm.reason)
+        yield Cause(title, points, note=note, is_safety_deduction=True)
 
 
 def _other_causes(entry: Entry) -> Iterator[Cause]:
@@ -286,7 +215,7 @@ def points_lost(entry: Entry) -> float | None:
     return total([float(number(entry.max)), -float(number(score))])
 
 
-def _rounded(points: Sequence[float], target: float) -> list[float]:
+def rounded_to_sum(points: Sequence[float], target: float) -> list[float]:
     """Rounds the values to two decimal places so that they sum to `target`. Rounding
     the running sum leaves exact values unchanged. Any remainder goes to the largest
     value."""
@@ -300,7 +229,7 @@ def _rounded(points: Sequence[float], target: float) -> list[float]:
 def causes(entry: Entry, tests: Sequence[ShownTest]) -> list[Cause]:
     """Returns the causes, costliest first. `tests` has one item per test of the lab."""
     failures = [
-        Failure(test.name, shown, _fields(shown.message))
+        Failure(test.name, shown)
         for test, shown in zip(entry.lab.tests, tests)
         if shown.status == ShownStatus.FAILED
     ]
@@ -310,7 +239,7 @@ def causes(entry: Entry, tests: Sequence[ShownTest]) -> list[Cause]:
         found = [replace(c, points=None, note="") for c in found if c.failures]
     found += [cause for cause in _other_causes(entry) if cause.points]
     priced = [cause for cause in found if cause.points is not None]
-    points = _rounded([cause.points or 0 for cause in priced], lost or 0)
+    points = rounded_to_sum([cause.points or 0 for cause in priced], lost or 0)
     priced = [replace(cause, points=each) for cause, each in zip(priced, points)]
     priced.sort(key=lambda cause: -(cause.points or 0))
     return priced + [cause for cause in found if cause.points is None]

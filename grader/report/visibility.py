@@ -2,9 +2,10 @@
 exports use this module.
 
 A hidden test shows only a neutral name and its fixed hint, never its real name, its
-values or the program's output. It also shows whether a minor error or another part's
-file made it fail, because the hint would then mislead. The names of hidden tests are
-redacted from all other text, such as build logs and the messages of public tests.
+values or the program's output. If a public test shows the same cause, or if a minor
+error or another part's file made it fail, it shows that instead of a misleading hint.
+The names of hidden tests are redacted from all other text, such as build logs and the
+messages of public tests.
 """
 
 from __future__ import annotations
@@ -17,7 +18,9 @@ from typing import NamedTuple
 
 from grader.common.string_enum import StringEnum
 from grader.common.text import cut, number, visible
+from grader.legacy import old_reports
 from grader.report.class_results import Entry
+from grader.results.grouping import GroupKey, GroupKind, key_of
 from grader.results.result import Need, Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict, Waiver
 from labs.course.lab import ROOT, Lab, Test
@@ -37,6 +40,12 @@ WAIVER_MESSAGES = {
     Waiver.PASSED: "The instructor gave everybody the points for this test.",
 }
 NOT_IN_PACKAGE = "Your package did not have this part, so it does not count."
+SAME_CAUSE = "Failed for the same reason as {test}."
+# The groups that a hidden test may reveal even if no public test is in them.
+_CAPPED_MESSAGES = {
+    GroupKind.MINOR: "Failed only because of a leak or undefined behaviour.",
+    GroupKind.INHERITED: "Failed only because of another part's file.",
+}
 
 
 class ShownTest(NamedTuple):
@@ -50,12 +59,10 @@ class ShownTest(NamedTuple):
     points: float
     max: float
     message: str
-    unimplemented: bool = False  # never set for a hidden test
-    rule: str = ""  # the rule that a monitor saw broken; never set for a hidden test
-    minor: bool = False  # see score.Outcome
-    # Faulty files of other parts, and whether they are the only cause of the failure.
-    faulty_files: tuple[str, ...] = ()
-    inherited: bool = False
+    # The group of a failure. It is None for a hidden test that shows only its hint.
+    group: GroupKey | None = None
+    site: str = ""  # never set for a hidden test
+    faulty_files: tuple[str, ...] = ()  # the files of other parts that affect the test
 
 
 @dataclass(frozen=True)
@@ -69,7 +76,7 @@ class View:
 @dataclass(frozen=True)
 class Notice:
     """A message about which files were used. `log` is the build log if the student's
-    file from an earlier lab failed to build."""
+    file failed to build."""
 
     message: str
     log: str
@@ -114,22 +121,43 @@ def _labels(lab: Lab) -> list[tuple[str, str]]:
     return labels
 
 
-def _with_cause(test: ShownTest, stored: TestResult | None) -> ShownTest:
-    if stored is None:
-        return test
-    if rerun := stored.rerun:
-        inherited = rerun.passed or rerun.minor
-        return test._replace(faulty_files=rerun.files, inherited=inherited)
-    return test._replace(minor=stored.minor)
+def _with_groups(
+    tests: list[ShownTest], results: list[TestResult | None], lab: Lab
+) -> list[ShownTest]:
+    """Adds the group of each failure, as far as the student may see it."""
+    redact = _redactor(lab)
+    failed = {
+        index: old_reports.completed(stored)
+        for index, stored in enumerate(results)
+        if stored and tests[index].status == ShownStatus.FAILED
+    }
+    keys = {index: key_of(stored) for index, stored in failed.items()}
+    public = {keys[i]: tests[i].name for i in reversed(keys) if not tests[i].hidden}
+    shown = list(tests)
+    for index, key in keys.items():
+        test, stored = tests[index], failed[index]
+        if not test.hidden:
+            test = test._replace(site=redact(visible(stored.site)))
+        elif key.kind in _CAPPED_MESSAGES:
+            test = test._replace(message=_CAPPED_MESSAGES[key.kind])
+        elif key not in public:
+            continue
+        elif stored.kind not in (Kind.BUILD, Kind.UNWRITTEN):
+            message = SAME_CAUSE.format(test=public[key]) + _harm_note(stored)
+            test = test._replace(message=visible(message))
+        text, site = (redact(visible(each)) for each in (key.text, key.site))
+        shown[index] = test._replace(
+            group=key._replace(text=text, site=site),
+            faulty_files=stored.rerun.files if stored.rerun else (),
+        )
+    return shown
 
 
 def _shown_tests(entry: Entry, result: Result) -> list[ShownTest]:
     lab, scheme, allowance = entry.lab, entry.scheme, entry.breakdown.allowance
     redact, omitted = _redactor(lab), allowance.parts if allowance else ()
-    shown = []
-    for test, (name, label), stored in zip(
-        lab.tests, _labels(lab), result.tests_of(lab)
-    ):
+    shown, results = [], result.tests_of(lab)
+    for test, (name, label), stored in zip(lab.tests, _labels(lab), results):
         status, message = _status(stored), _message(test, stored)
         points, worth = (stored.points, stored.max) if stored else (0, test.points)
         if waiver := scheme.waivers.get(test.name):
@@ -143,14 +171,9 @@ def _shown_tests(entry: Entry, result: Result) -> list[ShownTest]:
         if message and test.suite != "hidden":
             message = redact(cut(visible(message)))
         hidden = test.suite == "hidden"
-        todo = not hidden and stored is not None and stored.unimplemented
-        own = stored.rerun or stored if stored else None  # without other files' bugs
-        rule = "" if hidden or own is None else own.cause or own.rule
-        fields = name, label, test.part, hidden, status, points, worth, message, todo
-        shown.append(
-            _with_cause(ShownTest(*fields, rule and redact(visible(rule))), stored)
-        )
-    return shown
+        fields = name, label, test.part, hidden, status, points, worth, message
+        shown.append(ShownTest(*fields))
+    return _with_groups(shown, results, lab)
 
 
 def view(entry: Entry) -> View:
@@ -171,26 +194,28 @@ def view(entry: Entry) -> View:
     }.get(result.status, "")
     if result.build is not None and result.build.status == BuildStatus.INFRA_ERROR:
         log = ""
-    # A notice must not reveal the results of hidden tests.
-    shows_failures = any(t.suite != "hidden" and not t.passed for t in result.tests)
     return View(
         _shown_tests(entry, result),
         log and redact(cut(visible(log))),
         note and redact(cut(visible(note))),
-        [
-            *_graded_files(result.files, lab),
-            *(Notice(redact(visible(remark)), "") for remark in result.remarks),
-            *(
-                Notice(
-                    redact(_need_message(need, lab, shows_failures)),
-                    redact(cut(visible(need.log))),
-                )
-                for need in result.needs
-                if need.file not in lab.given
-                and (need.log or need.file not in lab.files)
-            ),
-        ],
+        _notices(result, lab),
     )
+
+
+def _notices(result: Result, lab: Lab) -> list[Notice]:
+    """Returns the notices about the graded files. Compiler errors come first."""
+    redact = _redactor(lab)
+    # A notice must not reveal the results of hidden tests.
+    shows_failures = any(t.suite != "hidden" and not t.passed for t in result.tests)
+    starters: list[Notice] = []
+    others = _graded_files(result.files, lab)
+    others += [Notice(redact(visible(remark)), "") for remark in result.remarks]
+    for need in result.needs:
+        if need.file not in lab.given and (need.log or need.file not in lab.files):
+            message = _need_message(need, lab, shows_failures)
+            notice = Notice(redact(message), redact(cut(visible(need.log))))
+            (starters if need.whose == "starter" else others).append(notice)
+    return starters + others
 
 
 def reason(result: Result, lab: Lab) -> str:
@@ -207,6 +232,11 @@ def _graded_files(files: list[str], lab: Lab) -> list[Notice]:
 
 
 def _need_message(need: Need, lab: Lab, shows_failures: bool) -> str:
+    if need.whose == "starter":
+        return visible(
+            f"Your {need.file} does not compile, so the starter was graded in its "
+            "place. The compiler reported:"
+        )
     if need.file in lab.files:  # the file of an added part
         return f"Your {visible(need.file)} does not build, so it was not used."
     if need.is_at_fault and shows_failures:

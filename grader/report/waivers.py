@@ -16,6 +16,11 @@ from grader.results.statuses import Waiver
 from labs.course.lab import Lab
 
 Waivers = Mapping[str, Waiver]  # by test name
+DROP_WARNING = (
+    "dropping a test lowers the maximum, which can lower a student's percentage. That "
+    "includes students who failed the test but were not charged for it, because their "
+    "mistake's cost is capped. --pass-test keeps the maximum."
+)
 _OPTIONS = {
     "drop_test": (Waiver.DROPPED, "do not count this test, which lowers the maximum"),
     "pass_test": (Waiver.PASSED, "give everybody the points for this test"),

@@ -63,7 +63,7 @@ def test_one_mistake_is_charged_once(course: Course) -> None:
     assert call(course, "grade", str(course.submissions)) == 0
     rows = list(csv.reader((course.out / "gradebook.csv").read_text().splitlines()))
     assert [row[5] for row in rows[1:]] == ["70", "63", "56", "53", "60"]
-    assert "the score is raised by 23." in rows[2][6]
+    assert "the failed tests cost 7 instead of 30." in rows[2][6]
     assert call(course, "export", "gradescope", tools=False) == 0
     table = json.loads((course.out / "gradescope/one/results.json").read_text())
     assert table["score"] == sum(test["score"] for test in table["tests"]) == 63

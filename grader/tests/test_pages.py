@@ -4,10 +4,14 @@ import html
 import re
 import shutil
 import zipfile
+from dataclasses import replace
+from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
 import pytest
+from hypothesis import given, settings
+from hypothesis import strategies as st
 
 from grader.common.students import Student
 from grader.report import attention
@@ -15,8 +19,9 @@ from grader.report.class_results import LabResults, row
 from grader.report.pages import overview
 from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page
+from grader.results.score import Rerun
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
-from grader.tests.test_outputs import graded, student_outputs
+from grader.tests.test_outputs import graded, lab_results, student_outputs
 from grader.tests.test_stored_files import grade
 from labs.course.course_file import Course as CourseFile
 from labs.course.lab import lab_of, load_lab
@@ -63,6 +68,8 @@ def test_failures_come_first_and_are_grouped_by_cause(course: Course) -> None:
     assert "Expected [2, 0] Seen an overflow" in in_view and "Part A" not in in_view
     text = converted(page.encode(), "report.txt").decode()
     assert text.index("ring.c:7): 10 points") < text.index("Expected")
+    assert text.count("ring.c:7): 10 points") == 1 and "ring.c:7)10" not in text
+    assert "\n  Expected  [2, 0]\n" in text  # a full report keeps its line breaks
     assert "Points lost" not in student_page(row(course.lab, graded(course.lab)))
 
 
@@ -87,41 +94,91 @@ def test_a_broken_rule_is_one_cause_with_its_real_cost(course: Course) -> None:
     assert titles(page) == ["Broken rule: a get writes back 10 points"]
 
 
-def test_a_single_cause_includes_the_hidden_tests_of_its_part(course: Course) -> None:
-    result = graded(course.lab, {PUBLIC[0]: "x", HIDDEN[0]: "x"})
+def test_a_hidden_test_is_listed_under_the_cause_that_a_public_test_shows(course):
+    result = graded(course.lab, {PUBLIC[0]: "x", HIDDEN[1]: "x"})
     public, hidden = (test for test in result.tests if not test.passed)
     public.rule = hidden.cause = "a get writes back"
-    page = student_page(row(course.lab, result))
-    assert titles(page) == ["Broken rule: a get writes back 10 points"]
-    assert "Hint: Try other orders." in page
+    outputs = student_outputs(result, course.lab)
+    assert titles(outputs[0]) == ["Broken rule: a get writes back 10 points"]
+    assert f"2 (part B) Failed for the same reason as {PUBLIC[0]}." in text_of(
+        outputs[0]
+    )
+    assert not any("Try other orders" in each for each in outputs)
 
 
-def test_other_failures_in_the_part_of_a_broken_rule_are_merged() -> None:
-    lab = lab_of("lab2")
-    same, other = lab.of("public", "B")[:4], lab.of("public", "A")[0]
-    report = "  Rule      {0}\n  Expected  {0}"
-    result = graded(lab, {t.name: report.format(t.name) for t in (*same, other)})
-    tests = {test.name: test for test in result.tests}
-    tests[same[0].name].rule = "a get writes back"
-    tests[same[1].name].message = REPORT.format("find")
-    found = titles(student_page(row(lab, result)))
-    merged = "Wrong results in part register. Broken rule: a get writes back"
-    expected = merged, other.name, "ring.c:7"
-    assert len(found) == 3 and all(each in " ".join(found) for each in expected)
+def test_each_rule_and_source_line_has_its_own_cost(course: Course) -> None:
+    result = graded(course.lab, dict.fromkeys(PUBLIC + HIDDEN, "x"))
+    recorded = ("A.", ""), ("B.", ""), ("C.", "f at a.c:1"), ("C.", "f at a.c:1")
+    for test, (rule, site) in zip(result.tests, [*recorded, ("C.", "g at a.c:2")]):
+        test.violated, test.site = rule, site
+    assert titles(student_page(row(course.lab, result))) == [
+        "Broken rule: C. (in f at a.c:1) 30 points",
+        "Hint: Try other orders. 20 points",
+        "Broken rule: A. 10 points",
+        "Broken rule: B. 10 points",
+    ]
+    assert "a.c:2" not in "".join(student_outputs(result, course.lab))
+    text = text_of(overview.overview_page([lab_results(course.lab, result)]))
+    assert (
+        "one error, in f at a.c:1, costs 30 points; you can grade a corrected" in text
+    )
+    assert "one error, in g at a.c:2, costs 20 points" in text
 
 
-def test_a_report_does_not_reveal_which_rule_a_hidden_test_broke(
-    course: Course,
-) -> None:
+def test_the_overview_links_to_a_section_of_the_manual() -> None:
+    heading = overview.FIX_SECTION.lstrip("#").replace("-", " ").capitalize()
+    assert f"### {heading}\n" in overview.FIX_MANUAL.read_text()
+
+
+def test_a_report_does_not_reveal_a_rule_that_only_hidden_tests_broke(course) -> None:
     def outputs(stopped: str, other: str) -> list[str]:
         result = graded(course.lab, {name: "x" for name in (PUBLIC[0], *HIDDEN)})
         tests = {test.name: test for test in result.tests}
-        tests[PUBLIC[0]].rule = tests[stopped].cause = "a get writes back"
+        tests[stopped].cause = "a get writes back"
         tests[stopped].message, tests[other].rule = "y", f"the rule of {other}"
         return student_outputs(result, course.lab)
 
     assert outputs(*HIDDEN) == outputs(*reversed(HIDDEN))
-    assert titles(outputs(*HIDDEN)[0])[0] == "2 hidden tests failed. 20 points"
+    assert titles(outputs(*HIDDEN)[0])[0] == "2 hidden tests failed. 27 points"
+
+
+FAILURES = st.sampled_from(
+    [
+        {},
+        {"harm": "lost write"},
+        {"cause": "x"},
+        {"rule": "x"},
+        {"cause": "y", "harm": "safety violation"},
+        {"minor": True},
+        {"rerun": Rerun(("quorum.c",), passed=True)},
+        {"rerun": Rerun(("quorum.c",), passed=False), "harm": "lost write"},
+    ]
+)
+
+
+@settings(max_examples=40)
+@given(st.dictionaries(st.sampled_from(sorted(lab_of("lab2").by_name)), FAILURES))
+def test_the_causes_and_the_parts_add_up_to_the_score(failures) -> None:
+    lab = lab_of("lab2")
+    result = graded(lab, dict.fromkeys(failures, "x"))
+    result.tests = [replace(t, **failures.get(t.name, {})) for t in result.tests]
+    page = student_page(row(lab, result))
+    text = text_of(page)
+    score = Decimal(re.findall(r"([\d.]+) of 100 points", text)[0])
+    parts = re.findall(r"<b>(-?[\d.]+) of [\d.]+</b>part", page)
+    costs = re.findall(r"<i>([\d.]+) points?</i></h3>", page)
+    assert sum(map(Decimal, parts)) == score == 100 - sum(map(Decimal, costs))
+    assert not re.search(r" 0 points|raised by", text)
+
+
+def test_a_student_who_ran_out_of_time_is_named_with_a_command(course, capsys) -> None:
+    course.add_submission("ada", "Ring.Finds time")
+    course.add_submission("bob", "Ring.Finds fail")
+    grade(course, "--total-s=45")
+    capsys.readouterr()
+    assert call(course, "collect") == 0
+    for text in (capsys.readouterr().err, text_of(course.out / "overview.html")):
+        assert re.search(r"Ran out of time.*ada \(score 60\)[^;]*regrade.*-s 90", text)
 
 
 @pytest.mark.parametrize("rest", ["", "\nTry again.", " Try again." * 30])
@@ -131,12 +188,14 @@ def test_a_plain_message_is_shown_once(course: Course, rest: str) -> None:
     assert text.count("No client saw") == 1 and rest.strip() in text
 
 
-def test_unimplemented_functions_are_one_cause(course: Course) -> None:
+def test_unimplemented_functions_are_one_cause_in_each_part(course: Course) -> None:
     result = graded(course.lab, {name: name for name in PUBLIC + HIDDEN})
     for test in result.tests:
         test.unimplemented = True
-    text = text_of(student_page(row(course.lab, result)))
-    assert text.count("not implemented yet. 70 points") == 1
+    assert titles(student_page(row(course.lab, result))) == [
+        "Part A calls functions that are not implemented yet. 40 points",
+        "Part B calls functions that are not implemented yet. 30 points",
+    ]
 
 
 def test_the_overview_says_what_happened(course: Course) -> None:

@@ -4,18 +4,22 @@ that writes student pages computes them for its own batch of students."""
 from __future__ import annotations
 
 import os
-from collections import Counter
+from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Iterable, Sequence
 
 from markupsafe import Markup
 
+from grader.common.text import number
+from grader.legacy import old_reports
 from grader.report.class_results import Entry, LabResults, Row
 from grader.report.pages.templating import render
 from grader.results.result import TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from labs.course.lab import Lab
+
+COSTLY_SHARE = 0.25
 
 
 @dataclass
@@ -56,6 +60,24 @@ def _count(counts: dict[str, OutcomeCounts], entry: Entry, student: str) -> None
             count.failed.append(student)
 
 
+def costly_errors(entry: Entry) -> list[str]:
+    """Describes each source line at which a crash or a broken coding rule costs more
+    than COSTLY_SHARE of the lab. The cost includes hidden tests and other parts."""
+    result, score = entry.result, entry.breakdown
+    if result is None or score.charges is None or entry.adjustment.score is not None:
+        return []
+    charges, names_by_site = score.charges, defaultdict(set)
+    for test in result.tests:
+        if not test.passed and (site := old_reports.completed(test).site):
+            names_by_site[site].add(entry.lab.current_name(test.name))
+    costs = {site: charges.cost(names) for site, names in names_by_site.items()}
+    return [
+        f"one error, in {site}, costs {number(cost)} points"
+        for site, cost in costs.items()
+        if cost > COSTLY_SHARE * score.code_max
+    ]
+
+
 def review_reasons(entry: Entry) -> list[str]:
     """Returns the reasons why an instructor should review a graded submission."""
     result, reasons = entry.result, []
@@ -79,7 +101,7 @@ def review_reasons(entry: Entry) -> list[str]:
     if result.build is not None and result.build.status == BuildStatus.REFUSED:
         reasons.append(f"breaks a rule: {result.build.rule}")
     reasons += [
-        f"the reference version of {need.file} was used: {need.why}"
+        f"the {need.whose} version of {need.file} was used: {need.why}"
         for need in result.needs
         if need.log
     ]
@@ -137,6 +159,8 @@ class Statistics:
     counts: dict[str, dict[str, OutcomeCounts]] = field(default_factory=dict)
     # Reasons to review a submission, by lab ID and the student's file name.
     to_review: dict[tuple[str, str], list[str]] = field(default_factory=dict)
+    # The results of costly_errors(), with the same keys.
+    costly: dict[tuple[str, str], list[str]] = field(default_factory=dict)
     rows: Markup = Markup()  # rendered rows of the submissions table
 
 
@@ -147,6 +171,8 @@ def collect_statistics(students: Sequence[Row], table: TableContext) -> Statisti
             _count(found.counts.setdefault(entry.lab.id, {}), entry, row.student.file)
             if reasons := review_reasons(entry):
                 found.to_review[entry.lab.id, row.student.file] = reasons
+            if errors := costly_errors(entry):
+                found.costly[entry.lab.id, row.student.file] = errors
     return found
 
 
@@ -155,6 +181,7 @@ def merge_statistics(parts: Iterable[Statistics]) -> Statistics:
     merged = Statistics()
     for part in parts:
         merged.to_review.update(part.to_review)
+        merged.costly.update(part.costly)
         merged.rows += part.rows
         for lab, counts in part.counts.items():
             sums = merged.counts.setdefault(lab, {})

@@ -28,10 +28,13 @@ from grader.results.result import Result
 from grader.results.score import Breakdown
 from grader.results.statuses import Status
 from grader.results.seeds import explicit_seed
+from labs.course.file_url import file_url
 from labs.course.lab import ROOT, Lab, Part
 
 MAX_BARS = 13
 MOST_FAILED = 5  # the number of tests in the list of most-failed tests
+# The manual's instructions for grading a corrected file.
+FIX_MANUAL, FIX_SECTION = ROOT / "grader/README.md", "#an-emailed-fix"
 
 
 @dataclass(frozen=True)
@@ -235,6 +238,7 @@ class ReviewItem:
     result: Result  # the newest result
     reasons: list[str]
     score: Breakdown  # may come from an earlier result
+    costly: Sequence[str] = ()  # see class_statistics.costly_errors()
 
 
 def _ungraded(rows: list[Row]) -> list[ReviewItem]:
@@ -266,9 +270,7 @@ def _identical(rows: list[Row]) -> dict[tuple[str, str], list[tuple[str, str]]]:
     return found
 
 
-def _to_review(
-    rows: list[Row], to_review: dict[tuple[str, str], list[str]]
-) -> list[ReviewItem]:
+def _to_review(rows: list[Row], statistics: Statistics) -> list[ReviewItem]:
     """Returns the graded submissions that the instructor should review."""
     found = []
     identical = _identical(rows)
@@ -276,13 +278,17 @@ def _to_review(
         for entry in row.entries:
             if entry.result is None or _missing_grade_reason(entry.result):
                 continue
-            reasons = list(to_review.get((entry.lab.id, row.student.file), []))
+            key = entry.lab.id, row.student.file
+            reasons = list(statistics.to_review.get(key, []))
+            costly = statistics.costly.get(key, [])
             same = identical.get((entry.lab.id, entry.result.submission), [])
             if names := [name for team, name in same if team != entry.team]:
                 reasons.append(f"submitted the same files as {format_names(names, 3)}")
-            if reasons:
+            if reasons or costly:
                 found.append(
-                    ReviewItem(row, entry.lab, entry.result, reasons, entry.breakdown)
+                    ReviewItem(
+                        row, entry.lab, entry.result, reasons, entry.breakdown, costly
+                    )
                 )
     return found
 
@@ -336,7 +342,8 @@ def overview_page(
                 {r.level for b in course_results for r in b.results if r.level}
             ),
             ungraded=_ungraded(students),
-            to_review=_to_review(students, statistics.to_review),
+            to_review=_to_review(students, statistics),
+            fix_manual=file_url(FIX_MANUAL) + FIX_SECTION,
             warnings=[_relative(each, base) for each in warnings],
             instructions=[_relative(each, base) for each in instructions],
         )

@@ -59,7 +59,7 @@ def _text(page: bytes) -> bytes:
     own templates and all other text is escaped."""
     body = page.decode().partition("<main>")[2].replace(".</span><i>", "</span><i>")
     body = "".join(map(_with_summary, re.split("(?=<h2)", body)))
-    pieces = re.split(r"</?(?:pre|dd)>", body)
+    pieces = re.split(r"</?(?:pre|dd)\b[^>]*>", body)
     for i in range(0, len(pieces), 2):  # the other pieces are preformatted
         text = " ".join(pieces[i].split()).replace("</b>", " ")
         text = re.sub(r"</(?:p|div|h\d|summary)>|<br>", "\n", text)

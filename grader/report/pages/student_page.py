@@ -7,25 +7,9 @@ from dataclasses import dataclass, field
 from grader.report.causes import Cause, causes, points_lost
 from grader.report.class_results import Entry, Row, label
 from grader.report.pages.templating import environment
-from grader.report.visibility import ShownTest, ShownStatus, View, reason, view
+from grader.report.part_scores import PartScore, part_scores
+from grader.report.visibility import ShownStatus, View, reason, view
 from grader.results.statuses import Status
-from labs.course.lab import Part, total
-
-
-@dataclass(frozen=True)
-class PartView:
-    """One part of a lab, with the student's test results."""
-
-    part: Part
-    tests: list[ShownTest]
-
-    @property
-    def score(self) -> float:
-        return total(test.points for test in self.tests)
-
-    @property
-    def max(self) -> float:
-        return total(test.max for test in self.tests)
 
 
 @dataclass
@@ -34,7 +18,7 @@ class LabView:
 
     entry: Entry
     seen: View | None = None
-    parts: list[PartView] = field(default_factory=list)
+    parts: list[PartScore] = field(default_factory=list)
     passed: int = 0  # the number of tests that passed
     lost: float | None = None  # the sum of the causes' points
     causes: list[Cause] = field(default_factory=list)
@@ -48,12 +32,9 @@ def _lab_view(entry: Entry) -> LabView:
         shown.causes = causes(entry, [])
         return shown
     shown.seen = seen = view(entry)
-    shown.parts = [
-        PartView(part, [test for test in seen.tests if test.part == part.id])
-        for part in lab.parts
-    ]
     shown.passed = sum(test.status == ShownStatus.PASSED for test in seen.tests)
     shown.causes = causes(entry, seen.tests)
+    shown.parts = part_scores(entry, seen.tests, shown.causes)
     if entry.newer is not None and entry.newer.status == Status.REFUSED:
         shown.refused = reason(entry.newer, lab)
     return shown
