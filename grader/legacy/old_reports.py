@@ -17,8 +17,8 @@ def completed(test: TestResult) -> TestResult:
     if test.passed or test.violated:
         return test
     fields = fields_of(test.message)
-    # If there is a "Test" field, the broken rule is not the one under test. The first
-    # releases stored that rule in the "Broken" field.
+    # A "Test" field means that the violated rule differs from the rule under test.
+    # Early releases stored the violated rule in the "Broken" field.
     label = "Expected" if "Test" in fields else "Rule"
     rule = _HANDOUT_LINK.sub("", fields.get("Broken", fields.get(label, "")))
     site = _SITE.search(fields.get("Seen", ""))

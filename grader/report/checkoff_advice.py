@@ -32,7 +32,8 @@ def next_steps(lab_results: LabResults) -> Iterator[str]:
 
 
 def _setting(lab_results: LabResults, included: bool) -> str:
-    """Returns the instruction for changing the meaning of the lab's column."""
+    """Returns instructions for including the check-off in the lab's column, or for
+    excluding it."""
     line = f"{INCLUDES_CHECKOFF} = {str(included).lower()}"
     step = f"set {line} under [{lab_results.lab.id}] in course.toml"
     if lab_results.course.is_implicit:
@@ -66,7 +67,7 @@ def mark_warnings(lab_results: LabResults) -> Iterator[str]:
 
 
 def export_notes(lab_results: LabResults, export: Roster, index: int) -> Iterator[str]:
-    """Says whether the lab's column, which has this index, includes the check-off."""
+    """Says whether the lab's column (at `index`) includes the check-off."""
     lab, typed, course = lab_results.lab, lab_results.adjustments, lab_results.course
     if (table := typed.checkoff) is None:
         return

@@ -46,8 +46,8 @@ def is_sum(lab_results: LabResults, maximum: float | None) -> bool:
 def decided(
     lab_results: LabResults, export: Roster, index: int | None, overwrites_all: bool
 ) -> LabResults:
-    """Applies the rules that depend on the lab's column, which has this index in the
-    export. Returns `lab_results` itself if they change nothing."""
+    """Applies the rules that depend on the lab's column (at `index` in the export).
+    Returns `lab_results` itself if nothing changes."""
     typed, lab = lab_results.adjustments, lab_results.lab
     if index is None or typed.checkoff is None or not typed.checkoff.blank.upcoming:
         return lab_results
@@ -86,8 +86,8 @@ def _is_former_switch(lab_results: LabResults, export: Roster, index: int) -> bo
 
 
 def migrate(course: Course, out: Path) -> None:
-    """Creates CHECKOFF_COLUMN for a lab that was exported as a sum. Earlier versions
-    stored that fact only in the marks of the exported cells."""
+    """Creates CHECKOFF_COLUMN for a lab whose exported grades included the check-off.
+    Earlier versions recorded this only with each exported cell."""
     if (out / CHECKOFF_COLUMN).exists() or not os.access(out, os.W_OK):
         return
     if not any((out / name).exists() for name in written_cells.NAMES):

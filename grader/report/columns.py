@@ -74,7 +74,7 @@ def find_column(
     has_label = normalize_text(lab.label) in map(_bare, header)
 
     def is_candidate(title: str) -> bool:
-        # Next to the lab's full title, "Lab 2: Quiz" is another assignment.
+        # If a column has the lab's full title, "Lab 2: Quiz" is a different assignment.
         is_numbered = _split(title)[0] == lab.id and not title.endswith("Scheme Symbol")
         return _bare(title) in names or is_numbered and not has_label
 
@@ -176,8 +176,9 @@ def _check_guess(
     assigned: Collection[str],
     used: bool,
 ) -> None:
-    """Raises GraderError if the result of find_column() may be another assignment. If
-    the lab has been `used` in an export, an unfamiliar title alone is accepted."""
+    """Raises GraderError if the column from find_column() might belong to another
+    assignment. If the lab was exported before (`used`), an unfamiliar title is not
+    enough to raise the error."""
     title = "" if index is None else header[index]
     if doubt := _doubt(header, lab, title, assigned, used):
         raise GraderError(

@@ -124,7 +124,7 @@ def _labels(lab: Lab) -> list[tuple[str, str]]:
 def _with_groups(
     tests: list[ShownTest], results: list[TestResult | None], lab: Lab
 ) -> list[ShownTest]:
-    """Adds the group of each failure, as far as the student may see it."""
+    """Adds each failure's group, if the student is allowed to see it."""
     redact = _redactor(lab)
     failed = {
         index: old_reports.completed(stored)

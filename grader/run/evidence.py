@@ -21,7 +21,7 @@ def any_failure(outcome: TestOutcome) -> bool:
 
 
 def wrong_result(outcome: TestOutcome) -> bool:
-    """Returns whether a test failed for another reason than a minor error."""
+    """Returns whether a test failed for a reason other than a minor error."""
     return not (outcome.passed or outcome.minor)
 
 

@@ -108,7 +108,7 @@ class Search:
     # ---- Searches ----
 
     def _search_parts(self) -> Files:
-        """Stops at the first faulty files of earlier labs, and returns them."""
+        """Stops at the first faulty files from earlier labs, and returns them."""
         found = map(self._search_part, self._parts_in_order())
         return next(filter(None, found), Files())
 
@@ -159,10 +159,11 @@ class Search:
         return groups
 
     def _explain_minor_error(self) -> Files:
-        """Returns further files of earlier labs that cause a minor error, if any."""
+        """Returns any additional files from earlier labs that cause a minor error."""
         cap = MINOR_SHARE * self.lab.points
         for files, group in self._minor_groups().items():
-            # If this lab's own errors reach the cap, the other tests cannot lower it.
+            # Once this lab's own errors reach the cap, more reruns cannot raise the
+            # score.
             sums = accumulate((test.points for test in group), initial=0.0)
             tests = [test for test, before in zip(group, sums) if before <= cap]
             base = files | self.leaky_earlier
@@ -195,8 +196,8 @@ class Search:
             t for t, o in outcomes.items() if severity(o) != severity(self.outcomes[t])
         }
         for test, outcome in outcomes.items():
-            # A failure of the same severity is recorded too, because it shows a bug in
-            # the part's own file, whereas its report may show the bug in `files`.
+            # Also record an equally severe failure. It reveals a bug in the part's own
+            # file, while the original report may show only the bug in `files`.
             is_same = outcome.site and outcome.site == self.outcomes[test].site
             if test in changed or changed and not (test in self.blamed or is_same):
                 self.blamed[test] = files, outcome

@@ -98,8 +98,13 @@ def test_no_correct_file_is_blamed(tmp_path, line):
 )
 def test_a_syntax_error_scores_like_the_starter(tmp_path, broken):
     lab = without_real_clusters(LABS["lab2"])
-    texts = {"quorum.c": whole("quorum.c"), "register.c": starter_of(lab, "register.c")}
-    texts["register.c"] += "int helper(void);\nint use(void) { return helper(); }\n"
+    caller = starter_of(lab, "register.c").replace(
+        "return DYN_ETODO", "return helper()"
+    )
+    texts = {
+        "quorum.c": whole("quorum.c"),
+        "register.c": f"int helper(void);\n{caller}",
+    }
     texts[broken] = texts.get(broken, "") + "int helper(void) { return 0 }\n"
     result = grade(tmp_path, lab, texts)
     assert result.score == pytest.approx(lab.points_of(part="A"))

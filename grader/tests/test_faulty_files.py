@@ -175,7 +175,7 @@ def test_a_file_that_does_not_compile_counts_as_its_starter(course, grade, start
     "edition, b", [(7, ""), (8, "syntax error"), (8, "requires masking.c")]
 )
 def test_some_compile_errors_still_cost_the_lab(course, grade, starters, edition, b):
-    """The cases are an earlier edition, no file that compiles, and a link error."""
+    """The edition is older, none of the files compile, or linking fails."""
     course.lab = replace(course.lab, edition=edition, needs=("masking.c",))
     (course.root / "masking.o").touch()
     options = {"with_reference": ("masking.c",)}
@@ -210,7 +210,7 @@ def test_tests_that_a_slow_file_kept_from_running_are_rerun(grade):
 
 
 def test_the_part_with_an_endless_loop_is_rerun_last(grade):
-    """Its rerun uses up the time, which must not cost the other parts' points."""
+    """Its rerun exhausts the time limit, but the other parts must not lose points."""
     result = grade(b="B.1 hang 0; B.2 time with b.c; C.2 hang 0; C.3 hang 0")
     assert result.score == 100 - 2 - 18 - 10 and result.out_of_time
 

@@ -271,7 +271,7 @@ def test_a_class(tmp_path):
     check_programs(student.folder)
     instructor(manual("dynamo-labs grade"))
     (instructor.folder / "export.csv").write_text(EXPORT)
-    assert "has its own column" in instructor(manual("dynamo-labs collect"))
+    assert "exclude the check-off" in instructor(manual("dynamo-labs collect"))
     output = instructor(manual("dynamo-labs checkoffs") + " --only icole")
     assert "Enter the marks in the check-off's own column" in output
     edit_on_platform(instructor)

@@ -52,7 +52,8 @@ def test_a_checkoff_gets_the_story_without_the_answer(
 ) -> None:
     report = no_write_back.result(CLUSTER)["report"]
     assert ") 1. A client" in story(report) and "wrong step" not in story(report)
-    for label in "Rule", "Expected", "Event", "Seen", "Again":
+    assert "N - R + 1" in report["rule"]  # the broken rule, rather than the test's
+    for label in "Rule", "Event", "Seen", "Again":
         assert label.ljust(10) in summary(report, "")
 
 

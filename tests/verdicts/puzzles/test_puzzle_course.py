@@ -22,7 +22,8 @@ COURSE = '[lab2]\ntrack = "full"\n'
 
 def package_with_broken_code(lab_id, folder):
     home = unpacked(lab_id, folder)
-    (home / "starter" / lab_of(lab_id).files[0]).write_text("int broken = ;\n")
+    for name in lab_of(lab_id).files:
+        (home / "starter" / name).write_text("int broken = ;\n")
     return home
 
 
