@@ -113,8 +113,8 @@ name_affected_parts() {
     read -r uncompiled <"$host/uncompiled"
     for name in $files; do
         case $uncompiled in "$name" | "${name%.c}"_*) ;; *) continue ;; esac
-        parts=$(sed -n "/^name = /h; /^\[\[part\]\]/,/^\$/ { /^files = .*\"$name\"/ { g; p } }" "$1" |
-            cut -d '"' -f 2 | paste -sd ' ' | sed 's/ /, /g')
+        parts=$(awk -v RS= "/^\\[\\[part\\]\\]/ && /\"$name\"/" "$1" |
+            sed -n 's/^name = "\(.*\)"/\1/p' | paste -sd ' ' | sed 's/ /, /g')
         echo "The grader would use the starter in place of $name, so these parts would lose their points: $parts."
     done
 }
