@@ -1,6 +1,7 @@
 """Lab 2's questions, about a register whose nodes take turns being down.
 
-The steps are chosen so that the results do not depend on which replicas reply first.
+At most one quorum of nodes is up in each step, so the table determines which replicas
+reply.
 """
 
 from __future__ import annotations
@@ -16,8 +17,8 @@ from labs.framework.checkoff_questions.steps import BETWEEN_STEPS, Cluster, Step
 NODES = (1, 2, 3, 4, 5)
 
 
-def register(r: int, w: int) -> Cluster:
-    return Cluster("register", NODES, len(NODES), r, w)
+def register(quorum: int) -> Cluster:
+    return Cluster("register", NODES, len(NODES), quorum, quorum)
 
 
 def draw_step(random: Random, cluster: Cluster, size: int, value: str = "") -> Step:
@@ -28,23 +29,18 @@ def draw_step(random: Random, cluster: Cluster, size: int, value: str = "") -> S
 
 def draw_puts(random: Random, cluster: Cluster, sizes: Sequence[int]) -> list[Step]:
     """Draws a put that reaches all replicas, followed by puts with these numbers of
-    nodes. Each put that stores its value reads the previous one, so the versions
-    increase even if R + W <= N."""
+    nodes. Consecutive quorums intersect, so the versions increase even if R + W <=
+    N."""
     puts = [draw_step(random, cluster, cluster.n, "a")]
     previous = set(cluster.owners)
     for size, value in zip(sizes, "bcde"):
         put = draw_step(random, cluster, size, value)
         if size >= cluster.r:
-            while not _reads_any(put, previous, cluster) or previous == set(put.up):
+            while previous.isdisjoint(put.up) or previous == set(put.up):
                 put = draw_step(random, cluster, size, value)
             previous = set(put.up)
         puts.append(put)
     return puts
-
-
-def _reads_any(put: Step, nodes: set[int], cluster: Cluster) -> bool:
-    """Returns whether any R replies to the put's query include one of the nodes."""
-    return len(set(put.up) - nodes) < cluster.r
 
 
 def _last_put(plan: Sequence[Step], nodes: Sequence[int], quorum: int) -> str:
@@ -59,25 +55,17 @@ def setting(cluster: Cluster) -> str:
 
 
 def weak_quorums(random: Random, runner: Runner) -> Prediction:
-    cluster = register(2, 3)
-    while True:
-        # With two nodes up, a put fails after it has stored its value.
-        sizes = random.sample([3, 3, 2, random.choice((1, 3))], 4)
-        plan = draw_puts(random, cluster, sizes)
-        # The gets use different nodes, so their results do not depend on a write-back,
-        # which is optional if R + W <= N.
-        *readers, unread = random.sample(NODES, len(NODES))
-        if any(  # the answer must depend on that failed put
-            _last_put(plan, nodes, cluster.r) != _last_put(plan, nodes, cluster.w)
-            for nodes in (readers[:2], readers[2:], [unread])
-        ):
-            break
+    cluster = register(2)
+    plan = draw_puts(random, cluster, random.sample([2, 2, 2, 2, 1], 4))
+    # The gets use different nodes, so their results do not depend on a write-back,
+    # which is optional if R + W <= N.
+    *readers, unread = random.sample(NODES, len(NODES))
     plan += [Step(tuple(up), "carol", up[0]) for up in (readers[:2], readers[2:])]
     script = cluster.script(plan)
     run = runner.scenario(script)
     *_, first, second = steps.results(run)
     return Prediction(
-        f"{setting(cluster)} A put's query waits for R replies. {BETWEEN_STEPS}",
+        f"{setting(cluster)} {BETWEEN_STEPS}",
         cluster.table(plan),
         f"What do the two gets return, and which value does node {unread} hold?",
         f"{first}, then {second}; {steps.holdings(run, [unread])}",
@@ -87,7 +75,7 @@ def weak_quorums(random: Random, runner: Runner) -> Prediction:
 
 
 def replicas(random: Random, runner: Runner) -> Prediction:
-    cluster = register(3, 3)
+    cluster = register(3)
     while True:
         plan = draw_puts(random, cluster, random.sample([3, 3, 3, 3, 2], 4))
         get, index = draw_step(random, cluster, cluster.r), random.choice((4, 5, 5))
@@ -113,8 +101,8 @@ TOPICS = [
         "B",
         weak_quorums,
         "A get returns the newest value on the nodes that are up. Since R + W <= N, "
-        "they may have missed acknowledged puts. A put that gets R replies to its "
-        "query stores its value, even if it then fails for lack of W nodes.",
+        "they may have missed acknowledged puts. A put without a quorum stores "
+        "nothing.",
     ),
     Topic(
         "What the replicas hold",
