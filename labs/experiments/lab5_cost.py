@@ -91,9 +91,6 @@ def cost_rows(
         runs["Previous run"] = previous
     if comparison and comparison.own is card:
         runs["Reference store"] = comparison.reference
-    elif comparison:
-        runs[f"Your store, {SHORT_DAY} day"] = comparison.own
-        runs[f"Reference store, {SHORT_DAY} day"] = comparison.reference
     return [
         [name, *(f"{_part_ms(run, part):.2f}" for part in PARTS)]
         + [f"{run['figures']['cost_ms']:.2f}"]

@@ -26,6 +26,7 @@ from labs.experiments.page import Cell, render_page, table, template_of, verdict
 from labs.experiments.program import FiguresError
 
 FORMAT = 1
+P999_MIN_REQUESTS = 1000
 
 
 def milliseconds(ms: float) -> str:
@@ -65,6 +66,19 @@ def percentile(name: str, share: str) -> Callable[[Scorecard], str]:
     )
 
 
+def mean(card: Scorecard) -> str:
+    """Scorecards of earlier releases lack this figure."""
+    ms = card["figures"].get("mean_ms")
+    return "not measured" if ms is None else milliseconds(ms)
+
+
+def p999(card: Scorecard) -> str:
+    requests = card["figures"].get("requests", card["goal"]["missed"]["out_of"])
+    if requests < P999_MIN_REQUESTS:
+        return "too few requests"
+    return percentile("p999_ms", "0.1%")(card)
+
+
 def interval(name: str) -> Callable[[Scorecard], str]:
     return lambda card: f"{ms:,} ms" if (ms := card["settings"][name]) else "off"
 
@@ -73,12 +87,15 @@ def figure(name: str, show: Callable[[Any], str]) -> Callable[[Scorecard], str]:
     return lambda card: show(card["figures"][name])
 
 
+MEAN, P999 = "Mean latency of successful requests", "99.9th percentile"
+COST = "Cost: the nodes' time per request"
 # The comparison table's rows, shown below the rows of the goal.
 FIGURES: dict[str, Callable[[Scorecard], str]] = {
+    MEAN: mean,
     "Median latency": percentile("median_ms", "50%"),
     "99th percentile": percentile("p99_ms", "1%"),
-    "99.9th percentile": percentile("p999_ms", "0.1%"),
-    "Cost: the nodes' time per request": cost,
+    P999: p999,
+    COST: cost,
     "Calls per request": figure("calls_per_request", "{:.2f}".format),
     "Messages between nodes per request": figure(
         "messages_per_request", "{:.1f}".format
@@ -135,7 +152,7 @@ def cost_html(rows: list[list[str]]) -> str:
 def summary(card: Scorecard, rows: list[list[str]], findings: list[str]) -> str:
     """Continues the program's output in the terminal."""
     lines = [""]
-    for title in ("99.9th percentile", "Time to converge after closing"):
+    for title in (MEAN, P999, "Time to converge after closing"):
         lines.append(f"{title}: {FIGURES[title](card)}")
     if rows:
         lines.append("")
@@ -191,11 +208,12 @@ def call_bar(call: dict[str, Any], due_ms: float, span_ms: float) -> str:
     result = "no result"
     if done_ms is not None:
         result = f"{'succeeded' if call['ok'] else 'failed'} at {done_ms:,.0f} ms"
+    owner = "" if call["own"] else ", for another request"
     style = f"left:{left:.1%};width:{max(right - left, 0):.1%}"
     bar = f'<i class={"ok" if call["ok"] else "off"} style="{style}"></i>'
     return (
         f"<div class=call><span>{call['do']} {escape(call['key'])} at node "
-        f"{call['node']}</span><span class=track>{bar}</span>"
+        f"{call['node']}{owner}</span><span class=track>{bar}</span>"
         f"<span>sent at {sent_ms:,.0f} ms, {result}</span></div>"
     )
 
@@ -241,7 +259,10 @@ def page_values(
         "The trace shows the store's work on those calls." if has_traces else ""
     )
     return dict(
-        verdict="meets the goal" if card["meets_goal"] else "misses the goal",
+        verdict=escape(card["verdict"]),
+        notes="".join(f"<p>{escape(note)}</p>" for note in card["notes"]),
+        mean=mean(card),
+        p999=p999(card),
         verdict_class="met" if card["meets_goal"] else "unmet",
         run=escape(
             f"{requests:,} requests on {describe_run(card)}, with {quorums(card)}"
@@ -271,7 +292,7 @@ def markdown(card: Scorecard) -> str:
     return (
         "The course's final benchmark runs a shopping cart service on the store, "
         f"through a day of load and failures. This run ({describe_run(card)}) "
-        f"**{'meets' if card['meets_goal'] else 'misses'} the goal**. "
+        f"**{card['verdict']}**. "
         f"{card['store'].replace('your own', 'my')}\n\n"
         "![Latency and load over the day, with the faults](scorecard.svg)\n\n"
         "| Measure | Result |\n|---|---|\n"

@@ -94,6 +94,61 @@ void ExpectNoLoss(Trial &t, ScriptedShop &shop, uint32_t key,
     t.Guards(Harm::None);
 }
 
+// Catches shops that retry only on replicas. The outage day catches them too,
+// but it also depends on the later steps.
+GRADED_TEST(
+    Shop, TriesOtherNodesAfterTheReplicas,
+    "If none of a key's replicas is reachable, the shop tries the other "
+    "nodes.")
+{
+    ScriptedShop shop(t);
+
+    WarmUpAndExpectRetry(shop);
+    // A partition rarely separates an instance from more than three replicas.
+    if (shop.Settings().sloppy && shop.Settings().n <= 3) {
+        const size_t add = shop.Submit(kTested, SHOP_ADD, 0, "tea100-10001");
+
+        shop.FailFor(3000, [&](const CallResult &call) {
+            return shop.IsReplica(call.node, call.key);
+        });
+        shop.Expect(shop.HasSucceeded(add), 0,
+                    "a request succeeds through another node if all calls to "
+                    "the key's replicas fail",
+                    "the request failed, or got no reply");
+    }
+    shop.Close();
+}
+
+// Catches timers that send a call for a task that has already finished.
+GRADED_TEST(Shop, PageViewsCreateNoSiblings,
+            "A page that waits for one of its keys does not write a new "
+            "sibling of the other key.")
+{
+    constexpr uint64_t kStepMs = 5;
+
+    for (const uint32_t fast : {0, 1}) {
+        ScriptedShop shop(t);
+
+        WarmUpAndExpectRetry(shop);
+        shop.Complete(shop.Submit(kOther, SHOP_ADD, fast, "mug100-10001"));
+        shop.Submit(kTested, SHOP_VIEW, 0);
+        for (uint64_t ms = 0; ms < SHOP_DEADLINE_MS; ms += kStepMs) {
+            for (size_t i = shop.Pending().size(); i > 0; i--)
+                if (shop.Pending()[i - 1].key == fast)
+                    shop.Answer(i - 1);
+            shop.WaitUntil(kStepMs, Never);
+        }
+        shop.ServeUntil(SHOP_DEADLINE_MS, Never);
+        shop.Expect(shop.SiblingCount(fast) == 1, fast,
+                    "viewing a cart does not create siblings",
+                    "the cart now has " +
+                        Count(shop.SiblingCount(fast), "sibling") +
+                        ". Look for a timer that fires after its task has "
+                        "finished");
+        shop.Close();
+    }
+}
+
 // Catches shops that combine the cart of one get with the context of another.
 GRADED_TEST(Shop, KeepsItemsWhenAGetReturnsLate,
             "The late result of a hedged get does not make a repeated put "

@@ -7,40 +7,62 @@ namespace judge
 namespace
 {
 
+// A hint asks for an edit only if the run shows that the edit applies.
+// tests/verdicts/shops/test_hints.py checks that following the hints works.
 constexpr MissCause kNodeDown = {
     "down", "was sent to a node that was down",
-    "A call to a crashed node fails immediately, so there is time to try "
-    "another one. Which nodes can coordinate a call?"};
+    "A call to a crashed node fails immediately, so there is time to retry it. "
+    "Try the key's replicas in turn, and then the other nodes."};
 constexpr MissCause kUnreachable = {
     "unreachable", "was sent across the network partition",
     "An instance reaches only the nodes on its own side, which may include "
-    "none of a key's replicas. Section 4.6 of the paper explains how the store "
-    "stays available there."};
+    "none of a key's replicas. Once the replicas have failed, try the other "
+    "nodes. With sloppy quorums, any of them can coordinate the call."};
 constexpr MissCause kNodePaused = {
     "paused", "waited for a paused node",
     "A paused node neither replies nor fails, so only a timer can reveal it. "
-    "Use the latencies on this page to decide when a call is unusually slow, "
-    "and is worth hedging. If you track each node's calls in flight, later "
-    "requests can avoid the paused node."};
+    "Hedge a slow call early enough to leave time for both a get and a put. "
+    "Send each call to the replica with the fewest calls in flight, so that "
+    "later requests avoid the paused node."};
 constexpr MissCause kNodeSlow = {
     "slow", "waited in the queue of a slow node",
     "A slow node's queue grows for as long as it gets its usual share of "
-    "calls. Your calls in flight show which node that is."};
+    "calls. Send each call to the replica with the fewest calls in flight."};
 constexpr MissCause kOverload = {
     "overload", "waited in the queues of an overloaded store",
     "When every node is busy, every call is slow, and hedges and retries only "
-    "add load. What limits them, across all requests? Compare the calls and "
-    "messages per request with those of an "
-    "earlier run. The nodes retransmit too, at the interval retry_ms."};
-constexpr MissCause kReplicaTrouble = {
-    "replica", "waited for a healthy node that was blocked on a faulty replica",
+    "add load. Limit them with a budget that all requests share, and do not "
+    "send a call to several nodes at once. The nodes retransmit too, at the "
+    "interval retry_ms."};
+constexpr MissCause kHedgeStorm = {
+    "hedges", "was slow while the shop sent a flood of hedged calls",
+    "Each hedged call adds to the queues of all the key's replicas, which "
+    "slows down more calls. Limit hedging with a budget that all requests "
+    "share, and keep the delay well above the usual latency."};
+constexpr MissCause kStrayPuts = {
+    "stray-puts", "was slow while the shop wrote keys that no request changed",
+    "These puts add load to the store. They may come from a timer that fires "
+    "after its task has finished. Cancel the timer when the task finishes, or "
+    "check the task's stage when the timer fires."};
+constexpr MissCause kForwarded = {
+    "forwarded", "waited for a put that was sent to a non-replica",
     "A node that is not a replica forwards a put, and then depends on that one "
-    "replica. If R or W equals N, every call waits for the slowest replica."};
+    "replica. Send each call to one of the key's replicas first."};
+constexpr MissCause kFullQuorum = {
+    "full-quorum", "waited for all N replicas, one of which was faulty",
+    "If R or W equals N, every get or put waits for the slowest replica. Keep "
+    "both below N."};
+constexpr MissCause kReplicaTrouble = {
+    "replica", "waited for a healthy node while another node was faulty",
+    "The run does not show which mistake caused this, if any. In the trace of "
+    "a slow request, check whether the node was working off a backlog, or was "
+    "waiting to retransmit a lost message after retry_ms."};
 constexpr MissCause kNoQuorum = {
     "quorum", "waited for a node that could not reach a quorum",
-    "If too few replicas reply, a coordinator needs fallback nodes. The trace "
-    "shows whether it uses them, and how long it takes to suspect each "
-    "unreachable node. Which settings control that?"};
+    "If too few replicas reply, a coordinator needs fallback nodes. It uses "
+    "them only with sloppy quorums, and only after two intervals of retry_ms, "
+    "so enable sloppy quorums and keep that interval short. The trace shows "
+    "when your store turns to a fallback node."};
 constexpr MissCause kShopIdle = {
     "idle", "had no call in flight for most of the time",
     "Check that every result and timer leads to another call or to a reply, "
@@ -51,8 +73,8 @@ constexpr MissCause kGaveUp = {
 constexpr MissCause kCollapse = {
     "collapse", "came after the store had collapsed and the day was cut short",
     "The extra calls that an overload triggers can keep the store overloaded "
-    "after the original cause has ended. What limits their number, for one "
-    "request and for the whole instance?"};
+    "after the original cause has ended. Limit the attempts for each request, "
+    "and limit hedging with a budget that all requests share."};
 constexpr MissCause kUnexplained = {
     "other", "waited for the store while all nodes were healthy",
     "A node may have been working off a backlog, or a message may have been "
@@ -68,13 +90,26 @@ uint64_t TimeInFlight(const StoreCall &call, uint64_t from_us, uint64_t to_us)
     return std::max(begin_us, std::min(call.done_us, to_us)) - begin_us;
 }
 
+// Explains why a call to a healthy node was delayed by a fault on another node.
+const MissCause &CauseAtHealthyNode(const shop_settings &settings,
+                                    const StoreCall &call)
+{
+    if (call.is_forwarded)
+        return kForwarded;
+    if (!call.is_direct &&
+        (call.is_put ? settings.w : settings.r) == settings.n)
+        return kFullQuorum;
+    return kReplicaTrouble;
+}
+
 // Explains why a call took long or failed in the given period.
-const MissCause &CauseOfCall(const SalesDay &day, const StoreCall &call,
+const MissCause &CauseOfCall(const DayRecord &record, const StoreCall &call,
                              uint64_t from_us, uint64_t to_us)
 {
+    const MissCause &indirect = CauseAtHealthyNode(record.settings, call);
     const MissCause *cause = &kUnexplained;
 
-    for (const DayFault &fault : day.faults) {
+    for (const DayFault &fault : record.day.faults) {
         if (!fault.Overlaps(from_us, to_us))
             continue;
         const bool is_target = fault.Affects(call.node);
@@ -94,15 +129,35 @@ const MissCause &CauseOfCall(const SalesDay &day, const StoreCall &call,
                                                        : kNodePaused;
             break;
         case FaultKind::Slow:
-            return is_target ? kNodeSlow : kReplicaTrouble;
+            return is_target ? kNodeSlow : indirect;
         case FaultKind::Partition:
             if (fault.Separates(call.instance, call.node))
                 return kUnreachable;
             break;
         }
-        cause = fault.nodes.size() > 1 ? &kNoQuorum : &kReplicaTrouble;
+        cause = fault.nodes.size() > 1 ? &kNoQuorum : &indirect;
     }
     return call.queued >= kOverloadedQueue ? kOverload : *cause;
+}
+
+// Returns the kind of needless call that made up much of the load in the given
+// period, or null. A budget keeps the share of hedged calls lower.
+const MissCause *ExcessLoad(const std::vector<StoreCall> &calls,
+                            uint64_t from_us, uint64_t to_us)
+{
+    const auto first = std::partition_point(
+        calls.begin(), calls.end(),
+        [&](const StoreCall &call) { return call.sent_us < from_us; });
+    size_t all = 0, hedges = 0, strays = 0;
+
+    for (auto at = first; at != calls.end() && at->sent_us <= to_us; ++at) {
+        all++;
+        hedges += at->is_hedge;
+        strays += at->is_stray;
+    }
+    if (20 * strays > all) // a put costs several times as much as a get
+        return &kStrayPuts;
+    return 4 * hedges > all ? &kHedgeStorm : nullptr;
 }
 
 } // namespace
@@ -175,7 +230,7 @@ const MissCause &MissAnalysis::CauseOf(size_t index) const
 
     for (const StoreCall &call : calls) {
         if (call.code != DYN_OK && call.done_us == end_us)
-            return CauseOfCall(record_.day, call, due_us, end_us);
+            return CauseOfCall(record_, call, due_us, end_us);
         total_us += TimeInFlight(call, due_us, end_us);
         if (longest == nullptr || TimeInFlight(call, due_us, end_us) >
                                       TimeInFlight(*longest, due_us, end_us))
@@ -184,7 +239,12 @@ const MissCause &MissAnalysis::CauseOf(size_t index) const
     if (longest == nullptr || 2 * total_us < end_us - due_us)
         return reply.at_us == end_us && reply.code != DYN_OK ? kGaveUp
                                                              : kShopIdle;
-    return CauseOfCall(record_.day, *longest, due_us, end_us);
+    // Queues take time to build up, so include the calls before the request.
+    const uint64_t from_us =
+        due_us - std::min<uint64_t>(due_us, SHOP_DEADLINE_MS * kUsPerMs);
+    const MissCause *const excess = ExcessLoad(record_.calls, from_us, end_us);
+
+    return excess ? *excess : CauseOfCall(record_, *longest, due_us, end_us);
 }
 
 bool MissAnalysis::WasDeniedHedge(size_t index) const
@@ -202,8 +262,11 @@ bool MissAnalysis::WasDeniedHedge(size_t index) const
         });
 
     // The hedging budget is expected to run out under overload.
-    if (slow == calls.end() || &CauseOf(index) == &kOverload)
+    if (slow == calls.end())
         return false;
+    for (const MissCause *overload : {&kOverload, &kHedgeStorm, &kStrayPuts})
+        if (&CauseOf(index) == overload)
+            return false;
     for (const StoreCall &call : calls)
         if (call.is_hedge && call.is_put == slow->is_put &&
             call.sent_us >= slow->sent_us)

@@ -18,8 +18,8 @@ class MissAnalysis
   public:
     explicit MissAnalysis(const DayRecord &record);
 
-    // Returns the calls that a request waited for. Calls are not tied to
-    // requests, so these are the calls that the same instance had in flight for
+    // Returns the calls that a request waited for. Requests may share calls, so
+    // these are the calls that the same instance had in flight for
     // the key that completed last.
     std::vector<StoreCall> CallsOf(size_t request) const;
     const MissCause &CauseOf(size_t request) const;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <numeric>
 #include <sstream>
 
 namespace judge
@@ -197,6 +198,14 @@ std::string Wrapped(const std::string &paragraph)
     return text + line + "\n";
 }
 
+// Every day allows the same number of misses, so a short day can pass although
+// more than 0.1% of its requests missed.
+bool PassesAboveDeadline(const Scorecard &card)
+{
+    return card.MeetsGoal() &&
+           card.PercentileUs(999000) > SHOP_DEADLINE_MS * kUsPerMs;
+}
+
 } // namespace
 
 Scorecard::Scorecard(const DayRecord &record) : causes(CountCauses(record))
@@ -210,6 +219,7 @@ Scorecard::Scorecard(const DayRecord &record) : causes(CountCauses(record))
     for (const StoreCall &call : record.calls) {
         gets += !call.is_put && call.code == DYN_OK;
         with_siblings += call.siblings > 1;
+        stray_puts += call.is_stray;
     }
     for (const GoalLimit &limit : record.day.rules->goal) {
         GoalRow &row = goal.emplace_back(RowOf(limit, record));
@@ -246,6 +256,13 @@ bool Scorecard::MeetsGoal() const
                        [](const GoalRow &row) { return row.IsMet(); });
 }
 
+std::string Scorecard::Verdict() const
+{
+    if (PassesAboveDeadline(*this))
+        return "stays within this day's limits";
+    return MeetsGoal() ? "meets the goal" : "misses the goal";
+}
+
 bool Scorecard::Meets(std::string_view name) const
 {
     return std::all_of(goal.begin(), goal.end(), [&](const GoalRow &row) {
@@ -258,6 +275,17 @@ uint64_t Scorecard::PercentileUs(uint32_t per_million) const
     const size_t rank = (latencies_us.size() * per_million + 999999) / 1000000;
 
     return latencies_us.at(rank - 1);
+}
+
+uint64_t Scorecard::MeanUs() const
+{
+    const auto end =
+        std::lower_bound(latencies_us.begin(), latencies_us.end(), kNever);
+
+    if (end == latencies_us.begin())
+        return kNever;
+    return std::accumulate(latencies_us.begin(), end, uint64_t{0}) /
+           uint64_t(end - latencies_us.begin());
 }
 
 std::string DescribeMoment(const SalesDay &day, uint64_t us)
@@ -284,7 +312,9 @@ std::string DescribeCause(const DayRecord &record, const CauseCount &cause)
         text += " The shop had probably run out of hedging budget: it did not "
                 "hedge " +
                 std::to_string(cause.unhedged) +
-                " of these requests, although it had just hedged others.";
+                " of these requests, although it had just hedged others. It "
+                "needs fewer hedges if it prefers the replica with the fewest "
+                "calls in flight, and hedges only unusually slow calls.";
     return text;
 }
 
@@ -304,6 +334,24 @@ std::vector<std::string> ExplainScorecard(const DayRecord &record,
     return paragraphs;
 }
 
+std::vector<std::string> NotesOf(const Scorecard &card)
+{
+    std::vector<std::string> notes;
+
+    if (PassesAboveDeadline(card))
+        notes.push_back(
+            "A short day allows as many misses as the full day, although it "
+            "has fewer requests. More than 0.1% of them missed, which would "
+            "fail the full day.");
+    if (card.stray_puts > 0)
+        notes.push_back(
+            "The shop sent " + Count(card.stray_puts, "put") +
+            " for keys that no request was changing. Unless that is "
+            "deliberate, look for a timer that fires after its task has "
+            "finished.");
+    return notes;
+}
+
 std::string SummaryOf(const DayRecord &record, const Scorecard &card)
 {
     constexpr size_t kVerdictWidth = 6, kResultWidth = 17;
@@ -321,10 +369,11 @@ std::string SummaryOf(const DayRecord &record, const Scorecard &card)
     if (record.collapsed_us)
         text += "\nThe store collapsed at " + DayTime(*record.collapsed_us) +
                 ", so the day was cut short.\n";
-    text += card.MeetsGoal() ? "\nThe shop meets the goal.\n"
-                             : "\nThe shop misses the goal:\n";
+    text += "\nThe shop " + card.Verdict() + (card.MeetsGoal() ? ".\n" : ":\n");
     for (const std::string &paragraph : ExplainScorecard(record, card))
         text += Wrapped(paragraph);
+    for (const std::string &note : NotesOf(card))
+        text += Wrapped(note);
     return text;
 }
 

@@ -44,11 +44,16 @@ struct Scorecard {
     double cost_ms = 0; // the nodes' working time per request
     double calls_per_request = 0, messages_per_request = 0;
     double sibling_share = 0; // of the successful gets
+    size_t stray_puts = 0;    // see StoreCall::is_stray
 
     bool MeetsGoal() const;
+    // Returns a phrase that completes "The shop ...".
+    std::string Verdict() const;
     // Returns true if the named rule is met, or is not part of the goal.
     bool Meets(std::string_view name) const;
     uint64_t PercentileUs(uint32_t per_million) const;
+    // Returns the mean latency of the successful requests, or kNever.
+    uint64_t MeanUs() const;
 };
 
 // Formats a time, as in "12.345 s" or "38.012 s, during a flash sale".
@@ -60,6 +65,10 @@ std::string DescribeCause(const DayRecord &record, const CauseCount &cause);
 // Explains the rules of the goal that are not met, in unwrapped paragraphs.
 std::vector<std::string> ExplainScorecard(const DayRecord &record,
                                           const Scorecard &card);
+
+// Returns the observations that do not affect the verdict, in unwrapped
+// paragraphs.
+std::vector<std::string> NotesOf(const Scorecard &card);
 
 // Returns the summary that `make shop` prints.
 std::string SummaryOf(const DayRecord &record, const Scorecard &card);

@@ -26,18 +26,24 @@ std::string DescribeCarts(const std::vector<std::string> &carts)
     return carts.empty() ? "nothing" : Printable(text.substr(0, kShownBytes));
 }
 
-} // namespace
-
-ScriptedShop::ScriptedShop(Trial &t) : t_(t)
+const Placement &ScriptedPlacement()
 {
     static const Placement placement({RING_TOKENS, 64, 64, 0},
                                      {1, 2, 3, 4, 5, 6, 7});
 
+    return placement;
+}
+
+} // namespace
+
+ScriptedShop::ScriptedShop(Trial &t) : t_(t)
+{
     ReuseCrashedHosts();
     for (uint32_t i = 0; i < SHOP_INSTANCES; i++) {
         ShopInstance &shop = instances_.emplace_back(i);
 
-        Apply(i, shop.OnView(0, placement, shop.Settings().n, SHOP_NODES));
+        Apply(i, shop.OnView(0, ScriptedPlacement(), shop.Settings().n,
+                             SHOP_NODES));
     }
 }
 
@@ -45,6 +51,14 @@ void ScriptedShop::Close()
 {
     for (ShopInstance &shop : instances_)
         shop.Close();
+}
+
+bool ScriptedShop::IsReplica(node_id node, uint32_t key)
+{
+    const auto replicas =
+        ScriptedPlacement().Owners(ShopKeyName(key), Settings().n);
+
+    return std::count(replicas.begin(), replicas.end(), node) > 0;
 }
 
 // ---- Requests ----
@@ -58,6 +72,7 @@ size_t ScriptedShop::Submit(uint32_t instance, shop_action action, uint32_t key,
     if (action == SHOP_VIEW)
         request.keys.push_back(key + 1);
     requests_.push_back({request, {}});
+    unanswered_++;
     Log(instance, key, "receives '" + DescribeRequest(request) + "'");
     Apply(instance, instances_[instance].OnRequest(now_us_, number, request));
     return number;
@@ -70,6 +85,7 @@ void ScriptedShop::OnReply(const ShopActions::Reply &reply)
     Request &request = requests_[reply.request];
 
     request.reply = reply;
+    unanswered_--;
     Log(request.instance, request.keys[0],
         (reply.code == DYN_OK ? "completes '" : "fails '") +
             DescribeRequest(request) + "'");
@@ -107,11 +123,12 @@ size_t ScriptedShop::Complete(size_t request)
 
 void ScriptedShop::Apply(uint32_t instance, const ShopActions &actions)
 {
-    constexpr uint64_t kMaxEvents = 200 * 1000;
+    const uint64_t events = 1 + actions.calls.size() + actions.timers.size();
 
-    events_ += 1 + actions.calls.size() + actions.timers.size();
-    t_.Expect(events_ < kMaxEvents, "the shop does a bounded amount of work",
-              "it keeps setting short timers or making calls");
+    t_.Expect(budget_.Spend(events, now_us_, unanswered_),
+              "the shop does a bounded amount of work",
+              "it keeps setting timers or making calls, several times per "
+              "millisecond for each request");
     for (const ShopActions::Call &made : actions.calls) {
         const CallResult call = {made.node,    made.tag,    now_us_,
                                  made.is_put,  made.key,    DYN_OK,

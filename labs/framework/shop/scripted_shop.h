@@ -4,6 +4,7 @@
 #pragma once
 
 #include "judge/api/graded_test.h"
+#include "shop/event_budget.h"
 #include "shop/shop_instance.h"
 
 #include <set>
@@ -30,6 +31,7 @@ class ScriptedShop
     {
         return store_.count(key) > 0 ? store_.at(key).size() : 0;
     }
+    bool IsReplica(node_id node, uint32_t key);
     shop_settings Settings()
     {
         return instances_[kTested].Settings();
@@ -81,7 +83,9 @@ class ScriptedShop
     // The values of each key, by version number.
     std::map<uint32_t, std::map<uint64_t, std::string>> store_;
     std::map<uint32_t, std::vector<std::string>> log_; // by key
-    uint64_t now_us_ = 0, events_ = 0;
+    uint64_t now_us_ = 0;
+    size_t unanswered_ = 0;
+    EventBudget budget_{200 * 1000};
 };
 
 } // namespace judge

@@ -10,7 +10,6 @@ namespace judge
 namespace
 {
 
-// A shop that polls every millisecond handles about 200,000 events in a day.
 constexpr uint64_t kMaxShopEvents = 600 * 1000,
                    kMaxShopEventsAtOnce = 20 * 1000;
 constexpr size_t kMaxShopCalls = 200 * 1000, kMaxShopNotes = 100 * 1000;
@@ -48,7 +47,8 @@ Storefront::Storefront(const SalesDay &day, DayStore &store,
                        size_t requests, Observers observers)
     : day_(day), store_(store), setup_(store.TheStage().SetupOf(1)),
       instances_(std::move(instances)), observers_(std::move(observers)),
-      full_days_(std::max<size_t>(1, requests / kFullDayRequests))
+      full_days_(std::max<size_t>(1, requests / kFullDayRequests)),
+      budget_(full_days_ * kMaxShopEvents)
 {
     AnnounceMembers(members);
 }
@@ -78,7 +78,7 @@ void Storefront::Run(uint64_t until_us, const std::function<bool()> &done)
 void Storefront::Submit(size_t index, const CustomerRequest &request)
 {
     unanswered_.emplace(index, request);
-    Dispatch(request.instance, [&](ShopInstance &shop) {
+    Dispatch(request.instance, index, [&](ShopInstance &shop) {
         return shop.OnRequest(store_.NowUs(), index, request);
     });
 }
@@ -100,7 +100,7 @@ void Storefront::AnnounceMembers(uint32_t members)
     }
     placement_ = placement;
     for (uint32_t instance = 0; instance < instances_.size(); instance++)
-        Dispatch(instance, [&](ShopInstance &shop) {
+        Dispatch(instance, std::nullopt, [&](ShopInstance &shop) {
             return shop.OnView(store_.NowUs(), *placement_, setup_.n, members);
         });
 }
@@ -112,7 +112,7 @@ void Storefront::Close()
 }
 
 void Storefront::Dispatch(
-    uint32_t instance,
+    uint32_t instance, Origin origin,
     const std::function<ShopActions(ShopInstance &)> &handler, bool is_timer)
 {
     try {
@@ -121,9 +121,9 @@ void Storefront::Dispatch(
 
         KeepNotes(instance, std::move(actions.notes));
         for (ShopActions::Call &call : actions.calls)
-            BeginCall(instance, std::move(call), is_timer);
+            BeginCall(instance, origin, std::move(call), is_timer);
         for (const ShopActions::Timer &timer : actions.timers)
-            SetTimer(instance, timer);
+            SetTimer(instance, origin, timer);
         for (const uint64_t timer : actions.cancelled)
             timers_.erase({instance, timer});
         for (const ShopActions::Reply &reply : actions.replies)
@@ -142,7 +142,8 @@ void Storefront::CheckEventLimits()
         instant_us_ = store_.NowUs();
         events_before_instant_ = events_;
     }
-    if (++events_ > full_days_ * kMaxShopEvents ||
+    events_++;
+    if (!budget_.Spend(1, store_.NowUs(), unanswered_.size()) ||
         events_ - events_before_instant_ > kMaxShopEventsAtOnce ||
         calls_.size() > full_days_ * kMaxShopCalls ||
         agenda_.size() > full_days_ * kMaxShopEvents)
@@ -166,11 +167,20 @@ const StoreCall *Storefront::EarlierCall(const OpenCall &call) const
     return nullptr;
 }
 
-void Storefront::BeginCall(uint32_t instance, ShopActions::Call made,
-                           bool is_timer)
+bool Storefront::IsBeingChanged(uint32_t instance, uint32_t key) const
+{
+    for (const auto &[index, request] : unanswered_)
+        if (request.instance == instance && request.action != SHOP_VIEW &&
+            request.keys[0] == key)
+            return true;
+    return false;
+}
+
+void Storefront::BeginCall(uint32_t instance, Origin origin,
+                           ShopActions::Call made, bool is_timer)
 {
     const auto call = std::make_shared<OpenCall>(
-        OpenCall{std::move(made), instance, store_.NowUs()});
+        OpenCall{std::move(made), instance, store_.NowUs(), origin});
     node_id node = call->node;
     const StoreCall *const hedged = is_timer ? EarlierCall(*call) : nullptr;
     const bool is_hedge = hedged != nullptr;
@@ -190,6 +200,9 @@ void Storefront::SendCall(const CallRef &call, node_id node)
     calls_.push_back(
         {call->instance, node, call->is_put, call->key, store_.NowUs()});
     calls_.back().is_direct = call->read != nullptr;
+    calls_.back().is_stray =
+        call->is_put && !IsBeingChanged(call->instance, call->key);
+    calls_.back().origin = call->origin;
     in_flight_[number] = call;
     At(store_.NowUs() + store_.LatencyUs(),
        [this, number] { OnCallArrives(number); });
@@ -248,11 +261,14 @@ void Storefront::OnCallArrives(size_t number)
     operation.is_local = record.is_direct;
     operation.key = ShopKeyName(call.key);
     operation.value = call.value;
-    if (call.is_put && observers_.on_put)
-        for (const node_id replica :
-             placement_->Owners(operation.key, setup_.n))
-            if (replica == record.node)
-                observers_.on_put(call);
+    if (call.is_put) {
+        const auto replicas = placement_->Owners(operation.key, setup_.n);
+
+        record.is_forwarded =
+            std::count(replicas.begin(), replicas.end(), record.node) == 0;
+        if (!record.is_forwarded && observers_.on_put)
+            observers_.on_put(call);
+    }
     record.op = store_.Start(operation, call.context);
     call_of_op_[record.op] = number;
 }
@@ -309,27 +325,29 @@ void Storefront::OnResultArrives(size_t number)
     if (result.code == DYN_OK)
         observers_.on_stored(record, call.is_put ? std::vector{call.value}
                                                  : result.values);
-    Dispatch(call.instance, [&](ShopInstance &shop) {
+    Dispatch(call.instance, call.origin, [&](ShopInstance &shop) {
         return shop.OnResult(store_.NowUs(), result);
     });
 }
 
 // ---- Other actions ----
 
-void Storefront::SetTimer(uint32_t instance, const ShopActions::Timer &timer)
+void Storefront::SetTimer(uint32_t instance, Origin origin,
+                          const ShopActions::Timer &timer)
 {
     if (timer.after_ms > kMaxShopTimerMs)
         return;
     timers_.emplace(instance, timer.id);
-    At(store_.NowUs() + timer.after_ms * kUsPerMs, [this, instance, timer] {
-        if (timers_.erase({instance, timer.id}) > 0)
-            Dispatch(
-                instance,
-                [&](ShopInstance &shop) {
-                    return shop.OnTimer(store_.NowUs(), timer);
-                },
-                /*is_timer=*/true);
-    });
+    At(store_.NowUs() + timer.after_ms * kUsPerMs,
+       [this, instance, origin, timer] {
+           if (timers_.erase({instance, timer.id}) > 0)
+               Dispatch(
+                   instance, origin,
+                   [&](ShopInstance &shop) {
+                       return shop.OnTimer(store_.NowUs(), timer);
+                   },
+                   /*is_timer=*/true);
+       });
 }
 
 void Storefront::OnReply(uint32_t instance, const ShopActions::Reply &reply)

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "shop/day_record.h"
+#include "shop/event_budget.h"
 #include "shop/shop_instance.h"
 
 #include <functional>
@@ -58,21 +59,26 @@ class Storefront
     }
 
   private:
+    using Origin = std::optional<size_t>; // see StoreCall::origin
+
     // A call as the shop made it.
     struct OpenCall : ShopActions::Call {
         uint32_t instance;
         uint64_t sent_us;
+        Origin origin;
         bool has_result = false;
     };
     using CallRef = std::shared_ptr<OpenCall>;
 
     // Runs a handler of an instance, and applies its actions.
-    void Dispatch(uint32_t instance,
+    void Dispatch(uint32_t instance, Origin origin,
                   const std::function<ShopActions(ShopInstance &)> &handler,
                   bool is_timer = false);
     void CheckEventLimits();
     const StoreCall *EarlierCall(const OpenCall &call) const;
-    void BeginCall(uint32_t instance, ShopActions::Call made, bool is_timer);
+    bool IsBeingChanged(uint32_t instance, uint32_t key) const;
+    void BeginCall(uint32_t instance, Origin origin, ShopActions::Call made,
+                   bool is_timer);
     void SendCall(const CallRef &call, node_id node);
     void HedgeWithoutLimit(const CallRef &call, node_id last);
     bool CanReach(const StoreCall &call) const;
@@ -80,7 +86,8 @@ class Storefront
     void ReadResult(const StoreCall &record, const OpenCall &call,
                     CallResult *result);
     void OnResultArrives(size_t number);
-    void SetTimer(uint32_t instance, const ShopActions::Timer &timer);
+    void SetTimer(uint32_t instance, Origin origin,
+                  const ShopActions::Timer &timer);
     void OnReply(uint32_t instance, const ShopActions::Reply &reply);
     void KeepNotes(uint32_t instance, std::vector<std::string> notes);
 
@@ -99,6 +106,7 @@ class Storefront
     std::map<int, size_t> call_of_op_;    // for the operations in progress
     std::set<std::pair<uint32_t, uint64_t>> timers_; // (instance, timer ID)
     std::vector<ShopNote> notes_;
+    EventBudget budget_;
     uint64_t events_ = 0, instant_us_ = 0, events_before_instant_ = 0;
 };
 

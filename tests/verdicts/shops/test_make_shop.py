@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import signal
+import statistics
 import subprocess
 import sys
 import time
@@ -85,6 +86,7 @@ def test_each_slow_request_has_a_trace_of_only_its_calls(starter, tmp_path):
         assert invoked == [(call["do"], call["node"]) for call in request["calls"]]
         keys = {e["key"] for e in events if e["e"] in ("invoke", "send")}
         assert len(keys) == 1 and keys.pop() in request["request"]
+        assert request["calls"][0]["own"]
         assert {"pause", "slow"} & {event["e"] for event in events}
         # The replay must have reproduced the run that was measured.
         last_ms = max(e["t"] for e in events if e["e"] == "return") / 1000
@@ -146,6 +148,27 @@ def test_a_node_can_stay_down_for_longer_than_in_a_script(reference, tmp_path):
     (crash,) = card["timeline"]["faults"]
     assert crash["end_ms"] - crash["begin_ms"] == 30_500
     assert card["figures"]["convergence_ms"] is not None
+
+
+def test_a_short_day_does_not_claim_a_percentile_that_it_missed(tmp_path):
+    line = "    shop->orders = order;\n"
+    fails = "if (request->id % 300 == 7) shop_reply(env, request->id, DYN_ENOMEM);"
+    output = run(
+        build("five misses", line, line + fails), tmp_path, "--traces=0"
+    ).stdout
+    assert card_in(tmp_path)["meets_goal"]
+    for text in (output, html.unescape(draw(tmp_path))):
+        assert "within this day's limits" in text and "meets the goal" not in text
+
+
+def test_the_mean_is_shown_beside_the_tail(starter, tmp_path):
+    run(starter, tmp_path, "--traces=0")
+    card = card_in(tmp_path)
+    mean_ms = statistics.mean(filter(None, card["timeline"]["latency_ms"]))
+    assert mean_ms < card["deadline_ms"] < card["figures"]["p999_ms"]
+    assert f"<b>{mean_ms:.1f} ms</b>. 99.9th percentile: <b>1," in draw(tmp_path)
+    run(starter, tmp_path, "--day=blackout", "--traces=0")  # 900 requests
+    assert "99.9th percentile: <b>too few requests" in draw(tmp_path)
 
 
 def test_excused_requests_are_not_marked_as_missed(starter, tmp_path):

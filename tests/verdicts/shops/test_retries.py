@@ -41,6 +41,13 @@ def backoff(cap_ms: int) -> str:
 
 HEDGE_LIMITS = """ || order->tasks[index].attempts >= ATTEMPTS_MAX ||
         shop->credit < HEDGE_COST"""
+POLLS_BUDGET = {
+    " ||\n        shop->credit < HEDGE_COST)\n        return;": """) return;
+        if (shop->credit < HEDGE_COST) {
+            order->tasks[index].timer = env_timer(env, 10, 0, arg);
+            return;
+        }"""
+}
 UNSOUND = {
     "puts every second": retrying("1000", "task->stage == STAGE_PUT"),
     "gets every second": retrying("1000", "task->stage == STAGE_GET"),
@@ -52,6 +59,7 @@ UNSOUND = {
 SOUND = {
     "backoff to 2 s": retrying(backoff(2000)),
     "backoff with full jitter": retrying(f"1 + env_random(env, {backoff(4000)})"),
+    "polls its budget": edited(REFERENCE, POLLS_BUDGET),
     "many attempts": retrying("140", "task->attempts < 60"),
     "budget per second": retrying("140", allowed="env_now_ms(env) >= shop->next_ms"),
 }
@@ -63,7 +71,9 @@ def test_endless_retries_fail(name: str) -> None:
     assert result.verdict == "failed" and "at most 300 attempts" in text_of(result)
 
 
-@pytest.mark.parametrize("name", SOUND if is_thorough() else ["backoff to 2 s"])
+@pytest.mark.parametrize(
+    "name", SOUND if is_thorough() else ["backoff to 2 s", "polls its budget"]
+)
 def test_limited_retries_pass(name: str) -> None:
     result = judge(build(name, SOUND[name]), TEST)
     assert result.verdict == "passed", result.message

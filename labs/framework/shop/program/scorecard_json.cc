@@ -57,7 +57,7 @@ std::vector<size_t> SlowestRequests(const DayRecord &record)
     return requests;
 }
 
-Json CallJson(const StoreCall &call)
+Json CallJson(const StoreCall &call, size_t request)
 {
     return {{"do", call.is_put      ? "put"
                    : call.is_direct ? "read"
@@ -66,7 +66,8 @@ Json CallJson(const StoreCall &call)
             {"node", call.node},
             {"sent_ms", Milliseconds(call.sent_us)},
             {"done_ms", Milliseconds(call.done_us)},
-            {"ok", call.code == DYN_OK}};
+            {"ok", call.code == DYN_OK},
+            {"own", call.origin == request}};
 }
 
 Json SlowestJson(const DayRecord &record, const SalesDay *replayed)
@@ -90,7 +91,7 @@ Json SlowestJson(const DayRecord &record, const SalesDay *replayed)
 
         own.resize(std::min(own.size(), kMaxTracedCalls));
         for (const StoreCall &call : own)
-            entry["calls"].push_back(CallJson(call));
+            entry["calls"].push_back(CallJson(call, index));
         list.push_back(entry);
         const uint64_t begin_us = std::min(
             request.due_us, own.empty() ? kNever : own.front().sent_us);
@@ -132,6 +133,8 @@ Json FiguresJson(const DayRecord &record, const Scorecard &card)
     for (size_t i = 0; is_simulated && i < std::size(kMessagePurposes); i++)
         purposes[kMessagePurposes[i]] = record.traffic.by_purpose[i];
     return {
+        {"requests", card.latencies_us.size()},
+        {"mean_ms", Milliseconds(card.MeanUs())},
         {"median_ms", Milliseconds(card.PercentileUs(500000))},
         {"p99_ms", Milliseconds(card.PercentileUs(990000))},
         {"p999_ms", Milliseconds(card.PercentileUs(999000))},
@@ -203,6 +206,8 @@ std::string ScorecardJson(const DayRecord &record, const Scorecard &card,
                    {"strategy", settings.strategy}}},
                  {"deadline_ms", SHOP_DEADLINE_MS},
                  {"meets_goal", card.MeetsGoal()},
+                 {"verdict", card.Verdict()},
+                 {"notes", NotesOf(card)},
                  {"goal", Json::object()},
                  {"causes", Json::array()}};
 

@@ -1,0 +1,71 @@
+"""Checks that following the scorecard's top hint removes the top cause of misses."""
+
+from dataclasses import dataclass, field
+
+import pytest
+
+from tests.verdicts.shops import designs
+from tests.verdicts.shops.test_rules import REFERENCE, edited
+
+pytestmark = pytest.mark.thorough
+
+# Each mistake is an edit of the reference shop.
+NO_RETRIES = {"task->attempts < ATTEMPTS_MAX": "false"}
+ONLY_REPLICAS = {"return shop->view->nodes[i];": "break;"}
+NO_HEDGES = {"env_timer(env, HEDGE_MS, 0, tag)": "0"}
+LATE_HEDGES = {"env_timer(env, HEDGE_MS, 0, tag)": "env_timer(env, 350, 0, tag)"}
+IGNORES_LOAD = {"shop->in_flight[node] < shop->in_flight[best]": "false"}
+NO_BUDGET = {
+    "HEDGE_COST = 5": "HEDGE_COST = 0",
+    "shop->credit < HEDGE_COST": "false",
+    "shop->credit < CREDIT_MAX": "false",
+}
+HASTY = {"HEDGE_MS = 40": "HEDGE_MS = 10"}
+STALE_TIMER = {"    env_cancel(env, task->timer);\n    *task =": "    *task ="}
+FULL_QUORUM = {"settings->r = 2": "settings->r = 3"}
+STRICT_QUORUMS = {"settings->n = 3;": "settings->n = 3; settings->sloppy = 0;"}
+SLOW_DETECTION = {"settings->retry_ms = 50": "settings->retry_ms = 500"}
+
+
+@dataclass(frozen=True)
+class Flaw:
+    day: str
+    mistake: dict  # undoing this edit is what the hint asks for
+    cause: str
+    advice: str  # the words of the hint that ask for it
+    kept: dict = field(default_factory=dict)  # mistakes that remain afterwards
+
+
+FLAWS = {
+    "no retries": Flaw(
+        "crashes", NO_RETRIES, "down", "replicas in turn", NO_HEDGES | IGNORES_LOAD
+    ),
+    "only replicas": Flaw("outage", ONLY_REPLICAS, "unreachable", "the other nodes"),
+    "no hedges": Flaw("stalls", NO_HEDGES | IGNORES_LOAD, "paused", "Hedge a slow"),
+    "late hedges": Flaw("stalls", LATE_HEDGES, "paused", "early enough"),
+    "ignores load": Flaw("stalls", IGNORES_LOAD, "paused", "fewest calls in flight"),
+    "no budget": Flaw("stalls", NO_BUDGET | HASTY, "hedges", "a budget", IGNORES_LOAD),
+    "stale timer": Flaw(
+        "stalls", STALE_TIMER, "stray-puts", "Cancel the timer", IGNORES_LOAD
+    ),
+    "full quorum": Flaw("stalls", FULL_QUORUM, "full-quorum", "below N"),
+    "strict quorums": Flaw("outage", STRICT_QUORUMS, "quorum", "enable sloppy"),
+    "slow detection": Flaw("outage", SLOW_DETECTION, "quorum", "interval short"),
+}
+
+
+def play(name, edits, day):
+    design = designs.Design(f"hints {name}", {"shop.c": edited(REFERENCE, edits)})
+    return designs.play(designs.build(design), 1, day)
+
+
+@pytest.mark.parametrize("name", FLAWS)
+def test_following_the_top_hint_removes_the_top_cause(name):
+    flaw = FLAWS[name]
+    before = play(name, flaw.kept | flaw.mistake, flaw.day)
+    top = before["causes"][0]
+    assert not before["meets_goal"]
+    assert top["name"] == flaw.cause and flaw.advice in top["advice"], before["causes"]
+    after = play(f"{name}, fixed", flaw.kept, flaw.day)
+    assert flaw.cause not in [cause["name"] for cause in after["causes"]]
+    assert after["goal"]["missed"]["count"] < before["goal"]["missed"]["count"]
