@@ -7,7 +7,7 @@ A directive is an HTML comment that is replaced by text generated from another s
     <!-- write: ring.h ring_join -->     the same, for functions that students write
     <!-- check: Ring.* Table.* -->       a command; the tests that belong to this step
     <!-- check: A -->                    the same for the last step of part A
-    <!-- rule: a node never ... -->      nothing; a monitor's rule that the step teaches
+    <!-- rule: a node never ... -->      nothing; a checked rule that the step teaches
     <!-- side-trip -->                   nothing; self-learners may skip this section
     <!-- points -->                      the table of parts and points
     <!-- points: A -->                   the points for part A, as a whole number

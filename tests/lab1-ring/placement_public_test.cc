@@ -1,5 +1,6 @@
 // placement_public_test.cc: public tests of part A (tokens, lookup and
 // preference lists).
+#include "judge/api/null_calls.h"
 #include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
@@ -36,6 +37,13 @@ GRADED_PROPERTY(RingToken, IsTheMd5OfSeedNodeAndIndex, 30,
     const Position seen = StudentToken(t, seed, node, index);
 
     t.Expect(seen == expected, Show(expected), Show(seen));
+}
+
+GRADED_TEST(RingClose, AcceptsNull, "ring_close(NULL) does nothing.")
+{
+    StudentRing ring(t, Tokens(1)); // the starter's ring_close must not pass
+
+    CloseNull(t, "ring");
 }
 
 GRADED_TEST(RingLeave, RejectsNonMembers,
@@ -96,7 +104,7 @@ GRADED_TEST(RingLookup, FindsFirstTokenAtOrAfterPosition,
 
         t.Expect(seen == c.expected,
                  "node " + std::to_string(c.expected) + ": " + c.why,
-                 "node " + std::to_string(seen));
+                 "node " + std::to_string(seen) + kTokenOrderAdvice);
     }
     // A node's own tokens may arrive in any order.
     for (const uint64_t first : {9, 1}) {
@@ -110,7 +118,7 @@ GRADED_TEST(RingLookup, FindsFirstTokenAtOrAfterPosition,
         t.Expect(seen == Nodes{1, 2, 1},
                  "nodes [1, 2, 1]. These tokens differ only in lo, so a "
                  "joining node's tokens must be sorted by both hi and lo",
-                 "nodes " + Show(seen));
+                 "nodes " + Show(seen) + kTokenOrderAdvice);
     }
 }
 

@@ -85,6 +85,22 @@ size_t AvoidFullList(const RingModel &model, size_t n)
     return std::min(n, model.Size() - 1);
 }
 
+// A wrong walk is the first visible effect of a mistake in a join or a leave.
+static std::string TokenAdvice(const RingModel &model, const Nodes &walk)
+{
+    // Only the walk itself can list a node twice.
+    if (model.Config().strategy != RING_TOKENS ||
+        std::set(walk.begin(), walk.end()).size() < walk.size())
+        return "";
+    const Nodes strangers = Missing(walk, model.Members());
+
+    if (strangers.empty())
+        return kTokenOrderAdvice;
+    return ". Node " + std::to_string(strangers[0]) +
+           " is not a member. If it has left, check that ring_leave removes "
+           "all of its tokens (handouts/lab1.html#members)";
+}
+
 int Twin::Join(node_id node, uint32_t weight)
 {
     const int expected = model.Join(node, weight),
@@ -142,7 +158,7 @@ void Twin::CompareWalksExactly(const std::vector<Position> &positions, size_t n)
             t_.Host().DropLastSteps(positions.size() - 1 - i);
             t_.Fail(Show(expected) + " for position " + Show(positions[i]) +
                         ": " + model.ExplainWalk(positions[i], owners),
-                    Show(lists[i]));
+                    Show(lists[i]) + TokenAdvice(model, lists[i]));
         }
     }
     // Check ring_lookup too. It may be implemented separately from

@@ -12,6 +12,11 @@
 namespace judge
 {
 
+// Follows the result of a wrong lookup in a failure report.
+constexpr char kTokenOrderAdvice[] =
+    ". If the search looks right, check how the tokens are compared and sorted "
+    "(handouts/lab1.html#members)";
+
 // Checks that only members own partitions, and that each member's partition
 // count is within `slack` of its quota (strategy 3).
 void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,

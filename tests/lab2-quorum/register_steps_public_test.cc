@@ -1,6 +1,7 @@
 // register_steps_public_test.cc: short tests of the get, the put and retries.
 // They pass before the write-back and crash recovery have been implemented.
 #include "consistency/node_record.h"
+#include "judge/support/edition_rules.h"
 #include "lab2-quorum/register_fixture.h"
 
 #include <set>
@@ -167,6 +168,8 @@ GRADED_TEST(Register, GetReturnsNewestReply,
                 ExpectGetReturns(t, setup, holder, {high, "new"}, {low, "old"});
         ExpectGetReturns(t, setup, /*holder=*/0, {}, {});
         ExpectGetReturns(t, setup, /*holder=*/0, {{1, 1}, ""}, {});
+        if (HasRule(EditionRule::BinaryFirstGet))
+            ExpectGetReturns(t, setup, /*holder=*/0, {{1, 1}, {"a\0b", 3}}, {});
     }
 }
 

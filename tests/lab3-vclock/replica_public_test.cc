@@ -284,10 +284,16 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     for (const node_id replica : repliers)
         for (const std::string &value : replies.Values())
             t.Expect(known[replica].count(value) > 0,
-                     "every replica that replied receives the merged set, " +
-                         ShowSet(replies.Bytes()),
+                     "every replica that replies within retry_ms of the get's "
+                     "completion receives the merged set",
                      "node " + std::to_string(replica) + " replied without " +
-                         Quoted(value) + " and never received that version");
+                         Quoted(value) +
+                         " and never received that version. The merged set "
+                         "is " +
+                         ShowSet(replies.Bytes()) + ", retry_ms is " +
+                         std::to_string(setup.retry_ms) +
+                         " and give_up_ms is " +
+                         std::to_string(setup.give_up_ms));
     node.Close();
 }
 

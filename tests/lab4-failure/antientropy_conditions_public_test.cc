@@ -514,6 +514,8 @@ GRADED_WORLD(AntiEntropy, FollowsChangesOfOwnership, /*cases=*/1,
     const Setup setup = GossipStoreOf(/*nodes=*/5, /*first=*/4);
     std::vector<std::string> keys;
 
+    if (HasRule(EditionRule::GetsBeforeJoins))
+        ExpectRepliesReachCoordinator(t);
     ExpectFormerOwnersIgnored(t);
     // Joins need handoff and gossip, but part E can be completed without them.
     if (!CanOpen(setup))

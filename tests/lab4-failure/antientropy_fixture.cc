@@ -215,7 +215,7 @@ void SyncCluster::Send(node_id from, const SentMessages &sent)
             sum->bytes += bytes;
         }
         if (total_.messages > kMaxMessages)
-            Fail("anti-entropy does not flood the network", TrafficText());
+            FailFlood();
         if ((message.kind == MESSAGE_ASK_VERSIONS ||
              message.kind == MESSAGE_MERGE) &&
             message.operation >> 63 == 0 &&
@@ -297,6 +297,18 @@ void SyncCluster::Fail(const std::string &expected, const std::string &seen)
         throw violation;
     }
     t_.Fail(expected, seen);
+}
+
+void SyncCluster::FailFlood()
+{
+    const auto asked = traffic_.find(MESSAGE_ASK_TREE);
+
+    if (asked != traffic_.end() && 3 * asked->second.messages > total_.messages)
+        Fail("a comparison descends the trees and then ends",
+             TrafficText() +
+                 ". Check that each \"tree\" describes the subtree in its "
+                 "request's path, and not the root");
+    Fail("anti-entropy does not flood the network", TrafficText());
 }
 
 void SyncCluster::ExpectOnlyOnOwners(const std::string &key)
@@ -444,6 +456,37 @@ void SyncCluster::ExpectCheapConvergence(uint64_t min_rounds)
         Run(setup_.sync_ms);
     }
     check();
+}
+
+// Returns whether a get completes once its only peer has replied.
+static bool CompletesGet(SingleNode &node)
+{
+    for (const auto &[to, ask] : node.Get("x"))
+        if (to == 2 && ask.kind == MESSAGE_ASK_VERSIONS)
+            (void)node.Tell(to, MessageOf(MESSAGE_VERSIONS, ask.operation, "x",
+                                          SetNumber(1)));
+    return node.Replied() == DYN_OK;
+}
+
+void ExpectRepliesReachCoordinator(Trial &t)
+{
+    const Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/2, /*w=*/1);
+    Setup without_sync = setup;
+
+    without_sync.sync_ms = 0;
+    SingleNode plain(t, NodeOf(without_sync, /*self=*/1));
+    const bool completes = CompletesGet(plain);
+
+    plain.Close();
+    SingleNode node(t, NodeOf(setup, /*self=*/1));
+
+    // If the get also fails without anti-entropy, lab 3's tests report that.
+    t.Expect(CompletesGet(node) || !completes,
+             "antientropy_take returns false for a \"versions\" whose "
+             "operation number belongs to the coordinator",
+             "a get never completed after its last reply, although it does "
+             "with anti-entropy disabled");
+    node.Close();
 }
 
 void ExpectAgedPairRefilled(Trial &t, uint64_t rounds, bool peer_is_down)

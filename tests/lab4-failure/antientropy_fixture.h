@@ -114,6 +114,7 @@ class SyncCluster
     std::string TrafficText() const;
     [[noreturn]] void Fail(const std::string &expected,
                            const std::string &seen);
+    [[noreturn]] void FailFlood();
 
     Trial &t_;
     Setup setup_;
@@ -138,6 +139,9 @@ std::string SetNumber(uint64_t number);
 // Merges two sets. In each set, a version may supersede only the earlier
 // versions of its own actor.
 std::string MergedSets(Trial &t, const std::string &a, const std::string &b);
+
+// Checks that anti-entropy does not consume the replies to a client's get.
+void ExpectRepliesReachCoordinator(Trial &t);
 
 // Checks that a wiped replica recovers its key from its only peer after being
 // idle or down for `rounds` rounds.

@@ -47,6 +47,13 @@ GRADED_WORLD(AntiEntropy, RepairsInBothDirections, /*cases=*/1, /*explored=*/0,
     cluster.Close();
 }
 
+GRADED_WORLD(AntiEntropy, LeavesClientRepliesAlone, /*cases=*/1, /*explored=*/0,
+             "The replies to a client's get still reach the coordinator while "
+             "anti-entropy is enabled.")
+{
+    ExpectRepliesReachCoordinator(t);
+}
+
 // A tree that misses an update looks equal to the tree of a stale replica.
 GRADED_WORLD(AntiEntropy, CoversAllWritePaths, /*cases=*/1, /*explored=*/0,
              "Anti-entropy covers every set that a node holds, however the set "

@@ -1,4 +1,5 @@
 // story_tested_node.cc: selects the story steps for a single-node test.
+#include "dynamo/timers.h"
 #include "trace/faulty_event.h"
 #include "trace/story_phrases.h"
 #include "trace/story_steps.h"
@@ -18,6 +19,7 @@ bool IsProbe(const TraceEvent *message)
 
 // Returns whether a handler call can be omitted from the story: a query that
 // returned the expected result, a probe, a retransmission or an idle timer.
+// A deadline timer is always shown, because it silently closes an operation.
 bool IsRoutine(const StoryScope &scope, size_t handler)
 {
     const TraceEvent &event = scope.trace.events[handler];
@@ -25,6 +27,7 @@ bool IsRoutine(const StoryScope &scope, size_t handler)
     const bool is_check = IsQuery(scope.trace, scope.links, handler);
 
     if (event.kind == "note" || IsLastFiring(scope, handler) ||
+        (event.kind == "fire" && event.timer_kind == TIMER_PENDING_DEADLINE) ||
         (message != nullptr && !is_check && !IsProbe(message)))
         return false;
     for (const size_t index : scope.EffectsOf(handler)) {

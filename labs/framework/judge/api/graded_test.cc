@@ -125,37 +125,50 @@ void Trial::CheckHeap()
     }
 }
 
-// Returns each block's allocation site. For a block allocated by the provided
-// code, this is the call site in the student's code, if the stack has one.
-static std::vector<std::string>
-AllocationSites(const std::vector<HeapBlock> &blocks)
+// Returns a block's allocation site, followed by its callers in the student's
+// code. For a block allocated by the provided code, the site is the student's
+// call, if the stack has one.
+static std::vector<std::string> AllocationPath(const HeapBlock &block,
+                                               const std::string &site)
 {
-    constexpr size_t kMaxBlocks = 8, kMaxFrames = 16;
-    const auto is_own = [](const SourceFrame &frame) {
-        return !frame.is_provided;
-    };
+    constexpr size_t kMaxFrames = 16, kMaxPlaces = 3;
+    std::vector<std::string> stack, places;
+
+    for (size_t i = 0; i < std::min(block.stack.size(), kMaxFrames); i++)
+        stack.push_back(Hex(block.stack[i]));
+    if (record_allocation_stacks)
+        for (const SourceFrame &frame : SourceFrames(stack))
+            if (!frame.is_provided && places.size() < kMaxPlaces)
+                places.push_back(frame.Text());
+    return places.empty() ? std::vector{site} : places;
+}
+
+// Returns the allocation paths of the first few blocks. A path has one empty
+// string if the block's site is unknown.
+static std::vector<std::vector<std::string>>
+AllocationPaths(const std::vector<HeapBlock> &blocks)
+{
+    constexpr size_t kMaxBlocks = 8;
     std::vector<std::string> sites;
+    std::vector<std::vector<std::string>> paths;
 
-    for (const HeapBlock &block : blocks)
-        sites.push_back(Hex(block.site));
+    for (size_t i = 0; i < std::min(blocks.size(), kMaxBlocks); i++)
+        sites.push_back(Hex(blocks[i].site));
     std::vector<std::string> locations = Symbolize(sites);
-    if (const auto frames = SourceFrames(sites);
-        !record_allocation_stacks ||
-        std::all_of(frames.begin(), frames.end(), is_own))
-        return locations;
-    for (size_t i = 0;
-         i < std::min({blocks.size(), locations.size(), kMaxBlocks}); i++) {
-        std::vector<std::string> stack;
 
-        for (size_t k = 0; k < std::min(blocks[i].stack.size(), kMaxFrames);
-             k++)
-            stack.push_back(Hex(blocks[i].stack[k]));
-        const auto frames = SourceFrames(stack);
-        const auto own = std::find_if(frames.begin(), frames.end(), is_own);
-        if (own != frames.end())
-            locations[i] = own->Text();
-    }
-    return locations;
+    locations.resize(sites.size());
+    for (size_t i = 0; i < sites.size(); i++)
+        paths.push_back(AllocationPath(blocks[i], locations[i]));
+    return paths;
+}
+
+static std::string DescribePath(const std::vector<std::string> &path)
+{
+    std::string text = path[0].empty() ? "?" : path[0];
+
+    for (size_t i = 1; i < path.size(); i++)
+        text += "\n    called from " + path[i];
+    return text;
 }
 
 void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
@@ -180,23 +193,22 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
                        (held == 1 ? " allocated block" : " allocated blocks") +
                        " had not been freed after everything was closed" +
                        (held > 8 ? " (showing the first 8)" : "") + ":\n";
-    const auto locations = AllocationSites(blocks);
+    const auto paths = AllocationPaths(blocks);
     std::map<std::string, int> lines; // counts identical lines
-    for (size_t i = 0; i < blocks.size() && i < 8; i++)
+    for (size_t i = 0; i < paths.size(); i++)
         lines[std::to_string(blocks[i].size) + " bytes, allocated in " +
-              (i < locations.size() && !locations[i].empty() ? locations[i]
-                                                             : "?")]++;
+              DescribePath(paths[i])]++;
     for (const auto &[line, count] : lines)
         seen += "  " +
                 (count > 1 ? std::to_string(count) + " blocks of " : "") +
                 line + "\n";
     Violation violation{ViolationKind::Leak, "", seen};
     violation.is_minor = true;
-    for (const std::string &location : locations)
-        if (violation.site.empty() && !location.empty()) {
-            violation.site = location;
+    for (const auto &path : paths)
+        if (violation.site.empty() && !path[0].empty()) {
+            violation.site = path[0];
             violation.seen =
-                "leak of memory allocated in " + location + "\n" + seen;
+                "leak of memory allocated in " + path[0] + "\n" + seen;
         }
     throw violation;
 }

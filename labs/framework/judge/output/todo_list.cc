@@ -102,7 +102,7 @@ std::string TodoList::Next() const
         (first.tests == 1 ? " test depends on it" : " tests depend on it");
 
     if (first.name == kImproveStarter)
-        return NextLine(stub, count, step) + "      make shop" +
+        return NextLine(stub, count, step) + "      make shop DAY=crashes" +
                (source == "starter" ? "" : " SRC=" + source) + "\n";
     return NextLine(stub, count, step);
 }

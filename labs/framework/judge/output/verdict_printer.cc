@@ -245,11 +245,12 @@ void PrintLastScreen(const Verdict &v)
 // Prints the unwritten functions and the table of parts.
 void PrintOverview()
 {
-    // Unattempted side trips are not listed until the required parts pass.
-    const bool with_side_trips =
-        !is_brief || !ran_short_path || PassesShortPath();
+    // The table omits unattempted side trips until the required parts pass.
+    // Their functions are listed only if the student has selected them.
+    const bool selects_side_trips = !is_brief || !ran_short_path;
+    const bool with_side_trips = selects_side_trips || PassesShortPath();
 
-    std::fputs(todo_list.List(with_side_trips).c_str(), stdout);
+    std::fputs(todo_list.List(selects_side_trips).c_str(), stdout);
     if (HasStoppedAtStep())
         return;
     if (!StopsAtFirstFailingStep() &&

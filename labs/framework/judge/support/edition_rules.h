@@ -30,6 +30,10 @@ enum class EditionRule : uint64_t {
     IsolatedBoundaries = 7,
     // In lab 2, the basic tests of a put do not require a durable counter.
     PutsBeforeRecovery = 7,
+    // In lab 2, the first test of a get includes a value with a zero byte.
+    BinaryFirstGet = 8,
+    // In lab 4, a test of joins first checks that clients' gets complete.
+    GetsBeforeJoins = 8,
 };
 
 inline bool HasRule(EditionRule rule)
