@@ -74,9 +74,16 @@ static void show_times(FILE *file, const char *kind, const char *what,
         return;
     fprintf(file, "%-4s%-9s%10" PRIu64 "%10.0f", kind, what, latency->count,
             latency_mean(latency));
-    for (size_t i = 0; i < PERCENTILES; i++)
-        fprintf(file, "%10" PRIu64,
-                latency_percentile(latency, report_percentiles[i].millionths));
+    for (size_t i = 0; i < PERCENTILES; i++) {
+        const uint32_t millionths = report_percentiles[i].millionths;
+
+        /* With too few samples, a percentile would just repeat the maximum. */
+        if (latency->count < 1000000 / (1000000 - millionths))
+            fprintf(file, "%10s", "-");
+        else
+            fprintf(file, "%10" PRIu64,
+                    latency_percentile(latency, millionths));
+    }
     fprintf(file, "%10" PRIu64 "\n", latency->max_us);
 }
 

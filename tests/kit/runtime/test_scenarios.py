@@ -332,18 +332,18 @@ def test_lie_is_refused_where_it_cannot_work(tmp_path):
 @pytest.mark.parametrize(
     ("fault", "latencies"),
     [
-        ("", "median [24] ms, p99 4 ms, p99.9 4 ms, slowest 4 ms"),
+        ("", "median [24] ms, p99 4 ms, slowest 4 ms"),
         (
             "cut 3 from others",
-            "median [24] ms, p99 missed, p99.9 missed, slowest missed",
+            "median [24] ms, p99 missed, slowest missed",
         ),
-        ("crash all", "median missed, p99 missed, p99.9 missed, slowest missed"),
-        ("pause 3", r"median [24] ms, p99 over 9\d\d ms, p99.9 over \d+ ms, .*"),
-        ("at 500 pause 3 for 60", r"median [24] ms, p99 4 ms, p99.9 [3-6]\d ms, .*"),
+        ("crash all", "median missed, p99 missed, slowest missed"),
+        ("pause 3", r"median [24] ms, p99 over 9\d\d ms, slowest over \d+ ms"),
+        ("at 500 pause 3 for 60", r"median [24] ms, p99 4 ms, p99.9 [1-6]\d ms, .*"),
     ],
 )
 def test_load_counts_failed_and_stuck_requests(tmp_path, fault, latencies):
-    wait = 4000 if fault.startswith("at") else 1000
+    wait = 11000 if fault.startswith("at") else 1000
     output = run(tmp_path, f"{REGISTER}{fault}\nload 100\nwait {wait}\nload off\n")[1]
     assert re.search(rf"in flight; {latencies}\n", output), output
 

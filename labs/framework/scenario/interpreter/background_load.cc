@@ -109,7 +109,8 @@ std::string BackgroundLoad::Summary() const
 
     if (!samples.empty())
         text += "; median " + percentile(500) + ", p99 " + percentile(990) +
-                ", p99.9 " + percentile(999) + ", slowest " + percentile(1000);
+                (samples.size() >= 1000 ? ", p99.9 " + percentile(999) : "") +
+                ", slowest " + percentile(1000);
     return text + "\n";
 }
 
