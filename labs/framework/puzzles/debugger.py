@@ -50,9 +50,12 @@ class PuzzleDebugger(Debugger):
             state["puzzle"] = asdict(self.simulator.referee.verdict(history))
         return state
 
+    def _text_to_save(self, request: Json) -> str:
+        """An answer is graded, so it contains only the student's own steps."""
+        return scenario.as_test(scenario.from_json(request.get("steps")))
+
     def _save(self, request: Json) -> Json:
-        text = scenario.as_test(scenario.from_json(request.get("steps")))
-        data = text.encode(errors="replace")
+        data = self._text_to_save(request).encode(errors="replace")
         verdict = answer.check(self._puzzle, data, self._launcher)
         remark = f"These steps do not solve the puzzle. {verdict.reason}"
         if verdict.solved:

@@ -83,8 +83,12 @@ class Debugger:
         self.simulator.close()
         return {"output": result.stdout}
 
+    def _text_to_save(self, request: Json) -> str:
+        steps = scenario.from_json(request.get("steps"))
+        return scenario.as_test(scenario.with_finish(steps))
+
     def _save(self, request: Json) -> Json:
-        text = scenario.as_test(scenario.from_json(request.get("steps")))
+        text = self._text_to_save(request)
         name = str(request.get("name", "")).removesuffix(".scenario")
         if not re.fullmatch(r"\w[\w-]{0,79}", name, re.ASCII):
             raise UserError("Use a name of up to 80 letters, digits and hyphens.")

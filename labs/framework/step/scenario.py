@@ -82,6 +82,25 @@ def read(path: Path) -> Scenario:
         raise UserError(f"{path} is not text. Save it as UTF-8.") from error
 
 
+def with_finish(steps: list[Step]) -> list[Step]:
+    """Adds `finish` before each `expect` and at the end, while messages are held. Other
+    code may need more messages to complete an operation than these steps deliver."""
+    is_held = may_be_pending = False
+    result = [Step([], step.caption) for step in steps]
+    for step, copy in zip(steps, result):
+        for line in step.lines:
+            command = command_of(line)
+            needs_result = command == "expect" and "unanswered" not in line.lower()
+            if needs_result and may_be_pending:
+                copy.lines.append("finish")
+            copy.lines.append(line)
+            if command in ("hold", "release"):
+                is_held = command == "hold"
+            if command in ("put", "get", "finish", "expect", "release"):
+                may_be_pending = is_held and command in ("put", "get")
+    return [*result, Step(["finish"])] if may_be_pending else result
+
+
 def as_test(steps: list[Step]) -> str:
     """Formats the steps as a scenario that still runs after the code has changed."""
     setup = steps[0]

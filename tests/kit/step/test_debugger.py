@@ -86,6 +86,29 @@ def read_new_then_old_by_mouse(page: Page) -> None:
     page.click(".pending.get", "Finish")
 
 
+@pytest.mark.parametrize(
+    "design", ["solution", "tests/solutions/alternatives/lab2-list"]
+)
+def test_a_saved_run_with_an_expectation_passes_only_with_the_write_back(
+    chromium: Chrome, package: Unpack, design: str
+) -> None:
+    """Follows "Break your own store" in lab 2's handout."""
+    home = package("lab2")
+    path = home / "starter/scenarios/my-run.scenario"
+    replay = "scenario", f"SCENARIO={path}", "MONITORS=0"
+    with editing(home, mutant.edited(mutant.load("lab2-register-no-write-back"))):
+        with serving(home, "step", "MONITORS=0") as link:
+            page = Page(chromium, link)
+            read_new_then_old_by_keyboard(page)
+            page.press("s\n")
+        path.write_text(path.read_text() + "expect a\n")
+        status, output = make(home, *replay)
+        assert status != 0 and "expected a, but got nothing" in output, output
+    with editing(home, {"register.c": (ROOT / design / "register.c").read_text()}):
+        status, output = make(home, *replay)
+        assert status == 0, output
+
+
 @pytest.mark.parametrize("mouse", [False, True])
 def test_exposes_the_missing_write_back(
     chromium: Chrome, package: Unpack, mouse: bool
