@@ -33,6 +33,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # when run as a sc
 
 from handouts.diagrams import catalog
 from handouts.tools import (
+    checkpoints,
     directives,
     headers,
     home_page,
@@ -48,7 +49,7 @@ from handouts.tools import (
 )
 from handouts.tools.directives import expand, expand_common_guide, expand_guide, text_of
 from handouts.tools.errors import HandoutError
-from labs.course import course_file, frozen, syllabus
+from labs.course import course_file, frozen, short_path, syllabus
 from labs.course.errors import UserError
 from labs.course.lab import EDITION, Lab, all_labs, find_lab, load_lab
 from labs.course.merged_source import EDITION_COMMENT
@@ -187,6 +188,8 @@ def package_documents(lab: Lab, page: Path) -> dict[str, bytes]:
     pages = {name: text.encode() for name, text in texts.items()}
     pages |= reference_of(lab).files()
     packaged = {f"handouts/{name}": data for name, data in pages.items()}
+    if lab.self_study and lab.id in short_path.PATH:
+        packaged |= checkpoints.whole_files(lab, directives.steps_of(lab))
     return packaged | documents_for_all_labs(
         self_study=lab.self_study, edition=lab.edition
     )

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby
+from pathlib import Path
 from typing import Any
 
 from handouts.tools import c_source, steps
@@ -16,15 +17,28 @@ from handouts.tools.steps import Step
 from labs.course import starter
 from labs.course.lab import Lab, read_toml
 from labs.course.mutant_edits import apply_edit
+from labs.course.short_path import side_trips
 
 FOLDER = "solution/checkpoints"
+PACKAGED = "handouts/checkpoints"  # the whole files, in a self-study folder
 FOLD = """
 <details><summary>Still stuck? Show this step's code</summary>
 
 This step adds or changes the following definitions in `{file}`.{removed}
+They rely on the code that the earlier steps show.
 
 ```c
 {code}```
+
+If they do not fit your code, take the whole file as it stands after this step:
+
+```sh
+cp --backup=numbered {path} starter/
+```
+
+The command keeps your version as a numbered backup in `starter/`, and never overwrites
+an earlier backup. It resets all your work in `{file}`, including any later
+steps{side_trips}. If you have split the file, move the other pieces out of `starter/`.
 
 </details>
 
@@ -55,11 +69,15 @@ def _undo(
     return text
 
 
+def _edits_of(lab: Lab, file: str) -> tuple[Path, dict[str, Any]]:
+    path = lab.root / FOLDER / f"{file}.toml"
+    return path, read_toml(path) if path.exists() else {}
+
+
 def _of_part(lab: Lab, of_part: Sequence[Step]) -> list[Checkpoint]:
     part = of_part[0].part.id
     file = max(lab.files, key=lambda f: len(starter.to_write(lab, f).get(part, "")))
-    path = lab.root / FOLDER / f"{file}.toml"
-    tables = read_toml(path) if path.exists() else {}
+    path, tables = _edits_of(lab, file)
     stubs = starter.starter_of(lab, file)
     finished = tables.get("finished", {})
     if "source" in finished:
@@ -100,7 +118,28 @@ def added_code(checkpoint: Checkpoint) -> str:
     return f"{includes}\n{c_source.join(changed)}".lstrip()
 
 
-def _fold(checkpoint: Checkpoint) -> str:
+def packaged_path(lab: Lab, checkpoint: Checkpoint) -> str:
+    return f"{PACKAGED}/{lab.id}-{checkpoint.step.anchor}/{checkpoint.file}"
+
+
+def whole_files(lab: Lab, found: Sequence[Step]) -> dict[str, bytes]:
+    """Returns each step's file, by its path in a self-study folder."""
+    return {
+        packaged_path(lab, each): starter.with_edition_comment(each.after).encode()
+        for each in of_steps(lab, found)
+    }
+
+
+def _side_trips_in(lab: Lab, file: str) -> str:
+    """Returns a phrase that lists the file's side trips, or "" if it has none."""
+    removed = _edits_of(lab, file)[1].get("finished", {}).get("side_trips", [])
+    own = starter.to_write(lab, file)
+    trips = [part for part in side_trips(lab) if part.id in own or part.name in removed]
+    titles = " and ".join(f"“{part.title}”" for part in trips)
+    return f" and the side trip{'s' * (len(trips) > 1)} {titles}" if trips else ""
+
+
+def _fold(lab: Lab, checkpoint: Checkpoint) -> str:
     kept = {block.name for block in c_source.split(checkpoint.after)}
     old = (block.name for block in c_source.split(checkpoint.before))
     removed = " and ".join(f"`{name}`" for name in old if name not in kept)
@@ -108,6 +147,8 @@ def _fold(checkpoint: Checkpoint) -> str:
         file=checkpoint.file,
         removed=f" It removes {removed}." if removed else "",
         code=added_code(checkpoint),
+        path=packaged_path(lab, checkpoint),
+        side_trips=_side_trips_in(lab, checkpoint.file),
     )
 
 
@@ -115,5 +156,7 @@ def with_folds(lab: Lab, markdown: str) -> str:
     """Inserts each step's code before its check. This reveals the solution."""
     for each in of_steps(lab, steps.find(lab, markdown)):
         text, check = each.step.text, "<!-- check:"
-        markdown = markdown.replace(text, text.replace(check, _fold(each) + check, 1))
+        markdown = markdown.replace(
+            text, text.replace(check, _fold(lab, each) + check, 1)
+        )
     return markdown

@@ -85,9 +85,13 @@ def _with_part_names(lab: Lab, text: str) -> str:
     return _PART.sub(phrase, text)
 
 
+def with_edition_comment(text: str) -> str:
+    return _EDITION_LINE.sub(EDITION_COMMENT, text, count=1)
+
+
 def starter_of(lab: Lab, name: str) -> str:
     """Returns the starter for one of the lab's files, with the edition comment."""
-    return _EDITION_LINE.sub(EDITION_COMMENT, _starter_text(lab, name), count=1)
+    return with_edition_comment(_starter_text(lab, name))
 
 
 def _starter_text(lab: Lab, name: str) -> str:
@@ -105,10 +109,17 @@ def _starter_text(lab: Lab, name: str) -> str:
 
 def partly_solved(lab: Lab, name: str, parts: Collection[str]) -> str:
     """Returns a file as it would be after a core student has solved `parts`."""
-    rest = tuple(part for part in lab.parts if part.id not in parts)
+    solution = lab.root / "solution" / name
     if to_write(lab, name).keys() <= set(parts):
-        return (lab.root / "solution" / name).read_text("utf-8")
-    return starter_of(replace(lab, track="core", parts=rest), name)
+        return solution.read_text("utf-8")
+    rest = tuple(part for part in lab.parts if part.id not in parts)
+    core = replace(lab, track="core", parts=rest)
+    if marked.is_marked(solution):
+        return starter_of(core, name)
+    sections = _sections(_starter_path(core, name))
+    sections |= {part: _sections(solution)[part] for part in _omitted(core, name)}
+    text = "\n".join(section.rstrip() + "\n" for section in sections.values())
+    return with_edition_comment(_with_part_names(lab, text))
 
 
 def _provided_with(lab: Lab, name: str) -> dict[str, Path]:
