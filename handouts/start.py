@@ -21,8 +21,15 @@ from labs.course.lab import ROOT, Lab
 
 SCRIPTS = ROOT / "labs/framework/scripts"
 MARKER = ".self-study"
-# The files that the Next: line depends on. An update empties the rest of build/.
-PROGRESS = ("current-lab", "hosts/*/finished/*", "hosts/*/failures/last-run")
+# The files that the Next: line and the last page depend on. An update empties the rest
+# of build/.
+PROGRESS = (
+    "current-lab",
+    "hosts/*/finished/*",
+    "hosts/*/failures/last-run",
+    "measure/lab5/*",
+    "figures/lab5/bought/*",
+)
 WHILE_WAITING = """
 While the first lab compiles, open the course in a browser, and read the first handout:
 

@@ -156,6 +156,6 @@ def test_a_partial_solution_gets_its_figures(tmp_path: Path) -> None:
     subprocess.run(command, check=True)
     page = (tmp_path / "index.html").read_text()
     assert page.count("<svg") == 1
-    assert page.count("Skipped: the code for this experiment") == 5
-    assert "Admission control" not in page
+    assert page.count("Skipped: the code for this experiment") == 4
+    assert "Admission control" not in page and "bought" not in page
     assert subprocess.run([*command, "--check"]).returncode == 1

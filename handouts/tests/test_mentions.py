@@ -62,7 +62,7 @@ LECTURE = {
     "coordinator": ["once R replicas have replied"],
     "truncation": ["drops the oldest", "false conflict"],
     "client": ["directly to all N replicas", "Table 2", "68.9", "30.4"],
-    "fanout": ["wait for the slowest", "9.5%"],
+    "fanout": ["wait for the slowest", "with probability F"],
 }
 
 documents_of = cache(documents)

@@ -38,13 +38,13 @@ class Folder:
         (self.home / name).parent.mkdir(parents=True, exist_ok=True)
         (self.home / name).write_text(text)
 
-    def after(self, step: str, lab: str, status: int = 0) -> list[str]:
+    def after(self, step: str, lab: str, status: int = 0, day: str = "") -> list[str]:
         """Returns the make commands that are suggested after a step."""
         script = ROOT / "labs/framework/scripts/next-step.sh"
         run = subprocess.run(
             ["sh", script, step, lab, str(status), "build", "starter", "starter"],
             cwd=self.home,
-            env={"PATH": os.environ["PATH"], "HOME": str(self.home)},
+            env={"PATH": os.environ["PATH"], "HOME": str(self.home), "DAY": day},
             capture_output=True,
             text=True,
         )
@@ -54,12 +54,18 @@ class Folder:
         return re.findall(r"(?m)^ +make (.*)", run.stdout)
 
     def follow(self, lab: str) -> str:
-        """Returns the targets that lead to the export, if each of them succeeds."""
+        """Returns the targets that lead to the export or to the end of self-study, if
+        each of them succeeds."""
         step, targets = "progress", list[str]()
-        while (command := self.after(step, lab)[-1]) != EXPORT and len(targets) < 40:
-            targets.append(command.split()[0])
-            step = targets[-1].split("-")[0]
-            lab = [*re.findall(r"lab\d", command), lab][0]
+        while (commands := self.after(step, lab)) and commands[-1] != EXPORT:
+            target, _, option = commands[-1].partition(" ")
+            targets.append(target)
+            assert len(targets) < 40
+            step = target.split("-")[0]
+            if option.startswith(("DAY=", "ONLY=")):
+                step = option.partition("=")[2]
+            lab = [*re.findall(r"lab\d", commands[-1]), lab][0]
+            lab = "lab5" if target == "shop" else lab
         return " ".join(targets)
 
 
@@ -72,21 +78,50 @@ def folder(tmp_path: Path) -> Folder:
 def test_a_missed_sales_day_leads_back_to_the_shop(folder: Folder) -> None:
     folder.follow("lab5")
     assert folder.after("missed", "lab5") == folder.after("other", "lab5") == ["shop"]
-    assert folder.after("shop", "lab5") == [EXPORT]
+    assert folder.after("shop", "lab5") == []
 
 
-def test_a_self_learner_reaches_the_export(folder: Folder) -> None:
+def test_only_the_starters_stalls_day_leads_on_to_the_figures(folder: Folder) -> None:
+    for name in ("labs/starter/shop", "starter/shop.c"):
+        folder.write(name, "int starter;")
+    assert folder.after("missed", "lab5", day="crashes") == ["shop DAY=crashes"]
+    assert folder.after("missed", "lab5", day="stalls") == ["figures-lab5"]
+    folder.write("starter/shop.c", "int work;")
+    assert folder.after("missed", "lab5", day="stalls") == ["shop DAY=stalls"]
+
+
+def test_each_closing_command_is_suggested_until_it_has_run(folder: Folder) -> None:
+    for step in ("test", "figures", "shop"):  # as in a folder of an earlier release
+        folder.write(f"build/finished/lab5-{step}")
+    assert folder.after("bought", "lab5", 1) == ["measure-lab5"]
+    assert folder.after("measure", "lab5") == ["figures-lab5 ONLY=bought"]
+    (folder.home / "build/finished/lab5-measure").unlink()
+    assert folder.after("bought", "lab5") == ["measure-lab5"]
+    assert "finished" not in folder.output
+    assert folder.after("measure", "lab5") == folder.after("shop", "lab5") == []
+    assert folder.output.endswith("build/figures/lab5/bought/index.html\n")
+
+
+def test_an_edited_shop_must_pass_its_tests_again(folder: Folder) -> None:
+    folder.follow("lab5")
+    folder.write("starter/shop.c", "int edited;")
+    os.utime(folder.home / "build/finished/lab5-test", (0, 0))
+    folder.output = ""
+    assert folder.after("shop", "lab5")[0].startswith("test-lab5")
+    assert "finished" not in folder.output
+
+
+def test_a_self_learner_reaches_the_end(folder: Folder) -> None:
     folder.write("handouts/lab5-answers.html")
     assert folder.follow("lab1") == (
         "test-lab1 figures-lab1 warmup-lab2 test-lab2 figures-lab2 puzzles "
         "test-lab3 figures-lab3 puzzles test-lab4 figures-lab4 puzzles "
-        "test-lab5 figures-lab5 measure-lab5 shop"
+        "shop figures-lab5 test-lab5 figures-lab5 shop measure-lab5 figures-lab5"
     )
-    assert folder.output.count("labs/solution/") == len(LABS)
+    assert folder.output.count("labs/solution/") == len(LABS) - 1
     assert "lab5-answers.html" in folder.output
-    assert not re.search("points|submit|course|grad", folder.output)
-    folder.write("my-dynamo/README.md")
-    assert folder.after("progress", "lab5") == [f"{EXPORT}-2"]
+    assert not re.search("points|submit|grad", folder.output)
+    assert folder.output.count("you have finished the course") == 1
 
 
 def test_a_class_gets_only_the_steps_that_it_has(tmp_path: Path) -> None:
@@ -96,6 +131,8 @@ def test_a_class_gets_only_the_steps_that_it_has(tmp_path: Path) -> None:
         "test-lab1 figures-lab1 handin test-lab5 figures-lab5 measure-lab5 handin"
     )
     assert "solution" not in folder.output
+    folder.write("my-dynamo/README.md")
+    assert folder.after("handin", "lab5") == [f"{EXPORT}-2"]
 
 
 @pytest.mark.parametrize(
@@ -160,7 +197,8 @@ def test_the_short_path_never_leads_to_a_side_trip(
     (tmp_path / ".self-study").touch()
     folder = Folder(tmp_path, self_study_labs())
     assert folder.follow("lab1") == (
-        "test-lab1 warmup-lab2 test-lab2 test-lab3 test-lab4 test-lab5 shop"
+        "test-lab1 warmup-lab2 test-lab2 test-lab3 test-lab4 "
+        "shop figures-lab5 test-lab5 shop measure-lab5 figures-lab5"
     )
     assert "PART=" not in folder.output
 

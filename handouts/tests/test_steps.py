@@ -60,7 +60,8 @@ def test_every_step_has_a_folded_hint(lab: Lab) -> None:
 
 @each_lab
 def test_a_step_names_only_existing_tests_and_rules(lab: Lab) -> None:
-    sources = ROOT.glob("labs/framework/simulator/monitors/*.cc")
+    sources = [*ROOT.glob("labs/framework/simulator/monitors/*.cc")]
+    sources += ROOT.glob(f"tests/{lab.slug}/*_fixture.cc")
     monitors = re.sub(r'"\s+"|\\', "", "".join(path.read_text() for path in sources))
     for step in directives.steps_of(lab):
         for pattern in set(step.patterns) - {step.part.id}:
@@ -80,6 +81,18 @@ def test_only_self_learners_get_the_code_of_each_step(lab: Lab) -> None:
         assert set(after - before) <= set(starter.code_lines(shown)) <= set(after)
         distinctive = package.distinctive_lines("\n".join(after - before))
         assert [line for line in distinctive if line in in_class] == []
+
+
+def test_the_whole_file_is_offered_with_the_side_trips_that_it_resets() -> None:
+    boxes = " ".join(directives.expand(LABS[2]).split())
+    assert "`siblings.c`, including any later steps and the side trip “Clock" in boxes
+
+
+def test_a_class_gets_the_lesson_on_the_tail_but_no_checkpoints() -> None:
+    for lab in course_file.recommended()["six-weeks"].chosen_labs():
+        text = directives.expand(lab)
+        assert checkpoints.PACKAGED not in text
+        assert ("figures/lab5-omission.svg" in text) == (lab.id == "lab5")
 
 
 @each_lab

@@ -130,9 +130,7 @@ def blank_file(lab: Lab) -> str:
     trips = {part.id for part in side_trips(lab)}
     for number, question in enumerate(assigned(lab), 1):
         blocks.append(f"## Question {number}: {question.title}")
-        # `make measure-LAB` measures several optional parts, so questions about its
-        # results are optional too.
-        if trips and (trips & question.parts or "make measure-" in question.text):
+        if trips & question.parts:
             blocks.append("*This question is about a side trip, so you can skip it.*")
         blocks += [question.text, f"{PROMPT}\n\n"]
     body = "\n\n".join(blocks)

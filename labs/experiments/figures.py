@@ -126,7 +126,7 @@ class Figures(Generic[Numbers]):
                 page = write_trace_page(self.lab, options.program, run, out)
                 print(f"{title}: {page}")
             numbers = self.measure(options.program, count, names)
-            print(f"Open {self._draw(numbers, names, out)} in a browser.")
+            print(f"Open {self.draw(numbers, names, out)} in a browser.")
             if not options.only:
                 known = ", ".join(self._select(""))
                 print(f"To rerun one experiment, add ONLY=name ({known}).")
@@ -153,7 +153,7 @@ class Figures(Generic[Numbers]):
             )
         return [only] if only else names
 
-    def _draw(self, numbers: Numbers, names: Collection[str], out: Path) -> Path:
+    def draw(self, numbers: Numbers, names: Collection[str], out: Path) -> Path:
         for file, text in self.data_files(numbers).items():
             (out / file).write_text(text, encoding="utf-8")
         template, values = template_of(self.lab), self.page_values(numbers)

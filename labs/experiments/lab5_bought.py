@@ -7,12 +7,13 @@ import sys
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
-from labs.experiments.lab5_days import play, shop_program
+from labs.experiments.lab5_days import play, replay, shop_program
 from labs.experiments.plots import BLUE, INK, ORANGE, Axes, Figure, subplots
 
 # The rows of the goal for each mechanism, or None if the day was stopped.
 Goals = dict[str, Any]
 
+TITLE = "What each lab bought you"
 # The keys are the names in labs/framework/shop/ablation.cc.
 MECHANISMS = {
     "": "the whole system",
@@ -32,12 +33,16 @@ def measure() -> Goals | None:
 
     def goal_without(name: str) -> Any:
         print(f"Playing the sales day: {MECHANISMS[name]}", file=sys.stderr)
-        card = program and play(program, f"--without={name}")
+        if program is None:
+            return None
+        card = (
+            play(program, f"--without={name}") if name else replay(program, "full", 1)
+        )
         return card["goal"] if card and (name or card["meets_goal"]) else None
 
     whole, *others = MECHANISMS
     if (baseline := goal_without(whole)) is None:
-        print("figures: bought: make shop must meet its goal first.", file=sys.stderr)
+        print(f'"{TITLE}" is drawn once make shop meets its goal.', file=sys.stderr)
         return None
     with ThreadPoolExecutor(os.cpu_count()) as pool:
         return dict(zip(MECHANISMS, [baseline, *pool.map(goal_without, others)]))

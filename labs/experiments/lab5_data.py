@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import math
+import os
 import sys
 from collections.abc import Collection
 from dataclasses import dataclass
@@ -21,7 +22,17 @@ from labs.experiments.program import (
     run_program,
 )
 
-FIGURES = ("stall", "stores", "ways", "hedges", "writes", "repair", "pages")
+# Maps each experiment to the file that it is about.
+FIGURES = {
+    "stall": "load.c",
+    "stores": "histogram.c",
+    "ways": "client.c",
+    "hedges": "hedge.c",
+    "writes": "buffer.c",
+    "repair": "admission.c",
+    "pages": "fanout.c",
+}
+LESSONS = ("stall", "pages")  # the handout shows these to every self-learner
 CHECK_PAGES = 20000  # the seed is fixed
 TOLERANCE = 0.01  # the relative error that histogram.h and fanout.h allow
 TABLE_PERCENTILES = [500000, 900000, 990000, 999000, 999900]
@@ -291,6 +302,15 @@ class Data:
         return int(self.raw["error"]["compared"])
 
 
+def provided_files() -> list[str]:
+    """In self-study, returns the files that come from the reference solution."""
+    return os.environ.get("PROVIDED_FILES", "").split()
+
+
+def is_side_trip_unstarted(figure: str) -> bool:
+    return figure not in LESSONS and FIGURES[figure] in provided_files()
+
+
 def measure(program: Path, pages: int | None, names: Collection[str]) -> Data:
     """Runs each experiment in its own process and merges the results, so that an
     unfinished part of the lab does not affect the other figures."""
@@ -298,6 +318,9 @@ def measure(program: Path, pages: int | None, names: Collection[str]) -> Data:
     raw: dict[str, Any] = {}
     errors, unwritten = [], []
     for figure in (name for name in names if name in FIGURES):
+        if len(names) > 1 and is_side_trip_unstarted(figure):
+            unwritten.append(figure)
+            continue
         try:
             text = run_program(program, [f"--only={figure}", *arguments], "test-lab5")
         except ReachedStub:
@@ -312,6 +335,8 @@ def measure(program: Path, pages: int | None, names: Collection[str]) -> Data:
         errors.append(raw["error"])
     if "bought" in names and (goals := lab5_bought.measure()):
         raw |= {"bought": goals, "seed": 1}
+    else:
+        unwritten.append("bought")
     if not raw:
         raise ReportedFailure(1)
     raw["unwritten"] = unwritten

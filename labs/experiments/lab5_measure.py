@@ -24,6 +24,7 @@ from typing import Any
 
 from labs.experiments.lab5_measure_cluster import NODES, Cluster, ramdisk, running
 from labs.experiments.lab5_measure_page import draw
+from labs.experiments.lab5_plot import add_table_2
 from labs.experiments.plots import set_up_matplotlib
 from labs.experiments.program import FiguresError
 
@@ -265,6 +266,8 @@ def measure_and_draw(options: argparse.Namespace) -> None:
     results = measure(options, skipped)
     options.out.mkdir(parents=True, exist_ok=True)
     (options.out / "measurements.json").write_text(json.dumps(results), "utf-8")
+    if "routing" in results:
+        add_table_2(results["routing"], options.out / "../../figures/lab5/bought")
     print(f"Open {draw(results, options.out)} in a browser.")
 
 

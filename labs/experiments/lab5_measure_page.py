@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import html
+import itertools
 import math
 import os
 import statistics
@@ -35,6 +36,7 @@ GREY = "#888888"
 FIGURE_SIZE = (10, 3.8)
 MEDIAN, P99, P999, MAXIMUM = 500_000, 990_000, 999_000, 1_000_000
 STATISTICS = {"median": MEDIAN, "99th percentile": P99, "99.9th percentile": P999}
+TOO_FEW = "too few requests"
 
 
 def ms(histogram: Result, statistic: str) -> float:
@@ -47,8 +49,21 @@ def number(value: float) -> str:
     return f"{value:.2f}" if value < 10 else f"{value:.1f}"
 
 
+def has_enough_samples(histogram: Result, per_million: int) -> bool:
+    """With fewer samples, a percentile would just repeat the maximum."""
+    return bool(histogram["count"] * (MAXIMUM - per_million) >= MAXIMUM)
+
+
+def is_measured(histogram: Result, statistic: str) -> bool:
+    return has_enough_samples(histogram, STATISTICS.get(statistic, MEDIAN))
+
+
 def latency_cells(histogram: Result) -> list[str]:
-    return [f"{histogram['count']:,}", *(number(ms(histogram, s)) for s in STATISTICS)]
+    cells = (
+        number(ms(histogram, each)) if is_measured(histogram, each) else TOO_FEW
+        for each in STATISTICS
+    )
+    return [f"{histogram['count']:,}", *cells]
 
 
 LATENCY_HEAD = [f"{statistic} (ms)" for statistic in STATISTICS]
@@ -71,7 +86,9 @@ def plot_percentiles(
     """Plots latency by percentile. Each curve is (label, histogram, colour, line
     style)."""
     for label, histogram, colour, style in curves:
-        points = [point for point in histogram["percentiles"] if point[0] < MAXIMUM]
+        points = [
+            p for p in histogram["percentiles"] if has_enough_samples(histogram, p[0])
+        ]
         nines = [-math.log10(1 - share / MAXIMUM) for share, _ in points]
         latencies = [us / 1000 for _, us in points]
         axes.plot(nines, latencies, style, color=colour, label=label, lw=2)
@@ -176,33 +193,43 @@ def omission(results: Result, out: Path) -> dict[str, str]:
 # ---- Coordination ----
 
 
+def routing_table(result: Result) -> str:
+    """Compares the measured latencies with Table 2 of the paper."""
+    rows = []
+    for kind, statistic in itertools.product(("get", "put"), ("mean", *STATISTICS)):
+        both = result[f"server_{kind}"], result[f"client_{kind}"]
+        cells, paper_cells = [TOO_FEW, TOO_FEW, ""], ["", "", ""]
+        if all(is_measured(histogram, statistic) for histogram in both):
+            server, client = (ms(histogram, statistic) for histogram in both)
+            cells = [
+                number(server),
+                number(client),
+                f"{server / max(client, 0.001):.1f}",
+            ]
+        if paper := TABLE_2.get((f"{kind}s", statistic)):
+            paper_cells = [
+                f"{paper[0]:g}",
+                f"{paper[1]:g}",
+                f"{paper[0] / paper[1]:.1f}",
+            ]
+        rows.append([f"{kind}s, {statistic}", *cells, *paper_cells])
+    head = ["latency", "server-driven (ms)", "client-driven (ms)", "ratio"]
+    head += ["Table 2: server-driven", "Table 2: client-driven", "Table 2: ratio"]
+    return table(head, rows)
+
+
 def routing(results: Result, out: Path) -> dict[str, str]:
     result = results["routing"]
     figure, panels = subplots(FIGURE_SIZE, columns=2)
-    rows = []
     for axes, kind in zip(panels, ("get", "put")):
-        server, client = result[f"server_{kind}"], result[f"client_{kind}"]
         curves = [
-            (f"server-driven {kind}s", server, ORANGE, "--"),
-            (f"client-driven {kind}s", client, BLUE, "-"),
+            (f"server-driven {kind}s", result[f"server_{kind}"], ORANGE, "--"),
+            (f"client-driven {kind}s", result[f"client_{kind}"], BLUE, "-"),
         ]
         plot_percentiles(axes, curves)
-        for statistic in ("mean", *STATISTICS):
-            here = ms(server, statistic), ms(client, statistic)
-            paper = TABLE_2.get((f"{kind}s", statistic))
-            cells = [*map(number, here), f"{here[0] / max(here[1], 0.001):.1f}"]
-            if paper is not None:
-                cells += [
-                    f"{paper[0]:g}",
-                    f"{paper[1]:g}",
-                    f"{paper[0] / paper[1]:.1f}",
-                ]
-            rows.append([f"{kind}s, {statistic}", *cells, *[""] * (6 - len(cells))])
-    head = ["latency", "server-driven (ms)", "client-driven (ms)", "ratio"]
-    head += ["Table 2: server-driven", "Table 2: client-driven", "Table 2: ratio"]
     return {
         "routing": save(figure, out / "routing", "Server- and client-driven requests"),
-        "routing_table": table(head, rows),
+        "routing_table": routing_table(result),
         "routing_warning": overload_warning(result, {"server_get": 3}),
         "routing_pause": pause_ms(result),
         "routing_count": f"{result['requests'] // 4:,}",

@@ -8,9 +8,11 @@ from __future__ import annotations
 import html
 import json
 import sys
+from collections.abc import Collection
+from pathlib import Path
 from typing import Any
 
-from labs.experiments import lab5_bought
+from labs.experiments import lab5_bought, lab5_ending
 from labs.experiments.figures import Experiment, Figures
 from labs.experiments.lab5_data import (
     CHECK_PAGES,
@@ -26,6 +28,7 @@ from labs.experiments.lab5_data import (
     check_load,
     measure,
     ms_text,
+    provided_files,
     relative_error,
     check_fanout,
     check_admission,
@@ -494,6 +497,39 @@ def fanout_values(data: Data) -> dict[str, object]:
     }
 
 
+def page_values(data: Data) -> dict[str, object]:
+    opening = (
+        "<p>These experiments run in virtual time, so the results are the same on "
+        f"every machine (seed {data.raw['seed']})."
+    )
+    if provided_files():
+        opening += (
+            " They use provided code for the side trips that you have not started."
+        )
+    texts = {"opening": f"{opening}</p>", "closing": ""}
+    if "ending" in data.raw:
+        texts = lab5_ending.texts(data.raw["ending"])
+    return {**texts, "histogram_verdict": histogram_verdict(data)}
+
+
+def measure_with_ending(
+    program: Path, pages: int | None, names: Collection[str]
+) -> Data:
+    data = measure(program, pages, names)
+    ending = lab5_ending.measure()
+    return Data(data.raw | {"ending": ending}) if ending else data
+
+
+def add_table_2(routing: dict[str, Any], folder: Path) -> None:
+    """Redraws the last page of self-study with new measurements, if it exists."""
+    try:
+        raw = json.loads((folder / "figures.json").read_bytes())
+        raw["ending"]["routing"] = routing
+    except (OSError, ValueError, KeyError):
+        return
+    FIGURES.draw(Data(raw), ["bought"], folder)
+
+
 EXPERIMENTS = (
     Experiment("stall", "Coordinated omission", draw_stall, stall_values),
     Experiment("stores", "Averaging percentiles", draw_stores, store_values),
@@ -506,7 +542,7 @@ EXPERIMENTS = (
     Experiment("pages", "Fan-out", draw_pages, fanout_values),
     Experiment[Data](
         "bought",
-        "What each lab bought you",
+        lab5_bought.TITLE,
         lambda data: lab5_bought.draw(data.raw["bought"]),
         lambda _: {},
     ),
@@ -518,16 +554,13 @@ FIGURES = Figures(
     count_option="pages",
     count_help="pages to simulate for each number of calls",
     check_count=CHECK_PAGES,
-    measure=measure,
+    measure=measure_with_ending,
     check=check,
     success_message="Lab 5: the load generator and the merged histograms match the "
     "exact values, and the fan-out predictions match the simulation.",
     experiments=EXPERIMENTS,
     data_files=lambda data: {"figures.json": json.dumps(data.raw)},
-    page_values=lambda data: {
-        "seed": data.raw["seed"],
-        "histogram_verdict": histogram_verdict(data),
-    },
+    page_values=page_values,
     unwritten=lambda data: list(data.raw["unwritten"]),
     failed=lambda data: [
         each.name for each in EXPERIMENTS if each.name not in data.raw

@@ -1,5 +1,5 @@
-# Rules for `make measure-lab5`. The Makefile includes this file in both the repository
-# and the lab 5 student package.
+# Rules for `make measure-lab5` and `make figures-lab5`. The Makefile includes this file in
+# both the repository and the lab 5 student package.
 
 # In a course without part H, the host contains the reference's race.c. When the race's
 # tests are selected, it contains the student's race.c instead.
@@ -16,18 +16,22 @@ endif
 measure_c := $(wildcard labs/lab5-tail/measure/*.c)
 measure_h := $(wildcard labs/lab5-tail/measure/*.h) labs/lab5-tail/histogram_stubs.h
 
-# The benchmark needs these files, which are optional in self-study. A self-study folder
+# The experiments need files that are optional in self-study. A self-study folder
 # therefore builds a separate host, with reference code in place of unmodified starters.
 measure_files := histogram.c load.c client.c hedge.c
 measure_host := lab5
-ifneq ($(and $(self_study),$(filter measure-lab5,$(MAKECMDGOALS))),)
+ifneq ($(and $(self_study),$(filter measure-lab5 figures-lab5,$(MAKECMDGOALS))),)
 measure_host := benchmark
-unstarted := $(shell PROVIDED=$(provided) sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_lab5) '' $(measure_files) | cut -d: -f1)
+unstarted := $(shell PROVIDED=$(provided) sh $(F)/scripts/replaced-files.sh $(SRC) $(source_kb_lab5) '' $(measure_files) fanout.c | cut -d: -f1)
 files_benchmark := $(filter-out $(unstarted),$(files_lab5))
 needs_benchmark := $(needs_lab5) $(unstarted)
 replaced_benchmark := $(replaced_lab5) $(unstarted)
 $(H)/benchmark/host: $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp $(call lab_objects,lab5)
 	@$(call build_host,lab5,$(needs_lab5) $(older_files)) lab5 $(sources)
+figures_host_lab5 := benchmark
+figures-lab5: export PROVIDED_FILES := $(unstarted) $(given_lab5)
+$(H)/benchmark-figures: $(H)/%-figures: $(wildcard labs/lab5-tail/figures*) labs/lab5-tail/histogram_stubs.h $(H)/%/host $$(plain_o) $(plain_library)
+	@$(call plain,$(filter %.c,$^) $(wildcard $(F)/base/*.c)) -lcrypto -lm
 endif
 
 # Like the figures, the experiments are built without sanitizers.

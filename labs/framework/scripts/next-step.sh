@@ -16,18 +16,23 @@ scripts=${0%/*} finished=$hosts/finished
 
 exists() { [ -e "$1" ]; }
 tests_of() { awk -f "$scripts/list-tests.awk" "labs/$1"-*/lab.toml | grep ' test$'; }
+has_shop() { tests_of "$1" | grep -q '^Shop[.]'; }
+# In self-study, the shop's lab opens with two experiments, and ends the course.
+has_ending() { [ -e .self-study ] && has_shop "$1"; }
 
 # Prints the steps of lab $1 that this folder has, in order. The experiments and the
 # puzzles may build on side trips, so they wait until those are finished.
 steps_of() {
     ! exists "labs/$1"-*/warmup-* || echo warmup
+    ! has_ending "$1" || echo stalls omission
     echo test
     skipped=$(unfinished_parts "$1" side)
     if [ -z "$skipped" ]; then
         if exists "labs/$1"-*/figures.c || exists "tests/$1"-*/*figures*.cc; then echo figures; fi
-        ! exists "labs/$1"-*/measure || echo measure
+        has_ending "$1" || ! exists "labs/$1"-*/measure || echo measure
     fi
-    ! tests_of "$1" | grep -q '^Shop[.]' || echo shop
+    ! has_shop "$1" || echo shop
+    ! has_ending "$1" || echo measure bought
     [ -n "$skipped" ] || ! exists "labs/$1"-*/puzzles/*.toml || echo puzzles
     [ -e .self-study ] || echo handin
 }
@@ -36,7 +41,9 @@ steps_of() {
 is_finished() {
     marker=$finished/$1-$2
     case $2 in
-    warmup) [ -e "$marker" ] || [ -e "$finished/$1-test" ] || is_started "$1" "$folder" ;;
+    warmup | stalls | omission) [ -e "$marker" ] || [ -e "$finished/$1-test" ] || is_started "$1" "$folder" ;;
+    # A shop can meet the goal of a sales day, and still fail its tests.
+    test) [ -e "$marker" ] && { ! has_shop "$1" || [ -z "$(find -L "$folder" -name 'shop*.[ch]' -newer "$marker")" ]; } ;;
     handin) [ "$1-$2" = "$current-$ended" ] ||
         { [ -e "$marker" ] && [ -z "$(find -L "$folder" -type f -newer "$marker")" ]; } ;;
     *) [ -e "$marker" ] ;;
@@ -74,7 +81,7 @@ unanswered_puzzle() {
 }
 
 # suggest TEXT [MAKE_ARGUMENTS...] prints a suggestion, and one command per line.
-lead=Next:
+lead=Next: has_command=
 suggest() {
     printf '%s %s\n' "$lead" "$1"
     lead='      then'
@@ -82,6 +89,7 @@ suggest() {
     [ "$folder" = starter ] && source= || source=" SRC=$shown"
     for arguments; do
         printf '      make %s%s\n' "$arguments" "$source"
+        has_command=yes
     done
 }
 
@@ -113,8 +121,14 @@ suggest_step() {
     case $2 in
     test) suggest_tests "$1" && return ;;
     warmup) suggest "read handouts/$1.html, and start with its warm-up" "warmup-$1" ;;
+    stalls) suggest "read handouts/$1.html#tail, and see how a mean hides the tail" "shop DAY=stalls" ;;
+    omission) suggest "see fan-out and coordinated omission: handouts/$1.html#tail" "figures-$1" ;;
+    bought)
+        suggest_answers "$1"
+        suggest "draw your last page, which shows what you have built" "figures-$1 ONLY=bought"
+        ;;
     figures) suggest "run the experiments, which plot how your code behaves" "figures-$1" ;;
-    measure) suggest "measure a real cluster" "measure-$1" ;;
+    measure) suggest "measure the paper's Table 2 on your store: handouts/$1.html#table-2" "measure-$1" ;;
     shop) suggest "run a sales day on your shop and store, and read the scorecard" shop ;;
     puzzles) suggest "try the puzzles, in which you break a flawed store" "puzzles LAB=$1" ;;
     handin)
@@ -135,15 +149,23 @@ suggest_cluster() {
     touch "$finished/$current-cluster"
 }
 
+suggest_answers() {
+    [ ! -e "handouts/$1-answers.html" ] ||
+        suggest "answer the questions in $(answers_file "$folder" "$1"), and check them in handouts/$1-answers.html"
+}
+
 suggest_review() {
-    [ ! -e "handouts/$current-answers.html" ] ||
-        suggest "answer the questions in $(answers_file "$folder" "$current"), and check them in handouts/$current-answers.html"
-    suggest "compare your code with the reference in labs/solution/"
-    # Unlike the other experiments, these work without the optional parts.
-    if [ -n "$(unfinished_parts "$current" side)" ] && [ "$ended" = shop ]; then
-        suggest "see what each lab bought you" "figures-$current ONLY=bought"
-        suggest "measure the paper's Table 2 on your store: handouts/$current.html#table-2" "measure-$current"
+    if grep -qs 'id="break"' "handouts/$current.html" && ! exists "$folder"/scenarios/*; then
+        suggest "break your own store, and write a test for it: handouts/$current.html#break"
     fi
+    suggest_answers "$current"
+    suggest "compare your code with the reference in labs/solution/"
+}
+
+announce_ending() {
+    [ -n "$has_command" ] ||
+        suggest "you have finished the course! Open ${hosts%/hosts/*}/figures/$1/bought/index.html"
+    exit "$status"
 }
 
 suggest_export() {
@@ -163,9 +185,10 @@ suggest_export() {
 # not block the remaining steps.
 record() {
     mkdir -p "$finished"
+    [ "$ended" != figures ] || touch "$finished/$current-omission"
     case $ended:$status in
-    test:0 | warmup:0 | handin:0) touch "$finished/$current-$ended" ;;
-    selection:0 | case:0 | progress:0 | warmup:*) ;;
+    test:0 | warmup:0 | handin:0 | stalls:* | bought:0) touch "$finished/$current-$ended" ;;
+    selection:0 | case:0 | progress:0 | warmup:* | bought:*) ;;
     test:* | selection:* | case:* | progress:*) rm -f "$finished/$current-test" ;;
     missed:*) rm -f "$finished/$current-shop" ;;
     *) ! is_finished "$current" test || touch "$finished/$current-$ended" ;;
@@ -200,6 +223,8 @@ suggest_rest_of_step() {
     [ "$lead" = Next: ] || has_graded_puzzles "$current" || lead='      or skip the puzzles, and'
 }
 
+# The handout runs this day on the starter, only to look at its latencies.
+if [ "$ended-${DAY:-}" = missed-stalls ] && is_starter "$folder/shop.c"; then ended=stalls; fi
 record
 suggest_rest_of_step
 suggest_cluster
@@ -211,6 +236,7 @@ for toml in labs/*/lab.toml; do
     for step in $(steps_of "$lab"); do
         is_finished "$lab" "$step" || suggest_step "$lab" "$step"
     done
+    ! has_ending "$lab" || announce_ending "$lab"
     if [ "$lab" = "$current" ] && [ -e .self-study ]; then suggest_review; fi
 done
 suggest_export

@@ -4,6 +4,7 @@ The learner types the Check commands of labs 1 and 2. With THOROUGH=1, the learn
 all tests after each step of every lab, and every checkpoint is also graded.
 """
 
+import html
 import json
 import re
 import shlex
@@ -24,6 +25,7 @@ from tests.thorough import is_thorough
 
 pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("checkpoints")]
 LABS = {lab.id: lab for lab in self_study_labs()}
+DESIGNS = "lab1-tree lab2-list lab3-lists lab4-deep lab4-ordered lab5-sparse".split()
 
 
 def checkpoints_of(lab):
@@ -121,6 +123,71 @@ def test_each_checkpoint_leads_to_the_next_step(learner, lab):
         assert so_far <= set(re.findall(r"(\S+) passed", results.read_text()))
         assert "warning" not in output
         assert following is None or next_step(output) == following.step.anchor
+
+
+def take_whole_file(learner, lab, anchor):
+    """Runs the command in a step's "Still stuck?" box."""
+    page = (learner.folder / f"handouts/{lab}.html").read_text()
+    step = html.unescape(re.sub(r"<[^>]*>", "", page.partition(f'id="{anchor}"')[2]))
+    learner(re.findall(r"cp --backup.*", step)[0])
+
+
+def test_taking_the_whole_file_keeps_every_earlier_version(learner):
+    path = learner.folder / "starter/register.c"
+    for text in ("first", "second"):
+        path.write_text(text)
+        take_whole_file(learner, "lab2", "retries")
+    backups = sorted(path.parent.glob("register.c.*"))
+    assert [each.read_text() for each in backups] == ["first", "second"]
+    assert "pending_set_retry" in path.read_text()
+
+
+def test_the_next_lines_lead_from_the_starter_shop_to_the_ending(learner):
+    figures, typed = learner.folder / "build/figures/lab5", []
+    output = learner("make next-step LAB=lab5")
+    while "you have finished" not in output:
+        advice = output[output.rindex("Next: ") :]
+        command = [*re.findall(r"(?m)^ +(make .*)", advice), "make test-lab5"][0]
+        if "FAIL  Shop." in output or "fix the main cause" in advice:
+            take_whole_file(learner, "lab5", next_step(advice + " html#failover"))
+        if command == "make measure-lab5":
+            command += " SECONDS=1"
+        typed.append(command)
+        assert len(typed) < 20
+        output = at_terminal(learner, command)
+    assert typed[:2] == ["make shop DAY=stalls", "make figures-lab5"]
+    lesson = (figures / "index.html").read_text()
+    assert re.findall("<h2>(.*)</h2>", lesson) == ["Coordinated omission", "Fan-out"]
+    assert "Check failed" not in lesson
+    ending = (figures / "bought/index.html").read_text()
+    assert "You have finished" in ending and "Table 2: ratio" in ending
+    assert re.search(r"<td class=far>\d{3} missed</td><td>0 missed", ending)
+    for link in re.findall(r'href="([.][^"#]*)', ending):
+        assert (figures / "bought" / link).exists()
+
+
+@pytest.mark.thorough(only=True)
+@pytest.mark.parametrize("lab", LABS.values(), ids=lambda lab: lab.id)
+def test_each_whole_file_works_with_independent_files(learner, lab):
+    others = sorted(ROOT.glob("tests/solutions/alternatives/*/*.c"))
+    folder = learner.folder / f"independent-{lab.id}"
+    shutil.copytree(learner.folder / "starter", folder)
+    found = checkpoints_of(lab)
+    for number, each in enumerate(found):
+        for path in others:
+            if path.parent.name in DESIGNS and path.name not in lab.given:
+                shutil.copy(path, folder)
+        shutil.copy(learner.folder / checkpoints.packaged_path(lab, each), folder)
+        if each.file == "siblings.c":  # its box says that it resets truncation
+            clocks = folder / "vclock.c"
+            head = r"int vclock_truncate\([^;{]*\{"
+            clocks.write_text(
+                re.sub(head, r"\g<0>return DYN_ETODO;", clocks.read_text())
+            )
+        earlier = (e for e in found[: number + 1] if e.file == each.file)
+        tests = ":".join(name for e in earlier for name in e.step.tests)
+        output = learner(f"make test-{lab.id} SRC={folder.name} T={tests}")
+        assert " 0 failed" in output and "not written" not in output
 
 
 @pytest.mark.thorough(only=True)

@@ -62,15 +62,13 @@ def do_the_work(learner, target):
 
 
 def follow(learner, output):
-    """Follows the Next: lines up to the export, and returns all of their commands."""
+    """Follows the Next: lines to the end, and returns all of their commands."""
     typed = []
-    while True:
-        for command in commands_in(output[output.rindex("Next:") :]):
+    while commands := commands_in(output[output.rindex("Next:") :]):
+        for command in commands:
             assert command not in typed, "the Next: lines form a loop"
             typed.append(command)
             target = command.split()[1]
-            if target == "export":
-                return typed
             if target == "cluster":
                 script = "printf 'put tea green\\nget tea\\nquit\\n'"
                 session = learner(f"{script} | {command} PORT={free_ports(5)}")
@@ -82,6 +80,8 @@ def follow(learner, output):
             else:
                 do_the_work(learner, target)
                 output = learner(command)
+    assert "you have finished the course" in output
+    return typed
 
 
 def test_a_self_learner(tmp_path):
@@ -94,7 +94,9 @@ def test_a_self_learner(tmp_path):
     assert "(handouts/lab1.html#positions)" in learner(command, status=2)
 
     typed = follow(learner, f"Next:\n  {command}")
-    assert list(learner.folder.glob("build/figures/lab5/bought/*.svg"))
+    ending = (learner.folder / "build/figures/lab5/bought/index.html").read_text()
+    assert "You have finished" in ending and "Table 2: ratio" in ending
+    (export_command,) = re.findall(r"<code>(make export .*?)</code>", ending)
     measured = (learner.folder / "build/measure/lab5/index.html").read_text()
     assert "built from your own" in measured and "Table 2: ratio" in measured
     assert "provided histogram.c, load.c, client.c, hedge.c." in measured
@@ -103,7 +105,7 @@ def test_a_self_learner(tmp_path):
     assert {f"make cluster LAB=lab{n}" for n in range(1, 5)} <= set(typed)
     assert not [command for command in typed if "PART=" in command]
     learner("make shop DAY=crashes SEED=5")  # the export must not publish this run
-    output = learner(typed[-1])
+    output = learner(export_command)
     assert "Warning" not in output
     # The alternative coordinator is for lab 3 only. No stub may cause a replacement.
     assert re.findall(r"reference version of (\S+):", output) == ["coordinator.c"]
