@@ -211,8 +211,8 @@ def _checkoff_points(course: Course, out: Path) -> Line | None:
 
 
 def exported_with_checkoff(out: Path) -> bool | None:
-    """Returns whether the lab's exported grades include its check-off, or None if it
-    has not been exported since it got one."""
+    """Returns whether the lab's exported grades include its check-off, or None if the
+    lab has not been exported since the check-off was added."""
     path = out / CHECKOFF_COLUMN
     return not read_text(path).strip() if path.is_file() else None
 

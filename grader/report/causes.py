@@ -1,4 +1,4 @@
-"""Lists a student's lost points by the groups of results/grouping.py.
+"""Lists the points that a student lost, by failure group (see results/grouping.py).
 
 The displayed costs add up to the maximum minus the score. Only text that visibility.py
 has approved is used. A cost reveals which rule a hidden test broke only if a public
@@ -94,7 +94,7 @@ def _stub_title(entry: Entry, part_id: str) -> str:
 
 
 def _described(key: GroupKey, failures: Sequence[Failure], entry: Entry) -> Cause:
-    """Returns the cause for a group. The title applies to all of its failures."""
+    """Returns a group's cause, with a title that describes every failure in it."""
     files, note = _faulty_files(failures), ""
     if key.kind == GroupKind.MINOR:
         title, note = "Memory leaks or undefined behaviour", _MINOR_NOTE
@@ -114,7 +114,8 @@ def _described(key: GroupKey, failures: Sequence[Failure], entry: Entry) -> Caus
         title = key.text
     else:
         title = f"{format_names(each.test.name for each in failures)} failed."
-    # The first report is shown in full, so prefer one without another file's mistake.
+    # The first report is shown in full, so prefer one that is not affected by a bug in
+    # another file.
     failures = sorted(
         failures, key=lambda f: (f.test.hidden, bool(f.test.faulty_files))
     )

@@ -74,7 +74,8 @@ def find_column(
     has_label = normalize_text(lab.label) in map(_bare, header)
 
     def is_candidate(title: str) -> bool:
-        # If a column has the lab's full title, "Lab 2: Quiz" is a different assignment.
+        # If one column has the lab's full title, partial matches such as "Lab 2: Quiz"
+        # are other assignments.
         is_numbered = _split(title)[0] == lab.id and not title.endswith("Scheme Symbol")
         return _bare(title) in names or is_numbered and not has_label
 

@@ -48,7 +48,7 @@ def notes(roster: Roster, changed: Collection[int]) -> Iterator[str]:
 
 
 def _escaped_row(roster: Roster, line: int) -> list[str]:
-    """Stops spreadsheets from running text that students chose as a formula."""
+    """Escapes the students' own text, to prevent formula injection in spreadsheets."""
     row = list(roster.rows[line])
     for title, index in roster.columns.items():
         is_formula = row[index].startswith(FORMULA_STARTS)

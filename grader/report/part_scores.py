@@ -49,7 +49,8 @@ def _safety_deductions(entry: Entry, causes: Sequence[Cause]) -> dict[str, float
 def part_scores(
     entry: Entry, tests: Sequence[ShownTest], causes: Sequence[Cause]
 ) -> list[PartScore]:
-    """A score that was scaled to another maximum keeps the tests' own points."""
+    """If the score was scaled to a different maximum, the tests' points are not
+    adjusted."""
     costs: dict[str, float] = {}  # by the name that the student sees
     deductions: dict[str, float] = {}
     if entry.breakdown.charges and not entry.breakdown.allowance:

@@ -60,7 +60,7 @@ class Search:
         self.reruns, self.lab = reruns, reruns.bench.job.lab
         self.earlier, self.own, self.evidence = earlier, own, evidence
         self.faulty_earlier = Files()
-        # These files are replaced only in tests that fail because of minor errors.
+        # These files are replaced only when rerunning tests that have minor errors.
         self.leaky_earlier = Files()
         self.outcomes = dict(failures)  # with the files above replaced
         # Maps each test to the faulty files of other parts, and to the test's outcome
@@ -108,7 +108,7 @@ class Search:
     # ---- Searches ----
 
     def _search_parts(self) -> Files:
-        """Stops at the first faulty files from earlier labs, and returns them."""
+        """Returns the first set of files from earlier labs that proves to be faulty."""
         found = map(self._search_part, self._parts_in_order())
         return next(filter(None, found), Files())
 

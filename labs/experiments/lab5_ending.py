@@ -16,8 +16,8 @@ from labs.experiments.lab5_scorecard import COST, FIGURES, MEAN, P999, rule_cell
 from labs.experiments.page import Row, table, template_of, verdict
 from labs.experiments.program import FiguresError
 
-# The scorecards of the "starter" and of the learner's "own" shop, and the "routing"
-# result of `make measure-lab5`, which is None until that has run.
+# The keys are "starter" (the starter's scorecard), "own" (the learner's scorecard) and
+# "routing" (the result of `make measure-lab5`, or None if it has not been run).
 Ending = dict[str, Any]
 
 FINISHED = (

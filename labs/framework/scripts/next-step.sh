@@ -17,7 +17,7 @@ scripts=${0%/*} finished=$hosts/finished
 exists() { [ -e "$1" ]; }
 tests_of() { awk -f "$scripts/list-tests.awk" "labs/$1"-*/lab.toml | grep ' test$'; }
 has_shop() { tests_of "$1" | grep -q '^Shop[.]'; }
-# In self-study, the shop's lab opens with two experiments, and ends the course.
+# In self-study, the shop's lab comes last. It begins with two experiments.
 has_ending() { [ -e .self-study ] && has_shop "$1"; }
 
 # Prints the steps of lab $1 that this folder has, in order. The experiments and the

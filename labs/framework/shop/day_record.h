@@ -23,7 +23,7 @@ struct StoreCall {
     // kind was in flight for the same key.
     bool is_hedge = false;
     bool is_forwarded = false; // a put that was sent to a non-replica
-    // True for a put of a key that no open request of the instance changes.
+    // True if this put writes a key that no open request is changing.
     bool is_stray = false;
     // The request whose arrival led to this call, through any chain of results
     // and timers. Unset if the chain began when the shop received a view.

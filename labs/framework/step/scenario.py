@@ -83,8 +83,8 @@ def read(path: Path) -> Scenario:
 
 
 def with_finish(steps: list[Step]) -> list[Step]:
-    """Adds `finish` before each `expect` and at the end, while messages are held. Other
-    code may need more messages to complete an operation than these steps deliver."""
+    """Inserts `finish` before each `expect` and at the end, if messages are being held.
+    Another implementation may need more messages than these steps deliver."""
     is_held = may_be_pending = False
     result = [Step([], step.caption) for step in steps]
     for step, copy in zip(steps, result):
