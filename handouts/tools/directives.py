@@ -96,6 +96,8 @@ from labs.course.starter import effort, has_provided_code, to_write
 
 ROOT = Path(__file__).resolve().parents[2]
 DIRECTIVE = re.compile(r"<!--\s*([a-z][a-z-]*)(?::\s*(.*?))?\s*-->", re.DOTALL)
+# Matches a template's first line, which sends visitors to the finished page.
+POINTER = re.compile(r"\A\ufeff?> .*\]\(read/\w+\.md\).*\n+")
 PAPER = "https://www.allthingsdistributed.com/files/amazon-dynamo-sosp2007.pdf"
 
 
@@ -462,7 +464,7 @@ def filter_for_course(lab: Lab, markdown: str) -> str:
 
 def read(path: Path) -> str:
     try:
-        return path.read_text(encoding="utf-8")
+        return POINTER.sub("", path.read_text(encoding="utf-8"))
     except OSError as error:
         raise HandoutError(f"cannot read {path}: {error.strerror}") from error
 

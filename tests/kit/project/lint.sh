@@ -35,7 +35,9 @@ fi
 # shellcheck disable=SC2086
 flake8 $py_folders || status=1
 mypy || status=1
-"$(sh labs/framework/scripts/find-python.sh)" -B tests/kit/project/tidy.py || status=1
+python=$(sh labs/framework/scripts/find-python.sh)
+"$python" -B tests/kit/project/tidy.py || status=1
+"$python" -B -m handouts.finished_pages --check || status=1
 git ls-files -co --exclude-standard '*.sh' .ci/run grader/packaging/dynamo-labs |
     xargs shellcheck --external-sources --severity=warning || status=1
 # Run clang-tidy on the C code. The static analyzer is limited to 10,000 steps per function, which
