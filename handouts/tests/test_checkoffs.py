@@ -175,10 +175,11 @@ def test_memorized_runs_earn_few_points(lab_id):
     assert share(practice, answers(memorizer.GRADED)) <= 0.3
 
 
-def test_the_last_put_with_a_quorum_never_gives_the_replicas_values(tmp_path):
+@pytest.mark.parametrize("predict", [lab2.weak_quorums, lab2.replicas])
+def test_the_last_put_with_a_quorum_is_never_the_answer(predict, tmp_path):
     solution = reference(lab_of("lab2"), tmp_path)
     for seed in range(10):
-        asked = lab2.replicas(Random(seed), solution)
+        asked = predict(Random(seed), solution)
         guess = memorizer.last_put_answer(asked)
         assert guess and len(guess) == len(asked.answer) and guess != asked.answer
 

@@ -1,7 +1,7 @@
 """Lab 2's questions, about a register whose nodes take turns being down.
 
-At most one quorum of nodes is up in each step, so the table determines which replicas
-reply.
+The steps are drawn so that every correct solution gives the same answer, whichever
+replicas reply first. The answer is never simply the last successful put on each node.
 """
 
 from __future__ import annotations
@@ -14,11 +14,9 @@ from labs.framework.checkoff_questions.runner import Runner
 from labs.framework.checkoff_questions.sheet import Prediction, Topic
 from labs.framework.checkoff_questions.steps import BETWEEN_STEPS, Cluster, Step
 
-NODES = (1, 2, 3, 4, 5)
 
-
-def register(quorum: int) -> Cluster:
-    return Cluster("register", NODES, len(NODES), quorum, quorum)
+def register(n: int, r: int, w: int) -> Cluster:
+    return Cluster("register", range(1, n + 1), n, r, w)
 
 
 def draw_step(random: Random, cluster: Cluster, size: int, value: str = "") -> Step:
@@ -27,27 +25,35 @@ def draw_step(random: Random, cluster: Cluster, size: int, value: str = "") -> S
     return Step(up, client, random.choice(up), value)
 
 
+def _last_puts(plan: Sequence[Step], nodes: Sequence[int], min_up: int) -> list[str]:
+    """Returns each node's last put, among the steps with at least `min_up` nodes up."""
+    puts = [step for step in plan if len(step.up) >= min_up]
+    return [max(put.value for put in puts if node in put.up) for node in nodes]
+
+
+def _every_quorum_has(value: str, held: Sequence[str], cluster: Cluster) -> bool:
+    """Returns whether any R of the replicas that hold `held` include `value`."""
+    return len(held) - held.count(value) < cluster.r
+
+
 def draw_puts(random: Random, cluster: Cluster, sizes: Sequence[int]) -> list[Step]:
-    """Draws a put that reaches all replicas, followed by puts with these numbers of
-    nodes. Consecutive quorums intersect, so the versions increase even if R + W <=
-    N."""
+    """Draws a put that reaches all replicas, and then one put for each size.
+
+    Each put reads the version of the previous one, so the versions increase even if
+    R + W <= N.
+    """
     puts = [draw_step(random, cluster, cluster.n, "a")]
-    previous = set(cluster.owners)
+    previous = puts[0]
     for size, value in zip(sizes, "bcde"):
         put = draw_step(random, cluster, size, value)
         if size >= cluster.r:
-            while previous.isdisjoint(put.up) or previous == set(put.up):
+            while put.up == previous.up or not _every_quorum_has(
+                previous.value, _last_puts(puts, put.up, cluster.r), cluster
+            ):
                 put = draw_step(random, cluster, size, value)
-            previous = set(put.up)
+            previous = put
         puts.append(put)
     return puts
-
-
-def _last_put(plan: Sequence[Step], nodes: Sequence[int], quorum: int) -> str:
-    """Returns the last value that was put on any of the nodes with `quorum` nodes
-    up."""
-    puts = (step for step in plan if len(step.up) >= quorum)
-    return max(put.value for put in puts if set(put.up).intersection(nodes))
 
 
 def setting(cluster: Cluster) -> str:
@@ -55,12 +61,25 @@ def setting(cluster: Cluster) -> str:
 
 
 def weak_quorums(random: Random, runner: Runner) -> Prediction:
-    cluster = register(2)
-    plan = draw_puts(random, cluster, random.sample([2, 2, 2, 2, 1], 4))
-    # The gets use different nodes, so their results do not depend on a write-back,
-    # which is optional if R + W <= N.
-    *readers, unread = random.sample(NODES, len(NODES))
-    plan += [Step(tuple(up), "carol", up[0]) for up in (readers[:2], readers[2:])]
+    cluster = register(n=7, r=2, w=3)
+    while True:
+        plan = draw_puts(random, cluster, random.sample([3, 3, 2, 2, 1], 4))
+        # The gets use different nodes, so their results do not depend on a write-back,
+        # which is optional if R + W <= N.
+        *readers, unread = random.sample(cluster.owners, cluster.n)
+        gets = readers[:3], readers[3:]
+        held = [_last_puts(plan, up, cluster.r) for up in gets]
+        asked = [*gets, [unread]]
+        stored, acknowledged = (
+            [max(_last_puts(plan, up, min_up)) for up in asked]
+            for min_up in (cluster.r, cluster.w)
+        )
+        # The answer must depend on a put that failed after it was stored.
+        if stored != acknowledged and all(
+            _every_quorum_has(max(values), values, cluster) for values in held
+        ):
+            break
+    plan += [Step(tuple(up), "carol", up[0]) for up in gets]
     script = cluster.script(plan)
     run = runner.scenario(script)
     *_, first, second = steps.results(run)
@@ -75,13 +94,13 @@ def weak_quorums(random: Random, runner: Runner) -> Prediction:
 
 
 def replicas(random: Random, runner: Runner) -> Prediction:
-    cluster = register(3)
+    cluster = register(n=5, r=3, w=3)
     while True:
         plan = draw_puts(random, cluster, random.sample([3, 3, 3, 3, 2], 4))
         get, index = draw_step(random, cluster, cluster.r), random.choice((4, 5, 5))
-        written_back = _last_put(plan[:index], get.up, cluster.w)
+        written_back = max(_last_puts(plan[:index], get.up, cluster.w))
         # The answer must depend on the write-back.
-        if any(_last_put(plan, [node], cluster.w) < written_back for node in get.up):
+        if min(_last_puts(plan, get.up, cluster.w)) < written_back:
             break
     plan.insert(index, get)
     script = cluster.script(plan)
@@ -101,8 +120,8 @@ TOPICS = [
         "B",
         weak_quorums,
         "A get returns the newest value on the nodes that are up. Since R + W <= N, "
-        "they may have missed acknowledged puts. A put without a quorum stores "
-        "nothing.",
+        "they may have missed acknowledged puts. A put with R nodes up stores its "
+        "value on them, although it fails. With fewer, it stores nothing.",
     ),
     Topic(
         "What the replicas hold",
