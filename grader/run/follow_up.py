@@ -95,7 +95,9 @@ def _replaced_need(file: str, lab: Lab, fixed: list[Test]) -> Need:
     advice = f"To check {file}, run the tests of the lab in which you wrote it."
     if public := [test.name for test in fixed if test.suite == "public"]:
         why = "some tests fail only with your version"
-        advice = f"To see a failure, run: make test-{lab.id} T={public[0]}"
+        advice = (
+            f"To see a failure with your {file}, run: make test-{lab.id} T={public[0]}"
+        )
     return Need(file, "reference", why, advice)
 
 

@@ -143,13 +143,18 @@ void ExpectGetReturns(Trial &t, const Setup &setup, size_t holder,
     t.Guards(is_written ? Harm::Unsafe : Harm::None);
     t.Expect(count == (is_written ? 1 : 0) &&
                  node.RepliedValue() == newest.value,
-             is_written ? "the get returns " + Quoted(newest.value) +
-                              ", whose version " + VersionText(newest.stamp) +
-                              " is higher than " + VersionText(older.stamp)
+             is_written ? "a get returns the value with the highest version "
+                          "among the replies of R replicas"
                         : "the get returns no values, because the key was "
                           "never written",
-             "it returned " + (count == 1 ? Quoted(node.RepliedValue())
-                                          : std::to_string(count) + " values"));
+             "it returned " +
+                 (count == 1 ? Quoted(node.RepliedValue())
+                             : std::to_string(count) + " values") +
+                 (is_written
+                      ? ", although " + Quoted(newest.value) + " has version " +
+                            VersionText(newest.stamp) +
+                            ", which is higher than " + VersionText(older.stamp)
+                      : ""));
     t.Guards(Harm::None);
     node.Close();
 }

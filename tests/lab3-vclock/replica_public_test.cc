@@ -371,13 +371,16 @@ class StaleCoordinator
         t_.Expect(done_ms.has_value(), "a get succeeds " + when,
                   "the client got no value");
         const std::string rule =
-            "read repair sends " + Quoted(value_) +
-            " to each replica that replied without it, even " + when;
+            "read repair sends a value to each replica that replied without "
+            "it, even " +
+            when;
 
         t_.Expect(is_sent, rule,
-                  "node " + std::to_string(stale) + " was not sent that value");
+                  "node " + std::to_string(stale) + " was not sent " +
+                      Quoted(value_));
         t_.Expect(HasValue(AskVersions(t_, &node, fresh, "x")), rule,
-                  "the coordinator's own replica still lacks that value");
+                  "the coordinator's own replica still lacks " +
+                      Quoted(value_));
     }
 
     const Setup setup;

@@ -361,6 +361,16 @@ std::string MerkleTwin::ExpectDescription(const MerkleNode &node)
     return right;
 }
 
+// Names one missing key, which would be hard to spot in two long lists.
+static std::string MissingKeyText(const MerkleDifference &right,
+                                  const MerkleDifference &seen)
+{
+    for (const std::string &key : right.keys)
+        if (std::count(seen.keys.begin(), seen.keys.end(), key) == 0)
+            return ". Key " + ShowValue(key) + " is missing";
+    return "";
+}
+
 MerkleDifference MerkleTwin::ExpectDifference(const MerkleNode &node,
                                               const std::string &description)
 {
@@ -377,7 +387,7 @@ MerkleDifference MerkleTwin::ExpectDifference(const MerkleNode &node,
                           "merkle_compare with an invalid description");
     t->Expect(same(seen.keys, right.keys) && same(seen.nodes, right.nodes),
               "the differences in " + Show(node) + ": " + Show(right),
-              Show(seen));
+              Show(seen) + MissingKeyText(right, seen));
     return right;
 }
 

@@ -76,7 +76,7 @@ class FanoutRules : public StoreRules
         if (state_.HasFixedTargets()) {
             for (const node_id owner : key.owners)
                 if (owner != round.node && !round.contacted.Has(owner))
-                    missing = ", but not to the replica " + NodeText(owner);
+                    missing = ". It skipped the replica " + NodeText(owner);
         } else if (round.contacted.Size() + 1 < state_.config.n) {
             missing = ", but N = " + std::to_string(state_.config.n);
         }
