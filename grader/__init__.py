@@ -15,6 +15,9 @@ checkoffs      generates check-off sheets and answer keys
 cli            the command line
 pytest_plugin  runs the graded tests of one submission under pytest
 tests          the grader's own tests
+
+docs/ holds the reference pages of the manual in README.md, and answers/ holds the
+written questions with their model answers.
 """
 
 import re

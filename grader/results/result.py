@@ -1,6 +1,6 @@
 """The result of one submission: a JSON file from which all reports are generated.
 
-grader/internals.md describes the format.
+grader/docs/internals.md describes the format.
 
 Result files are replaced atomically. NAME.json holds the current grade. A newer attempt
 is written to NAME.next.json, and replaces NAME.json only once it has a grade. An

@@ -182,7 +182,7 @@ def test_a_missing_shard_is_reported_and_can_be_resubmitted(
 
 @pytest.mark.skipif(not shutil.which("parallel"), reason="requires GNU parallel")
 def test_the_manuals_command_for_gnu_parallel_works_twice(course: Course) -> None:
-    manual = (ROOT / "grader/clusters.md").read_text()
+    manual = (ROOT / "grader/docs/clusters.md").read_text()
     (line,) = re.findall(r"(?m)^parallel .*", manual)
     words = [*course.cli("grade"), f"--out={course.out}", *course.flags()]
     for old, new in {

@@ -12,7 +12,7 @@ from pathlib import Path
 from handouts.tests.sessions import replay_page
 from tests.support import ROOT
 
-DEMOS = ROOT / "grader/demos.md"
+DEMOS = ROOT / "grader/docs/demos.md"
 BLOCK = re.compile(r"(?ms)^```.*?^```\n")
 
 

@@ -1,4 +1,4 @@
-"""Checks the hours, topics and weights of the courses in grader/courses.md."""
+"""Checks the hours, topics and weights of the courses in grader/docs/courses.md."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from handouts.tools import directives
 from labs.course import course_file, starter, syllabus
 from labs.course.lab import ROOT, Lab, lab_of
 
-GUIDE = (ROOT / "grader/courses.md").read_text("utf-8")
+GUIDE = (ROOT / "grader/docs/courses.md").read_text("utf-8")
 # The lines of code in each course when its hours were first announced. Instructors have
 # planned their terms around these, so no course may grow by more than a tenth.
 ANNOUNCED_LINES = {

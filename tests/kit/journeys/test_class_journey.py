@@ -225,7 +225,7 @@ def check_native_fallback(instructor, output):
 
 def correct_a_test(instructor, student):
     """Widens a tolerance that Ivy's code exceeds. Returns the output of `handout`."""
-    documented = partial(manual, page="course-folder.md")
+    documented = partial(manual, page="docs/course-folder.md")
     test = "LoadImbalance.CountsNodesBeyondThreshold"
     student("sed -i 's/(double)imbalanced/1.0001 * &/' starter/ring.c")
     assert "FAIL" in student(f"make test-lab1 T={test}", status=2)

@@ -313,7 +313,7 @@ def test_only_an_exhausted_hedging_budget_is_reported(starter, tmp_path):
 
 
 def test_the_lecture_demo_collapses_and_claims_nothing_unchecked():
-    demo = (ROOT / "grader/demos.md").read_text().split("metastable overload")[1]
+    demo = (ROOT / "grader/docs/demos.md").read_text().split("metastable overload")[1]
     script = re.findall(r"(?s)```sh\n(.*?)```", demo)[0]
     output = support.run("sh", "-ec", script, env=support.minimal_environment())
     assert (
