@@ -1,5 +1,5 @@
 """Checks that the documented commands and options exist and that the examples match
-real output."""
+real output. Also tests lint's check of the rendered pages."""
 
 from __future__ import annotations
 
@@ -11,15 +11,10 @@ from pathlib import Path
 import pytest
 
 from grader.cli import parser
-from tests.kit.project.tidy import tracked
+from tests.kit.project.tidy import is_handout, rendering, tracked
 from tests.support import ROOT
 
-# handouts/tests/test_mentions.py checks the handouts.
-PAGES = [
-    path
-    for path in tracked()
-    if path.suffix == ".md" and path.parent.name != "handouts"
-]
+PAGES = [path for path in tracked() if path.suffix == ".md" and not is_handout(path)]
 GRADER = re.compile(r"(?:python3 -m grader|dynamo-labs) ((?!cluster|handout)[a-z].*)")
 PROGRAM = re.compile(r"build/dynamo-(load|node) (.*)")
 SOURCES = {
@@ -107,3 +102,66 @@ def test_the_readme_shows_a_real_failure() -> None:
         assert any(
             each == line or cut and each.startswith(start) for each in real
         ), f"README.md shows a line that is not in lab 1's failure report: {line}"
+
+
+def rendering_problems(root: Path, name: str, text: str) -> list[str]:
+    """Checks a small repository that has a page with the given name and text."""
+    target = '# A `b`: c?\n# Twice\n# Twice\n<a id="own"></a>\n\n    # Code'
+    contents = {
+        "docs/README.md": target,
+        "docs/a b.png": "",
+        "ring.c": "",
+        name: text,
+    }
+    for each, content in contents.items():
+        (root / each).parent.mkdir(parents=True, exist_ok=True)
+        (root / each).write_text(content)
+    (root / "ignored.txt").touch()
+    return rendering([root / each for each in contents], root)
+
+
+def test_lint_accepts_a_page_that_renders_correctly(tmp_path: Path) -> None:
+    text = """# Top
+[a](#top) [b](docs/README.md#a-b-c) [c](docs#twice-1) [d](/docs/README.md#own)
+![e](docs/a%20b.png) [f](ring.c#L3) [g](https://example.org/#x) `[h](gone.md) {#id}`
+<!-- if: self -->
+
+| a |
+|---|
+| b |
+"""
+    assert rendering_problems(tmp_path, "page.md", text) == []
+
+
+@pytest.mark.parametrize(
+    "text, fault",
+    [
+        ("[a](gone.md)", "gone.md"),
+        ("[a](/ignored.txt)", "ignored.txt"),
+        ("[a](../../..)", "../../.."),
+        ("[a]()", "''"),
+        ("[a][b]\n\n[b]: gone.md", "gone.md"),
+        ("[a](#gone)", "#gone"),
+        ("[a](/docs/README.md#twice-2)", "#twice-2"),
+        ("[a](/docs/README.md#code)", "#code"),
+        ("[a](/ring.c#ring_open)", "#ring_open"),
+        ("![a](gone.svg)", "gone.svg"),
+        ('<img src="gone.svg">', "gone.svg"),
+        ("## Step {#walk}", "{#walk}"),
+        ("![a](/ring.c){width=50%}", "{width=50%}"),
+        ("::: hint", "::: hint"),
+        ("a <!-- if: self", "<!-- if"),
+        ("    <!-- commands -->", "<!-- commands"),
+        ("<!-- if: self -->See [a](ring.c).", "](ring.c)"),
+        ("| a |\n|---|\n<!-- end -->\n| b |", "| b |"),
+    ],
+)
+def test_lint_reports_each_rendering_fault(
+    tmp_path: Path, text: str, fault: str
+) -> None:
+    (problem,) = rendering_problems(tmp_path, "handouts/read/lab1.md", text)
+    assert fault in problem
+
+
+def test_lint_does_not_render_the_templates(tmp_path: Path) -> None:
+    assert rendering_problems(tmp_path, "handouts/lab1.md", "## Step {#walk}") == []
