@@ -1,5 +1,5 @@
 #!/bin/sh
-# conda.sh: checks the README's conda instructions, as a user without root. fresh.sh runs
+# conda.sh: checks the instructions in grader/docs/without-root.md. fresh.sh runs
 # both stages in the same clone.
 #
 #     sh tests/kit/conda.sh bare      on a system without a compiler or Python
