@@ -17,6 +17,7 @@ from grader.packaging import wheel_of_kit
 from handouts.tools import package
 from labs.course.lab import all_labs
 from tests.builds import copy_objects
+from tests.kit.project.tidy import rendering
 from tests.support import PYTHON, ROOT
 
 CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
@@ -48,6 +49,13 @@ def prefix(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     subprocess.run(["chmod", "-R", "a-w", stage], check=True)
     yield stage / "usr"
     subprocess.run(["chmod", "-R", "u+w", stage], check=True)
+
+
+def test_the_links_of_the_installed_manual_work(prefix: Path) -> None:
+    kit = prefix / "share/dynamo-labs"
+    assert (kit / "grader/docs/grading.md").is_file()
+    problems = rendering([path for path in kit.rglob("*") if path.is_file()], kit)
+    assert [each for each in problems if each.startswith("grader/")] == []
 
 
 def test_grades_a_class_in_the_working_directory(prefix: Path, tmp_path: Path) -> None:
