@@ -36,7 +36,7 @@ fi
 flake8 $py_folders || status=1
 mypy || status=1
 python=$(sh labs/framework/scripts/find-python.sh)
-"$python" -B tests/kit/project/tidy.py || status=1
+"$python" -B -m tests.kit.project.tidy || status=1
 "$python" -B -m handouts.finished_pages --check || status=1
 git ls-files -co --exclude-standard '*.sh' .ci/run grader/packaging/dynamo-labs |
     xargs shellcheck --external-sources --severity=warning || status=1

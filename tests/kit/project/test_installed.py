@@ -17,7 +17,7 @@ from grader.packaging import wheel_of_kit
 from handouts.tools import package
 from labs.course.lab import all_labs
 from tests.builds import copy_objects
-from tests.kit.project.tidy import rendering
+from tests.kit.project.rendered_pages import rendering
 from tests.support import PYTHON, ROOT
 
 CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}

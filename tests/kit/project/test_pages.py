@@ -11,7 +11,8 @@ from pathlib import Path
 import pytest
 
 from grader.cli import parser
-from tests.kit.project.tidy import is_handout, rendering, tracked
+from tests.kit.project.rendered_pages import rendering
+from tests.kit.project.tidy import is_handout, tracked
 from tests.support import ROOT
 
 PAGES = [path for path in tracked() if path.suffix == ".md" and not is_handout(path)]
