@@ -20,7 +20,7 @@ struct node {
 static int check(struct env *env, const char *function, int rv)
 {
     if (rv != DYN_OK)
-        env_note(env, "%s fails", function);
+        env_note_failure(env, function, "");
     return rv;
 }
 

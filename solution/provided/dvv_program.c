@@ -119,8 +119,7 @@ static int node_open(struct node **node, const struct config *config,
                      struct env *env)
 {
     if (version_rules_written(&rules, env, rules.name) == DYN_ETODO) {
-        /* The tests report the function in the last note as not written. */
-        env_note(env, "dvv_merge of dvv.c fails");
+        env_note_failure(env, "dvv_merge", "dvv.c");
         return DYN_ETODO;
     }
     return coordinator_open(node, config, env, &rules);

@@ -19,7 +19,9 @@ enum effect_kind {
     EFFECT_CANCEL,   /* id */
     EFFECT_PUT,      /* key, bytes (the value) */
     EFFECT_DELETE,   /* key */
-    EFFECT_NOTE,     /* bytes (the text) */
+    /* bytes (the text), key ("FILE:FUNCTION" after env_note_failure, and
+     * otherwise empty) */
+    EFFECT_NOTE,
 };
 
 struct effect {

@@ -26,7 +26,7 @@ static const uint8_t parts_of[] = {
     [EFFECT_CANCEL] = ID,
     [EFFECT_PUT] = KEY | BYTES,
     [EFFECT_DELETE] = KEY,
-    [EFFECT_NOTE] = BYTES,
+    [EFFECT_NOTE] = KEY | BYTES,
 };
 
 static uint32_t elements_of(unsigned parts)
@@ -140,15 +140,16 @@ static bool read_int(struct cursor *in, int *value)
 
 static size_t bytes_max(enum effect_kind kind)
 {
-    if (kind == EFFECT_PUT)
-        return STORE_VALUE_MAX;
-    return kind == EFFECT_NOTE ? NOTE_SIZE_MAX : EFFECTS_BYTES_MAX;
+    return kind == EFFECT_PUT ? STORE_VALUE_MAX : EFFECTS_BYTES_MAX;
 }
 
 /* Returns false if the effect contains a value that env.c would never
  * record. */
 static bool is_in_range(const struct effect *effect, unsigned parts)
 {
+    if (effect->kind == EFFECT_NOTE)
+        return effect->key.size <= NOTE_SIZE_MAX &&
+               effect->bytes.size <= NOTE_SIZE_MAX;
     if ((parts & KEY) &&
         (effect->key.size < 1 || effect->key.size > STORE_KEY_MAX))
         return false;

@@ -262,7 +262,7 @@ void env_cancel(struct env *env, timer_id timer)
     }
 }
 
-static void record_note(struct env *env, struct slice text)
+static void record_note(struct env *env, struct slice text, struct slice origin)
 {
     static const char omitted[] = "(more notes from this handler are omitted)";
     struct effect *effect =
@@ -273,14 +273,18 @@ static void record_note(struct env *env, struct slice text)
         return;
     if (env->notes == NOTES_MAX - 1)
         text = (struct slice){(const uint8_t *)omitted, sizeof omitted - 1};
-    block = arena_alloc(&env->arena, text.size);
+    block = arena_alloc(&env->arena, text.size + origin.size);
     if (block == NULL)
         return;
     if (text.size > 0)
         memcpy(block, text.data, text.size);
+    if (origin.size > 0) {
+        memcpy(block + text.size, origin.data, origin.size);
+        effect->key = (struct slice){block + text.size, origin.size};
+    }
     effect->bytes = (struct slice){block, text.size};
     env->notes++;
-    env->note_bytes += text.size;
+    env->note_bytes += text.size + origin.size;
     record(env);
 }
 
@@ -299,7 +303,19 @@ void env_note(struct env *env, const char *format, ...)
         length = 0;
     if (length > NOTE_SIZE_MAX)
         length = NOTE_SIZE_MAX;
-    record_note(env, (struct slice){(const uint8_t *)text, (size_t)length});
+    record_note(env, (struct slice){(const uint8_t *)text, (size_t)length},
+                (struct slice){NULL, 0});
+}
+
+void env_note_failure(struct env *env, const char *function, const char *file)
+{
+    char text[NOTE_SIZE_MAX + 1], origin[NOTE_SIZE_MAX + 1];
+
+    (void)snprintf(text, sizeof text, "%s%s%s fails", function,
+                   file[0] != '\0' ? " of " : "", file);
+    (void)snprintf(origin, sizeof origin, "%s:%s", file, function);
+    record_note(env, (struct slice){(const uint8_t *)text, strlen(text)},
+                (struct slice){(const uint8_t *)origin, strlen(origin)});
 }
 
 /* ---- Time and randomness ---- */
@@ -411,7 +427,7 @@ void env_replay(struct env *env, const struct effect *effect)
     } else if (effect->kind == EFFECT_DELETE) {
         (void)env_delete(env, effect->key);
     } else if (effect->kind == EFFECT_NOTE) {
-        record_note(env, effect->bytes);
+        record_note(env, effect->bytes, effect->key);
     } else if ((copied = prepare(env, effect->kind)) != NULL) {
         *copied = *effect;
         if (copy(env, &copied->bytes, effect->bytes))

@@ -51,9 +51,8 @@ static int start(struct coordinator *self, const struct config *config,
         return DYN_ENOMEM;
     if (coordinator_protocol.on_open != NULL)
         rv = CALL_HANDLER(env, coordinator_protocol.on_open, node, env);
-    /* The judge takes the name of the stub from this note. */
     if (rv == DYN_ETODO)
-        env_note(env, "on_open of coordinator.c fails");
+        env_note_failure(env, "on_open", "coordinator.c");
     return rv;
 }
 

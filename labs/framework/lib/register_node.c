@@ -41,9 +41,8 @@ int register_open(struct node **node, const struct config *config,
     rv = setup_store(env, rules->name);
     if (rv == DYN_OK && register_protocol.on_open != NULL)
         rv = CALL_HANDLER(env, register_protocol.on_open, created, env);
-    /* The judge takes the name of the stub from this note. */
     if (rv == DYN_ETODO)
-        env_note(env, "on_open of register.c fails");
+        env_note_failure(env, "on_open", "register.c");
     if (rv == DYN_OK)
         rv = pending_table_open(&created->pending, config, env, "noperations");
     if (rv == DYN_OK)

@@ -139,7 +139,7 @@ static int node_open(struct node **node, const struct config *config,
     const char *stub = find_stub();
 
     if (stub != NULL) {
-        env_note(env, "%s of siblings.c fails", stub);
+        env_note_failure(env, stub, "siblings.c");
         return DYN_ETODO;
     }
     return coordinator_open(node, config, env, &rules);

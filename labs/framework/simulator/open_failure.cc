@@ -2,19 +2,16 @@
 
 #include "judge/api/graded_test.h"
 #include "judge/support/printable.h"
-#include "judge/support/regex.h"
-
-#include <optional>
 
 namespace judge
 {
 
-static std::optional<std::string> LastNote(const Effects &effects)
+static const effect *LastNote(const Effects &effects)
 {
     for (size_t i = effects.count; i-- > 0;)
         if (effects.list[i].kind == EFFECT_NOTE)
-            return Printable(std::string(View(effects.list[i].bytes)));
-    return std::nullopt;
+            return &effects.list[i];
+    return nullptr;
 }
 
 std::string DescribeOpenFailure(const NodeSetup &setup, int code,
@@ -23,28 +20,26 @@ std::string DescribeOpenFailure(const NodeSetup &setup, int code,
 {
     const std::string text = subject + " returned " + CodeName(code);
 
-    if (const auto note = LastNote(effects))
-        return text + "; its last note was: " + *note;
+    if (const effect *note = LastNote(effects))
+        return text + "; its last note was: " +
+               Printable(std::string(View(note->bytes)));
     if (code == DYN_ETODO)
         return text + ": the program \"" + setup.program +
                "\" is not fully implemented yet";
     return text;
 }
 
-// When a function returns an error, the provided C code logs a note of the form
-// "FUNCTION fails" or "FUNCTION of FILE.c fails". Students already have that
-// code, so the format is part of the released interface. The notes are written
-// by dynamo/coordinator.h and the provided nodes of labs 1 and 4, and parsed
-// only here.
 Unimplemented UnimplementedInOpen(const NodeSetup &setup,
                                   const Effects &effects)
 {
-    const auto match =
-        Match(LastNote(effects).value_or(""), R"((\w+)( of (\w+\.c))? fails$)");
+    const effect *note = LastNote(effects);
+    const std::string origin =
+        note == nullptr ? "" : Printable(std::string(View(note->key)));
+    const size_t colon = origin.rfind(':');
 
-    if (match.empty())
+    if (colon == std::string::npos)
         return {"", "", setup.program};
-    return {match[1], match[3], setup.program};
+    return {origin.substr(colon + 1), origin.substr(0, colon), setup.program};
 }
 
 Violation OpenViolation(const std::string &expected, const NodeSetup &setup,

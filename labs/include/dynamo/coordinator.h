@@ -168,7 +168,7 @@ static inline int version_rules_written(const struct version_rules *rules,
     }
     if (rv != DYN_ETODO)
         return DYN_OK;
-    env_note(env, "%s of %s fails", function, file);
+    env_note_failure(env, function, file);
     return rv;
 }
 

@@ -85,4 +85,9 @@ int env_next(struct env *env, struct slice after, struct slice *key,
 void env_note(struct env *env, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
+/* Used by provided code to log that a function has returned an error. If open
+ * then returns DYN_ETODO, the tests report that function as not written yet.
+ * `file` is the name of the function's source file, or "" if it is unknown. */
+void env_note_failure(struct env *env, const char *function, const char *file);
+
 #endif

@@ -244,6 +244,22 @@ TEST_F(Env, LongNotesAreTruncated)
     EXPECT_EQ(Recorded()[2].bytes.size, 0u);
 }
 
+TEST_F(Env, AFailureNoteHasItsOriginInAField)
+{
+    size_t count = 0;
+
+    env_note_failure(env_, "on_open", "register.c");
+    env_note_failure(env_, "ring_open", "");
+    env_note(env_, "ring_open fails");
+    const effect *notes = env_effects(env_, &count);
+    ASSERT_EQ(count, 3u);
+    EXPECT_EQ(Text(notes[0].bytes), "on_open of register.c fails");
+    EXPECT_EQ(Text(notes[0].key), "register.c:on_open");
+    EXPECT_EQ(Text(notes[1].bytes), "ring_open fails");
+    EXPECT_EQ(Text(notes[1].key), ":ring_open");
+    EXPECT_EQ(notes[2].key.size, 0u);
+}
+
 TEST_F(Env, NotesNeverCauseAnError)
 {
     for (int i = 0; i < EFFECTS_MAX; i++) {
@@ -705,6 +721,8 @@ TEST_F(Codec, InvalidEffectsAreRejected)
               DYN_ECORRUPT);
     EXPECT_EQ(Decode(with(EFFECT_NOTE, 0, {}, first(500))), DYN_OK);
     EXPECT_EQ(Decode(with(EFFECT_NOTE, 0, {}, first(501))), DYN_ECORRUPT);
+    EXPECT_EQ(Decode(with(EFFECT_NOTE, 0, first(500), {})), DYN_OK);
+    EXPECT_EQ(Decode(with(EFFECT_NOTE, 0, first(501), {})), DYN_ECORRUPT);
     EXPECT_EQ(Decode(with(EFFECT_SEND, 0, {}, first(EFFECTS_BYTES_MAX))),
               DYN_OK);
     EXPECT_EQ(Decode(with(EFFECT_SEND, 0, {}, first(EFFECTS_BYTES_MAX + 1))),
