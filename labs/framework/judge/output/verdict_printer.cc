@@ -1,17 +1,13 @@
 #include "judge/output/verdict_printer.h"
 
 #include "judge/output/compiler_warnings.h"
-#include "judge/output/failure_list.h"
 #include "judge/output/results_file.h"
-#include "judge/output/score_summary.h"
-#include "judge/output/step_progress.h"
-#include "judge/output/todo_list.h"
+#include "judge/output/run_tally.h"
 #include "judge/support/columns.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
 
-#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -24,18 +20,15 @@ namespace judge
 namespace
 {
 
-ScoreSummary score_summary;
-int passed = 0, failed = 0, infra_errors = 0, searches = 0;
-int todos = 0; // failed tests that reached a stub
-int side_trip_todos = 0;
-bool ran_short_path = false;
-TodoList todo_list;
-int reports = 0; // failure reports so far
-FailureList failure_list;
-StepProgress step_progress;
-int skipped_tests = 0;
-bool is_brief = false, run_stopped = false;
-std::string run_folder; // empty unless run-judges.sh started this judge
+struct PrinterState {
+    bool is_brief = false;
+    bool is_stopped = false; // whether a hang has ended the run
+    std::string run_folder;  // empty unless run-judges.sh started this judge
+    int reports = 0;         // failure reports so far
+};
+
+RunTally tally;
+PrinterState printer;
 const bool on_terminal = isatty(STDOUT_FILENO) != 0;
 
 // Reads and removes an environment variable, so that explorers do not inherit
@@ -51,7 +44,7 @@ std::string TakeVariable(const char *name)
 
 void ClearProgress()
 {
-    if (is_brief && on_terminal)
+    if (printer.is_brief && on_terminal)
         std::fputs("\r\033[K", stdout);
 }
 
@@ -74,7 +67,7 @@ void PrintReport(const Verdict &v)
 {
     if (v.message.empty())
         return;
-    if (v.search || v.summary.empty() || reports++ < MaxFullReports())
+    if (v.search || v.summary.empty() || printer.reports++ < MaxFullReports())
         std::printf("\n%s\n", v.message.c_str());
     else
         std::fputs(v.summary.c_str(), stdout);
@@ -103,7 +96,7 @@ void PrintVerdict(const Verdict &v, const std::string &earlier)
     if (!earlier.empty())
         std::printf("%s%s (fails like %s)\n", part.c_str(), v.test.c_str(),
                     earlier.c_str());
-    else if (is_brief && !v.Succeeded())
+    else if (printer.is_brief && !v.Succeeded())
         std::fputs(
             FitToLine(v.test + ": " + Gist(v), TerminalColumns() - kMarkColumns)
                 .c_str(),
@@ -119,7 +112,7 @@ void PrintVerdict(const Verdict &v, const std::string &earlier)
     for (const Metric &m : v.measures)
         std::printf("        %s: %g %s\n", m.name.c_str(), m.value,
                     m.unit.c_str());
-    if (earlier.empty() && !is_brief)
+    if (earlier.empty() && !printer.is_brief)
         PrintReport(v);
 }
 
@@ -144,45 +137,38 @@ bool FlushOutput()
     return false;
 }
 
-// Returns whether a test failed in a step that the student has not written yet.
-bool IsPremature(const Verdict &v)
-{
-    return v.status == Status::Failed && !v.Hung() &&
-           step_progress.IsUnwritten(GradedAs(v.test));
-}
-
 // Returns the failure that the Next: line names, or null. Its report is always
 // one of those that the run prints.
 const Verdict *FailureToFix()
 {
-    return failure_list.Best([](const Verdict &v) {
-        return is_brief ? !IsPremature(v) : failure_list.FirstAlike(v).empty();
+    return tally.failure_list.Best([](const Verdict &v) {
+        return printer.is_brief ? !tally.IsPremature(v)
+                                : tally.failure_list.FirstAlike(v).empty();
     });
 }
 
 bool HasStoppedAtStep()
 {
-    return skipped_tests > 0 && StopsAtFirstFailingStep();
+    return tally.skipped_tests > 0 && StopsAtFirstFailingStep();
 }
 
 std::string Counts()
 {
-    const std::vector<Verdict> &failures = failure_list.All();
-    long unwritten = todos;
+    long unwritten = tally.todos;
 
     if (StopsAtFirstFailingStep())
-        unwritten +=
-            std::count_if(failures.begin(), failures.end(), IsPremature);
-    const std::string good = std::to_string(passed),
-                      bad = std::to_string(failed + infra_errors - unwritten);
-    std::string text = searches > 0
+        unwritten += tally.CountPremature();
+    const std::string good = std::to_string(tally.passed),
+                      bad = std::to_string(tally.failed + tally.infra_errors -
+                                           unwritten);
+    std::string text = tally.searches > 0
                            ? "\n" + good + " found, " + bad + " not found"
                            : good + " passed, " + bad + " failed";
 
     if (unwritten > 0)
         text += ", " + std::to_string(unwritten) + " not written yet";
-    if (skipped_tests > 0)
-        text += ", " + std::to_string(skipped_tests) +
+    if (tally.skipped_tests > 0)
+        text += ", " + std::to_string(tally.skipped_tests) +
                 " not run because a call did not return";
     return text;
 }
@@ -192,7 +178,7 @@ std::string ProgressLine()
 {
     const std::string &source = TheOptions().source;
     std::string text =
-        StopsAtFirstFailingStep() ? step_progress.Describe() : "";
+        StopsAtFirstFailingStep() ? tally.step_progress.Describe() : "";
 
     if (!text.empty())
         text += " ";
@@ -203,12 +189,6 @@ std::string ProgressLine()
            "\n";
 }
 
-// Unwritten side trips do not fail a run, unless it has no other tests.
-bool PassesShortPath()
-{
-    return ran_short_path && failed + infra_errors == side_trip_todos;
-}
-
 // Prints the final failure summary in brief mode, dropping optional lines until
 // it fits on one screen.
 void PrintLastScreen(const Verdict &v)
@@ -217,7 +197,7 @@ void PrintLastScreen(const Verdict &v)
     // reserved for the output of make, blame-earlier-labs.sh or watch.sh.
     constexpr size_t kRows = 20;
     const std::string body = v.summary.empty() ? v.message : v.summary;
-    const int alike = failure_list.CountAlike(v);
+    const int alike = tally.failure_list.CountAlike(v);
     const std::string others =
         alike == 0 ? "" : " (and " + std::to_string(alike) + " more like it)";
     const std::string next = NextForFailure(v);
@@ -247,22 +227,23 @@ void PrintOverview()
 {
     // The table omits unattempted side trips until the required parts pass.
     // Their functions are listed only if the student has selected them.
-    const bool selects_side_trips = !is_brief || !ran_short_path;
-    const bool with_side_trips = selects_side_trips || PassesShortPath();
+    const bool selects_side_trips = !printer.is_brief || !tally.ran_short_path;
+    const bool with_side_trips = selects_side_trips || tally.PassesShortPath();
 
-    std::fputs(todo_list.List(selects_side_trips).c_str(), stdout);
+    std::fputs(tally.todo_list.List(selects_side_trips).c_str(), stdout);
     if (HasStoppedAtStep())
         return;
     if (!StopsAtFirstFailingStep() &&
-        (reports > MaxFullReports() || failed - todos > reports + searches))
+        (printer.reports > MaxFullReports() ||
+         tally.failed - tally.todos > printer.reports + tally.searches))
         std::printf("\n  To see the full report for any test, run: make "
                     "test-%s T=Suite.Test\n",
                     TheLab().id.c_str());
-    if (skipped_tests > 0)
+    if (tally.skipped_tests > 0)
         std::printf("  To run the skipped tests anyway, select them with PART= "
                     "or T=.\n");
-    if (searches == 0)
-        score_summary.Print(with_side_trips);
+    if (tally.searches == 0)
+        tally.score_summary.Print(with_side_trips);
 }
 
 void PrintSummary()
@@ -270,7 +251,7 @@ void PrintSummary()
     const Verdict *failure = FailureToFix();
 
     PrintOverview();
-    if (is_brief && failure != nullptr) {
+    if (printer.is_brief && failure != nullptr) {
         PrintLastScreen(*failure);
         return;
     }
@@ -280,10 +261,11 @@ void PrintSummary()
         std::fputs(NextForFailure(*failure).c_str(), stdout);
         if (!failure->again.empty())
             std::printf("      %s\n", failure->again.c_str());
-    } else if (!PassesShortPath()) {
-        std::fputs(todo_list.Next().c_str(), stdout);
+    } else if (!tally.PassesShortPath()) {
+        std::fputs(tally.todo_list.Next().c_str(), stdout);
     }
-    if (TheOptions().only_case && failed + infra_errors + searches == 0)
+    if (TheOptions().only_case &&
+        tally.failed + tally.infra_errors + tally.searches == 0)
         std::printf("Next: omit CASE= to run the test's other cases\n");
 }
 
@@ -291,56 +273,34 @@ void PrintSummary()
 // reason, or "" if there is none.
 std::string CountVerdict(const Verdict &v, bool shown)
 {
-    const GradedTest &test = GradedAs(v.test);
-
-    score_summary.Add(v, test);
-    step_progress.Add(v);
-    if (v.skipped) {
-        skipped_tests++;
-        return "";
-    }
-    (v.Succeeded()                    ? passed
-     : v.status == Status::InfraError ? infra_errors
-                                      : failed)++;
-    searches += v.search;
-    ran_short_path |= !test.is_side_trip;
-    run_stopped |= v.Hung() && IsReadByPerson();
-    if (v.unimplemented) {
-        todos++;
-        side_trip_todos += test.is_side_trip;
-        todo_list.Add(v, test, shown);
-    } else if (!v.Succeeded() && v.status != Status::NotFound &&
-               !TheOptions().quiet) {
-        failure_list.Add(v);
-        return failure_list.FirstAlike(v);
-    }
-    return "";
+    printer.is_stopped |= !v.skipped && v.Hung() && IsReadByPerson();
+    return tally.Add(v, shown);
 }
 
 // Returns false if the verdict cannot be saved.
 bool SaveForNextJudge(const Verdict &v, bool shown)
 {
-    std::ofstream file(run_folder + "/verdicts", std::ios::app);
+    std::ofstream file(printer.run_folder + "/verdicts", std::ios::app);
 
-    if (run_stopped)
-        std::ofstream(run_folder + "/stopped").close();
+    if (printer.is_stopped)
+        std::ofstream(printer.run_folder + "/stopped").close();
     if (file << shown << " " << SerializeVerdict(v) << std::flush)
         return true;
     std::fprintf(stderr, "judge: cannot write to %s; is the disk full?\n",
-                 run_folder.c_str());
+                 printer.run_folder.c_str());
     return false;
 }
 
 void CountEarlierJudges()
 {
-    std::ifstream file(run_folder + "/verdicts");
+    std::ifstream file(printer.run_folder + "/verdicts");
     bool shown = false;
 
     for (std::string line; file >> shown && std::getline(file, line);) {
         const Verdict verdict = DeserializeVerdict(line);
 
         // A failure appears a second time once its report is complete.
-        if (!failure_list.Replace(verdict))
+        if (!tally.failure_list.Replace(verdict))
             CountVerdict(verdict, shown);
     }
 }
@@ -354,7 +314,7 @@ bool IsReadByPerson()
 
 bool StopsAtFirstFailingStep()
 {
-    return is_brief && on_terminal && IsReadByPerson() &&
+    return printer.is_brief && on_terminal && IsReadByPerson() &&
            !TheLab().steps.empty();
 }
 
@@ -366,7 +326,7 @@ bool IsBlocked(const std::string &next)
         return false;
     const GradedTest &test = GradedAs(failure->test);
     // The step's remaining tests may still reveal that it is unwritten.
-    const bool is_undecided = step_progress.FollowsStub(test) &&
+    const bool is_undecided = tally.step_progress.FollowsStub(test) &&
                               GradedAs(next).Stage() == test.Stage();
 
     return !test.is_side_trip && !is_undecided;
@@ -374,7 +334,8 @@ bool IsBlocked(const std::string &next)
 
 bool PrintsReportOf(const Verdict &v)
 {
-    return !is_brief && !v.unimplemented && failure_list.FirstAlike(v).empty();
+    return !printer.is_brief && !v.unimplemented &&
+           tally.failure_list.FirstAlike(v).empty();
 }
 
 void CompleteLastReport(void (*complete)(Verdict *))
@@ -386,19 +347,20 @@ void CompleteLastReport(void (*complete)(Verdict *))
     Verdict completed = *failure;
 
     complete(&completed);
-    failure_list.Replace(completed);
-    if (!run_folder.empty() && !SaveForNextJudge(completed, /*shown=*/true))
+    tally.failure_list.Replace(completed);
+    if (!printer.run_folder.empty() &&
+        !SaveForNextJudge(completed, /*shown=*/true))
         Infra("cannot save the report of " + completed.test);
 }
 
 bool IsRunStopped()
 {
-    return run_stopped;
+    return printer.is_stopped;
 }
 
 void ShowProgress(size_t finished, size_t total)
 {
-    if (!is_brief || !on_terminal)
+    if (!printer.is_brief || !on_terminal)
         return;
     ClearProgress();
     std::printf("  %zu of %zu tests finished ...", finished, total);
@@ -407,9 +369,9 @@ void ShowProgress(size_t finished, size_t total)
 
 void OpenReport()
 {
-    is_brief = !TakeVariable("JUDGE_BRIEF").empty();
-    run_folder = TakeVariable("JUDGE_RUN");
-    if (!run_folder.empty())
+    printer.is_brief = !TakeVariable("JUDGE_BRIEF").empty();
+    printer.run_folder = TakeVariable("JUDGE_RUN");
+    if (!printer.run_folder.empty())
         CountEarlierJudges();
     OpenResults();
 }
@@ -420,13 +382,13 @@ bool Record(const Verdict &v, bool shown)
 
     if (!WriteResult(v))
         return false;
-    if (!run_folder.empty() && !SaveForNextJudge(v, shown))
+    if (!printer.run_folder.empty() && !SaveForNextJudge(v, shown))
         return false;
     if (TheOptions().quiet || !shown || v.skipped)
         return true;
     ClearProgress();
     // Tests that reached a stub are listed together at the end.
-    if (!v.unimplemented && (!is_brief || IsNoteworthy(v, earlier)))
+    if (!v.unimplemented && (!printer.is_brief || IsNoteworthy(v, earlier)))
         PrintVerdict(v, earlier);
     else if (!v.remark.empty())
         std::printf("        %s\n", v.remark.c_str());
@@ -436,14 +398,17 @@ bool Record(const Verdict &v, bool shown)
 int CloseReport()
 {
     ClearProgress();
-    if (!run_folder.empty() && std::freopen((run_folder + "/summary").c_str(),
-                                            "w", stdout) == nullptr) {
+    if (!printer.run_folder.empty() &&
+        std::freopen((printer.run_folder + "/summary").c_str(), "w", stdout) ==
+            nullptr) {
         std::perror("judge: cannot write the summary");
         return 3;
     }
     if (!TheOptions().quiet)
         PrintSummary();
-    return infra_errors > 0 ? 2 : failed > 0 && !PassesShortPath() ? 1 : 0;
+    return tally.infra_errors > 0                         ? 2
+           : tally.failed > 0 && !tally.PassesShortPath() ? 1
+                                                          : 0;
 }
 
 } // namespace judge
