@@ -41,7 +41,7 @@ def test_piped_commands_run(
 
 def test_the_cluster_serves_until_a_pipe_has_commands(tmp_path: Path) -> None:
     with start(tmp_path) as cluster:
-        assert any("Ctrl-C ends all" in line for line in cluster.stdout or ())
+        assert "ready\n" in (cluster.stdout or ())
         assert "> get tea\nnothing\n" in cluster.communicate("get tea\n")[0]
     assert cluster.returncode == 0
 

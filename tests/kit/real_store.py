@@ -59,7 +59,7 @@ class Store:
             self.process = subprocess.Popen(
                 command, stdin=subprocess.DEVNULL, stdout=log, stderr=subprocess.STDOUT
             )
-        self.wait("the cluster is running", lambda: "Ctrl-C" in self.output())
+        self.wait("the cluster is running", lambda: "\nready\n" in self.output())
 
     def output(self) -> str:
         return self.log.read_text("utf-8")

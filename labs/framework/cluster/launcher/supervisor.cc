@@ -15,6 +15,8 @@ namespace
 constexpr uint32_t kWatchIntervalMs = 100;
 // The maximum backoff for a node that repeatedly fails to start.
 constexpr uint64_t kRetryMaxUs = 60'000'000;
+// Scripts wait for this line, so it is part of the released interface.
+constexpr char kReadyLine[] = "ready\n";
 
 std::string Banner(RealCluster &cluster)
 {
@@ -44,7 +46,6 @@ std::string Banner(RealCluster &cluster)
                 " nodes are the initial members. To add another node, run:\n" +
                 indent + client(1) + " DYN.JOIN " +
                 std::to_string(setup.nodes) + "\n";
-    // Scripts wait for "Ctrl-C ends all" to tell that the cluster is ready.
     return text + "Killed nodes are restarted. Ctrl-C ends all nodes and "
                   "keeps their data.\n";
 }
@@ -83,7 +84,7 @@ std::optional<int> Supervise(const LaunchOptions &options,
             outage.reason = lines.substr(0, lines.find_last_not_of(".\n") + 1);
         });
 
-    Print(Banner(stage.Cluster()));
+    Print(Banner(stage.Cluster()) + kReadyLine);
     while (StopSignal() == 0 && !HasPipedInput()) {
         for (const node_id node : stage.Nodes()) {
             if (stage.IsUp(node))
