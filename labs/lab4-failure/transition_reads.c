@@ -290,7 +290,8 @@ static bool on_versions_request(struct transition_reads *reads, struct env *env,
 {
     const bool from_coordinator = message->operation >> 63 == 0;
 
-    /* Requests from anti-entropy and from this module are never deferred. */
+    /* Requests from anti-entropy, from DYN.HELD and from this module are never
+     * deferred. */
     if (from == reads->config->self || !from_coordinator)
         return false;
     for (const struct deferred_read *read = reads->head; read != NULL;

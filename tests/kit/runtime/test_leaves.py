@@ -1,4 +1,5 @@
-"""Tests DYN.LEAVE with a lot of data, or with fewer than N remaining members."""
+"""Tests DYN.LEAVE with a lot of data, or with fewer than N remaining members, and
+DYN.HELD after a membership change."""
 
 from contextlib import ExitStack
 
@@ -8,7 +9,11 @@ pytest.importorskip("redis")
 pytest.importorskip("lmdb")
 
 from tests.kit.real_store import NODE  # noqa: E402
-from tests.kit.runtime.faulty_cluster import FaultyCluster, members_of  # noqa: E402
+from tests.kit.runtime.faulty_cluster import (  # noqa: E402
+    ITEM,
+    FaultyCluster,
+    members_of,
+)
 from tests.support import wait_until  # noqa: E402
 
 KEYS = [f"k{i}" for i in range(200)]
@@ -52,6 +57,22 @@ def test_a_leave_needs_bounded_space_even_if_a_recipient_is_down(stack, tmp_path
     wait_for_members(cluster, {3, 4})
     wait_until(lambda: cluster.items_on_disks()[4] == cluster.acknowledged)
     assert database.stat().st_size < size + (8 << 20)
+
+
+def test_a_new_member_returns_what_it_stores_while_earlier_rings_are_in_use(
+    stack, tmp_path
+):
+    cluster = FaultyCluster(stack, tmp_path, [NODE] * 3, "first 2", *SETTINGS)
+    cluster.write(1, KEYS[:20])
+    cluster.client(1).execute_command("DYN.JOIN", "n3")
+    wait_for_members(cluster, {1, 2, 3})
+    # A restart brings back the earlier rings, and they stay while a member is down.
+    cluster.crash(2)
+    cluster.crash(3)
+    cluster.start(3)
+    held = [cluster.client(3).execute_command("DYN.HELD", key) for key in KEYS[:20]]
+    stored = cluster.items_on_disks()[3]
+    assert stored and set(ITEM.findall(b" ".join(held))) == stored
 
 
 def test_concurrent_leaves_result_in_one_ring(stack, tmp_path):
