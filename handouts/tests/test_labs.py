@@ -86,7 +86,7 @@ def test_no_file_reveals_a_hidden_test(packed: dict[str, bytes]) -> None:
 
 
 @pytest.mark.parametrize(
-    "file", sorted(p.name for p in ROOT.glob("solution/**/*.c") if p.name != "ping.c")
+    "file", sorted({p.name for p in ROOT.glob("solution/**/*.c")} - {"ping.c"})
 )
 def test_a_leaked_solution_line_is_detected(lab: Lab, file: str) -> None:
     all_lines = package.solution_lines(FIRST_LAB)
@@ -96,6 +96,17 @@ def test_a_leaked_solution_line_is_detected(lab: Lab, file: str) -> None:
     for name, text in [("tests/x.h", f"// {lines[0]}"), ("handouts/x.html", page)]:
         with pytest.raises(HandoutError, match=f"a line of the solution's {file}"):
             package.check_no_solution_line(lab, {name: text.encode()})
+
+
+def test_a_class_never_gets_the_taught_antientropy(
+    lab: Lab, packed: dict[str, bytes]
+) -> None:
+    taught = (ROOT / "solution/taught/antientropy.c").read_text("utf-8")
+    line = "return sync_owner_at(range, antientropy->round % antientropy->config.n);"
+    assert line in taught
+    assert [name for name, data in packed.items() if line.encode() in data] == []
+    with pytest.raises(HandoutError, match="a line of the solution's antientropy.c"):
+        package.check_no_solution_line(lab, {"starter/antientropy.c": line.encode()})
 
 
 def test_reference_objects_are_stripped(tmp_path: Path) -> None:

@@ -13,6 +13,7 @@ import pytest
 
 from handouts import build, effort
 from handouts.tools import (
+    c_source,
     checkpoints,
     directives,
     headers,
@@ -81,6 +82,26 @@ def test_only_self_learners_get_the_code_of_each_step(lab: Lab) -> None:
         assert set(after - before) <= set(starter.code_lines(shown)) <= set(after)
         distinctive = package.distinctive_lines("\n".join(after - before))
         assert [line for line in distinctive if line in in_class] == []
+
+
+@each_lab
+def test_the_checkpoints_do_not_depend_on_the_wording_of_comments(
+    lab: Lab, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def code_of_checkpoints() -> list[str]:
+        return [
+            headers.COMMENT.sub("", each.after)
+            for each in checkpoints.of_steps(lab, found)
+        ]
+
+    found, split = directives.steps_of(lab), c_source.split
+    expected = code_of_checkpoints()
+    monkeypatch.setattr(
+        c_source,
+        "split",
+        lambda text: split(headers.COMMENT.sub("/* Reworded. */", text)),
+    )
+    assert code_of_checkpoints() == expected
 
 
 def test_the_whole_file_is_offered_with_the_side_trips_that_it_resets() -> None:

@@ -13,6 +13,7 @@ from typing import Any
 
 from handouts.tools import c_source, steps
 from handouts.tools.errors import HandoutError
+from handouts.tools.headers import COMMENT
 from handouts.tools.steps import Step
 from labs.course import starter
 from labs.course.lab import Lab, read_toml
@@ -21,6 +22,7 @@ from labs.course.short_path import side_trips
 
 FOLDER = "solution/checkpoints"
 PACKAGED = "handouts/checkpoints"  # the whole files, in a self-study folder
+ANY_COMMENT = "/*...*/"  # in the `find` and `through` strings of an edit
 FOLD = """
 <details><summary>Still stuck? Show this step's code</summary>
 
@@ -53,6 +55,19 @@ class Checkpoint:
     after: str
 
 
+def _edit_code(origin: str, edit: Mapping[str, Any], text: str) -> str:
+    """Applies an edit. Comments are masked while it is matched, so that no edit can
+    depend on their wording."""
+    comments, masked = COMMENT.findall(text), COMMENT.sub(ANY_COMMENT, text)
+    marked = apply_edit(origin, {**edit, "replace": "\0"}, masked, "the checkpoint")
+    before, after = marked.split("\0")
+    first_after = len(comments) - after.count(ANY_COMMENT)
+    kept = iter(comments[: before.count(ANY_COMMENT)] + comments[first_after:])
+    return COMMENT.sub(lambda _: next(kept), marked).replace(
+        "\0", edit.get("replace", "")
+    )
+
+
 def _undo(
     text: str, stubs: str, table: Mapping[str, Any], written: list[str], origin: str
 ) -> str:
@@ -64,7 +79,7 @@ def _undo(
     blocks = [given[b.name] if b.name in restored else b for b in c_source.split(text)]
     text = c_source.join(c_source.without_unused(blocks, set(given)))
     for number, edit in enumerate(table.get("edit", []), 1):
-        text = apply_edit(f"{origin}, edit {number}", edit, text, "the checkpoint")
+        text = _edit_code(f"{origin}, edit {number}", edit, text)
         text = c_source.join(c_source.without_unused(c_source.split(text), set(given)))
     return text
 

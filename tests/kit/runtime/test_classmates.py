@@ -46,7 +46,7 @@ def nodes(tmp_path_factory):
         ),
         "stateless": (
             "antientropy.c",
-            (ALTERNATIVES / "lab4-stateless/antientropy.c").read_text(),
+            (ROOT / "solution/taught/antientropy.c").read_text(),
         ),
         "idle": ("antientropy.c", sync.replace(idle, "if (true)")),
         "wrong-ring": ("ring.c", ring.replace(start, late)),

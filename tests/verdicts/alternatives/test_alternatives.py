@@ -31,7 +31,7 @@ EDITS = sorted(ALTERNATIVES.glob("lab*-*.toml"))
 WITH_NODES = ("lab2", "lab3")
 # To save time, `make test-all` runs only the first alternative of each lab and skips
 # lab 4's hidden suite. It also runs lab4-opaque, which alone sends "sync" messages,
-# and lab4-stateless, which is the design that the handout teaches.
+# and lab4-stateless, which links to the handout's design in solution/taught/.
 ALWAYS = [ALTERNATIVES / "lab4-opaque", ALTERNATIVES / "lab4-stateless"]
 FIRST = {lab_of(folder.name).id: folder for folder in reversed(FOLDERS)}.values()
 CHOSEN = FOLDERS if is_thorough() else [*FIRST, *ALWAYS]
