@@ -8,24 +8,29 @@ manifest, labs/LAB/framework-version, lists checksums of that code without its c
     CHECKSUM  labs/include/dynamo/dvv.h  unused    packaged, but not used by this lab
 
 A package breaks another one if it has different code for a path that the other one
-uses. labs/framework/scripts/package-versions.sh applies this rule in students' folders.
+uses. Students' folders apply this rule without Python, so it is implemented in
+labs/framework/scripts/package-versions.sh.
 """
 
 from __future__ import annotations
 
 import re
+import subprocess
+import tempfile
 from collections.abc import Iterable, Mapping
 from functools import cache
 from hashlib import sha256
 from pathlib import Path
 
 from labs.course.c_comments import COMMENT, QUOTED
+from labs.course.lab import ROOT
 
 MANIFEST = "framework-version"
 FRAMEWORK, HEADERS = "labs/framework", "labs/include/"
 NOT_SHARED = ("tests/", "labs/starter/")
 UNUSED = "unused"
 
+_RULE = ROOT / FRAMEWORK / "scripts/package-versions.sh"
 _RAW_STRING = rb'R"(?P<delimiter>\w*)\(.*?\)(?P=delimiter)"'
 _DIGIT_SEPARATOR = rb"'(?<=[0-9a-fA-F]')"  # as in 50'000
 _COMMENT_OR_LITERAL = re.compile(
@@ -83,15 +88,9 @@ def manifest(content: Mapping[str, bytes], student_files: Iterable[str]) -> byte
 
 def breaks(added: bytes, installed: bytes) -> bool:
     """Returns whether adding a package breaks an installed one, given the manifests."""
-    if added.splitlines()[:1] != installed.splitlines()[:1]:
-        return True
-    new, old = (
-        [line.split("  ") for line in each.decode().splitlines()[1:]]
-        for each in (added, installed)
-    )
-    replacements = {path: checksum for checksum, path, *_ in new}
-    return any(
-        replacements.get(path, checksum) != checksum
-        for checksum, path, *marks in old
-        if UNUSED not in marks
-    )
+    with tempfile.TemporaryDirectory() as folder:
+        old, new = Path(folder, "installed"), Path(folder, "added")
+        old.write_bytes(installed)
+        new.write_bytes(added)
+        command = ["/bin/sh", "-c", '. "$0" && is_compatible "$@"', _RULE, old, new]
+        return subprocess.run(list(map(str, command))).returncode != 0

@@ -19,7 +19,7 @@ build=$1 quiet=${2:-}
 disable_incompatible_labs() {
     for toml in labs/*/lab.toml; do
         home=${toml%/*}
-        is_compatible "$home/framework-version" && continue
+        is_compatible "$home/framework-version" "$(latest_manifest)" && continue
         touch "$home/framework-version" # the earliest packages had no manifest
         set_aside "$toml" "$home/checksums" "$home/lab.mk" "$home/answers.md.in" || exit
     done

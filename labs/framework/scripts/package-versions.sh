@@ -9,9 +9,9 @@ latest_manifest() {
     grep '/framework-version$' labs/packed
 }
 
-# Succeeds unless the latest package has changed code that the manifest $1 lists as used.
+# Succeeds unless the manifest $2 changes code that the manifest $1 lists as used.
+# handouts/tools/compatibility.py calls this function too.
 is_compatible() {
-    set -- "$1" "$(latest_manifest)"
     [ -f "$1" ] && [ "$(head -n 1 "$1")" = "$(head -n 1 "$2")" ] || return
     changed=$(grep -v ' unused$' "$1" | cat - "$2" | cut -d ' ' -f 1,3 | sort -u | cut -d ' ' -f 2 | sort | uniq -d)
     [ -z "$changed" ]
