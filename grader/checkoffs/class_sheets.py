@@ -21,7 +21,7 @@ from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
-from grader.report.class_results import Row
+from grader.report.entries import Row
 from grader.report.roster import Roster
 from grader.run.backend import Backend
 from grader.run.scheduler import check_tools, report_progress

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from grader.checkoffs.folder import FOLDER
 from grader.checkoffs.records import Record, Records, submission_of
-from grader.report.class_results import Row
+from grader.report.entries import Row
 from grader.report.roster import SECTION, Roster
 from grader.results.result import write_shared
 from labs.framework.checkoff_questions.page import document, with_notice

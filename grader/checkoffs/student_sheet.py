@@ -13,7 +13,7 @@ from grader.common.students import Source
 from grader.common.text import one_line
 from grader.legacy import old_scoring
 from grader.legacy.old_submissions import read_submission
-from grader.report.class_results import Row
+from grader.report.entries import Row
 from grader.run import reference_files
 from grader.run.starter_fallback import starter_files
 from grader.results.result import Result

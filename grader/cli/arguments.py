@@ -29,7 +29,7 @@ from grader.report import (
     teams,
     waivers,
 )
-from grader.report.class_results import LabResults
+from grader.report.entries import LabResults
 from grader.results import seeds
 from grader.results.statuses import Waiver
 from grader.run import reference_files
@@ -81,9 +81,11 @@ def _titles_of_other_sections(setup: Setup, export: roster.Roster | None) -> lis
     return [title for title in titles if find(title) is None]
 
 
-def _check_column(args: argparse.Namespace, setup: Setup) -> None:
-    if args.export and args.export.platform != Platform.MOODLE:
-        columns.check_typed(args.export.header, setup.lab, args.column)
+def _check_column(
+    args: argparse.Namespace, setup: Setup, export: roster.Roster | None
+) -> None:
+    if export and export.platform != Platform.MOODLE:
+        columns.check_typed(export.header, setup.lab, args.column)
     is_new = args.column not in setup.options.column
     has_checkoff = setup.lab.id in args.course.checkoff_points
     if is_new and has_checkoff and columns.is_checkoff(args.column):
@@ -93,7 +95,9 @@ def _check_column(args: argparse.Namespace, setup: Setup) -> None:
         )
 
 
-def _update_settings(args: argparse.Namespace, setups: Sequence[Setup]) -> None:
+def _update_settings(
+    args: argparse.Namespace, setups: Sequence[Setup], export: roster.Roster | None
+) -> None:
     """Applies the waivers and stored options on the command line. Saves nothing."""
     if vars(args).get("column") and len(setups) > 1:
         raise GraderError("--column requires a single lab; select one with --lab")
@@ -104,8 +108,8 @@ def _update_settings(args: argparse.Namespace, setups: Sequence[Setup]) -> None:
     for setup in setups:
         before, kept = replace(setup.settings), setup.options
         if vars(args).get("column"):
-            _check_column(args, setup)
-            kept = replace(kept, column=_titles_of_other_sections(setup, args.export))
+            _check_column(args, setup, export)
+            kept = replace(kept, column=_titles_of_other_sections(setup, export))
         if named := sorted(changes.keys() & setup.lab.by_name.keys()):
             old = setup.settings.waivers
             setup.settings.waivers = dict(waivers.updated(setup.lab, old, changes))
@@ -128,9 +132,11 @@ def remember(
     args: argparse.Namespace,
     setups: Sequence[Setup],
     submitters: Sequence[Student] = (),
+    export: roster.Roster | None = None,
 ) -> None:
-    """Saves the roster and the choices from the command line in the labs' folders."""
-    given = args.export  # collect has already read the roster
+    """Saves the roster and the choices from the command line in the labs' folders.
+    `export` is the file of --roster, if the command has read it to fill in grades."""
+    given = export
     if given is None and args.roster:
         given = roster.read(Path(args.roster))
     if given is not None:
@@ -154,7 +160,7 @@ def remember(
         raise GraderError("--same-class requires --roster")
     if args.new_teams and (given is None or len(setups) > 1):
         raise GraderError("--new-teams requires --roster, and one lab named with --lab")
-    _update_settings(args, setups)
+    _update_settings(args, setups, export)
     for setup in setups:
         checkoff_column.migrate(args.course, setup.out)
         # Record the grades and marks before anything that they depend on changes.
@@ -171,7 +177,9 @@ def remember(
         setup.save()
 
 
-def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:
+def stored(
+    args: argparse.Namespace, export: roster.Roster | None = None
+) -> tuple[Path, Sequence[LabResults]]:
     """Returns the output folder and the stored results of each lab."""
     selected = labs(args)
     out = class_results.folder(args.course, selected, args.out)
@@ -179,7 +187,7 @@ def stored(args: argparse.Namespace) -> tuple[Path, Sequence[LabResults]]:
     regrade = args.command == "regrade"
     setups = [class_setup.resolve(lab, path, args, regrade) for lab, path in graded]
     if all((path / "results").is_dir() for _, path in graded):
-        remember(args, setups)
+        remember(args, setups, export=export)
     return out, read(args, [(setup.lab, setup.out) for setup in setups])
 
 

@@ -28,7 +28,7 @@ from grader.report import (
     stored_roster,
     written_cells,
 )
-from grader.report.class_results import LabResults
+from grader.report.entries import LabResults
 from grader.report.freshness import GRADEBOOK, IMPORT_FILE, Freshness
 from grader.report.roster_formats import FORMATS
 from grader.results.settings import StoredOptions
@@ -36,24 +36,25 @@ from labs.course.lab import Lab
 
 
 def collect(args: argparse.Namespace) -> int:
-    args.export = roster.read(Path(args.roster)) if args.roster else None
+    export = roster.read(Path(args.roster)) if args.roster else None
     if not args.roster and (args.overwrite or args.no_scale or args.keep_scores):
         raise GraderError("--keep-scores, --overwrite and --no-scale require --roster")
     if args.keep_scores and args.overwrite:
         raise GraderError("--keep-scores contradicts --overwrite; remove one of them")
     is_merge = bool(args.add) and not args.roster
     if args.add:
-        _merge(args)
-    if args.export and args.export.platform == Platform.MOODLE and not args.lab:
-        _select_lab(args)
-    out, course_results = arguments.stored(args)
+        _merge(args, export)
+        args = _replaced(args, add=[])
+    if export and export.platform == Platform.MOODLE and not args.lab:
+        args = _for_lab_of(export, args)
+    out, course_results = arguments.stored(args, export)
     outdated.check_export(course_results, args.mixed_versions, is_merge)
     warnings = output.stale_warnings(args, course_results)
     for finding in attention.findings(course_results, accounted=True):
         print(finding.listing(), file=sys.stderr)
     output.warn(warnings)
-    if args.export:
-        fresh = _write_import_file(args, out, course_results, warnings)
+    if export:
+        fresh = _write_import_file(args, export, out, course_results, warnings)
     else:
         fresh = Freshness(course_results)
         _write_gradebook(args, out, fresh)
@@ -61,7 +62,11 @@ def collect(args: argparse.Namespace) -> int:
     return 0
 
 
-def _merge(args: argparse.Namespace) -> None:
+def _replaced(args: argparse.Namespace, **changes: object) -> argparse.Namespace:
+    return argparse.Namespace(**vars(args) | changes)
+
+
+def _merge(args: argparse.Namespace, export: roster.Roster | None) -> None:
     """Merges the folders that --add names into the class's results."""
     from grader.checkoffs import folder as checkoffs  # not in the autograder
 
@@ -78,7 +83,7 @@ def _merge(args: argparse.Namespace) -> None:
             if lab in found:
                 sources.setdefault((lab, out), []).append(found[lab])
     setups = [class_setup.resolve(lab, out, args) for lab, out in sources]
-    arguments.remember(args, setups)
+    arguments.remember(args, setups, export=export)
     for (lab, out), others in sources.items():
         for other in others:
             for line in merge.add(out, other):
@@ -94,17 +99,19 @@ def _merge(args: argparse.Namespace) -> None:
                     sections.load(other),
                 )
                 sections.save(out, sections.others(ours, filter(None, chain(*known))))
-    args.add = []
 
 
-def _select_lab(args: argparse.Namespace) -> None:
-    """Restricts the command to the lab that the Moodle worksheet belongs to."""
+def _for_lab_of(
+    worksheet: roster.Roster, args: argparse.Namespace
+) -> argparse.Namespace:
+    """Returns the arguments, restricted to the lab of a Moodle worksheet."""
     labs = arguments.labs(args)
     out = class_results.folder(args.course, labs, args.out)
     graded = class_results.graded_labs(labs, out, named=False)
-    if len(graded) > 1:
-        lab, folder = roster_check.lab_of_worksheet(args.export, graded)
-        args.lab, args.out = [lab.id], args.out and str(folder)
+    if len(graded) <= 1:
+        return args
+    lab, folder = roster_check.lab_of_worksheet(worksheet, graded)
+    return _replaced(args, lab=[lab.id], out=args.out and str(folder))
 
 
 def _write(
@@ -143,12 +150,12 @@ def _write_gradebook(args: argparse.Namespace, out: Path, fresh: Freshness) -> N
 
 def _write_import_file(
     args: argparse.Namespace,
+    export: roster.Roster,
     out: Path,
     course_results: Sequence[LabResults],
     warnings: Sequence[str],
 ) -> Freshness:
     """Fills in the export. Also updates the reports, so that they agree with it."""
-    export = args.export
     choices = import_file.Choices(
         stored={each.lab.id: _options(args, each) for each in course_results},
         has_typed_column=bool(args.column),

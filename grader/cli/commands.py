@@ -21,7 +21,7 @@ from grader.cli.output import (
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, number, one_line
 from grader.report import class_results, outdated
-from grader.report.class_results import LabResults
+from grader.report.entries import LabResults
 from grader.report.freshness import LEADERBOARD, Freshness
 from grader.report.gradebook import to_csv
 from grader.results import settings

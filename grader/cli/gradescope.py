@@ -22,6 +22,7 @@ from grader.cli import (
 from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
 from grader.report import class_results, gradescope_results, waivers
+from grader.report.entries import Entry, Row
 from grader.results import seeds, settings
 from grader.results.score import Scheme
 from grader.results.seeds import Seeds
@@ -65,8 +66,8 @@ def gradescope_run(args: argparse.Namespace) -> int:
         # was refused.
         shown = result and replace(result, zero=True)
         scheme = Scheme(lab, waivers.updated(lab, {}, changes))
-        entries.append(class_results.Entry(scheme, shown))
-    row = class_results.Row(source.student, tuple(entries))
+        entries.append(Entry(scheme, shown))
+    row = Row(source.student, tuple(entries))
     gradescope_results.write_results(row, folder, args.hidden_scores or "visible")
     return 0
 

@@ -18,7 +18,8 @@ from grader.report import (
     outdated,
     stray_files,
 )
-from grader.report.class_results import CourseResults, LabResults
+from grader.report.class_results import CourseResults
+from grader.report.entries import LabResults
 from grader.report.freshness import (
     FEEDBACK_ZIP,
     GRADEBOOK,

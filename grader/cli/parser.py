@@ -53,7 +53,7 @@ def parser() -> argparse.ArgumentParser:
     commands = top.add_subparsers(dest="command", metavar="COMMAND", required=True)
     # Code that all commands share reads these options, although only some accept them.
     top.set_defaults(add=[], update=[], confirm_marks=[], zero_refused=False)
-    top.set_defaults(out=None, roster=None, export=None, earlier_packages=None)
+    top.set_defaults(out=None, roster=None, earlier_packages=None)
     top.set_defaults(new_teams=False, same_class=False, course=IMPLICIT_COURSE)
     top.set_defaults(forget=[])
 
@@ -579,7 +579,7 @@ def _add_jobs(sub: argparse.ArgumentParser) -> None:
         default=default_jobs(),
         metavar="N",
         help="the number of submissions to run in parallel (default: one per core, "
-        "or fewer if memory or the process limit is low)",
+        "or fewer if the CPU quota, memory or the process limit is low)",
     )
 
 

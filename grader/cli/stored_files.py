@@ -17,8 +17,8 @@ from grader.common.text import counted, format_names, one_line, visible
 from grader.legacy.migrate_names import with_stored_names
 from grader.legacy.migrate_options import reference_exceptions
 from grader.report import class_results
-from grader.report.class_results import LabResults
 from grader.report.directory import Directory
+from grader.report.entries import LabResults
 from grader.report.outdated import Outdated
 from grader.report.running_score import scorer
 from grader.report.stored_answers import attachments_of

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from grader.common.text import counted, format_names
 from grader.report import class_results
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.entries import Entry, LabResults, Row
 from grader.report.roster import Roster
 from grader.results.statuses import Status
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from grader.report.class_results import Entry
+from grader.report.entries import Entry
 from grader.report.row_builder import is_ordered
 from grader.results import attempt_log
 from grader.results.result import LogEntry, Result

@@ -23,8 +23,8 @@ from grader.report import (
     stale_marks,
 )
 from grader.report.accounting import ZEROED
-from grader.report.class_results import Entry, LabResults, Row
 from grader.report.directory import describe
+from grader.report.entries import Entry, LabResults, Row
 from grader.report.freshness import FEEDBACK_ZIP, IMPORT_FILE
 from grader.report.matching import looks_like_a_group
 from grader.report.roster_formats import FORMATS, format_of

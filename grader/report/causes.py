@@ -13,7 +13,7 @@ from itertools import accumulate
 from math import isclose
 
 from grader.common.text import counted, cut, format_names, number, visible
-from grader.report.class_results import Entry
+from grader.report.entries import Entry
 from grader.report.visibility import ShownStatus, ShownTest
 from grader.results.grouping import GroupKey, GroupKind
 from grader.results.report_text import STORY, fields_of

@@ -10,7 +10,7 @@ from typing import NamedTuple
 
 from grader.common.text import number
 from grader.report import decision_files, grade_changes
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.entries import Entry, LabResults, Row
 from grader.report.grade_changes import Grade
 from grader.results import attempt_log, score
 

@@ -15,10 +15,7 @@ from grader.legacy.migrate_names import superseded
 from grader.report import adjustments as adjustments_file
 from grader.report import stored_roster, teams, waivers
 from grader.report.directory import Directory
-from grader.report.entries import Entry as Entry
-from grader.report.entries import LabResults as LabResults
-from grader.report.entries import Pair as Pair
-from grader.report.entries import Row as Row
+from grader.report.entries import Entry, LabResults, Pair, Row
 from grader.report.row_builder import build_rows
 from grader.results import settings
 from grader.results.reader import everything, results_in

@@ -7,7 +7,7 @@ from typing import Iterator, Optional
 
 from grader.common.text import number, one_line
 from grader.report import class_results, identity
-from grader.report.class_results import Entry, LabResults
+from grader.report.entries import Entry, LabResults
 from grader.results.result import Result
 from grader.results.score import Breakdown, Deduction
 

@@ -15,7 +15,7 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.report import class_results
-from grader.report.class_results import Entry, LabResults
+from grader.report.entries import Entry, LabResults
 from grader.report.roster import Roster
 from grader.results.result import read_json, write_shared
 

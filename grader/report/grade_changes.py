@@ -18,7 +18,7 @@ from typing import NamedTuple
 from grader.common.errors import GraderError
 from grader.common.text import format_names, number, one_line
 from grader.report import class_results
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.entries import Entry, LabResults, Row
 from grader.results.result import read_json, write_shared
 from labs.course.course_file import Course
 from labs.course.lab import Lab

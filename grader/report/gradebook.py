@@ -18,7 +18,7 @@ from typing import Sequence
 
 from grader.common.text import cell, number
 from grader.report import class_results
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.entries import Entry, LabResults, Row
 from grader.results import settings
 from labs.course.lab import total
 

@@ -7,7 +7,7 @@ from typing import Any
 from grader.common.errors import GraderError
 from grader.common.text import OUTPUT_MAX, cut, one_line, visible
 from grader.report.causes import causes
-from grader.report.class_results import Entry, Row
+from grader.report.entries import Entry, Row
 from grader.report.visibility import ShownStatus, ShownTest, view
 from grader.results.result import write_atomically
 from labs.course.lab import total

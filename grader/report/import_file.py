@@ -26,8 +26,9 @@ from grader.report import (
 )
 from grader.report.accounting import Reason, without_score
 from grader.report.cell_basis import Basis, Inputs
-from grader.report.class_results import CourseResults, Entry, LabResults, Row
+from grader.report.class_results import CourseResults
 from grader.report.directory import Directory
+from grader.report.entries import Entry, LabResults, Row
 from grader.report.roster import Roster
 from grader.report.roster_formats import (
     MOODLE_GRADE,

@@ -6,7 +6,7 @@ from collections import Counter
 from collections.abc import Sequence
 
 from grader.common.text import visible
-from grader.report.class_results import Row
+from grader.report.entries import Row
 from grader.results.statuses import Status, Verdict
 
 

@@ -13,7 +13,7 @@ from grader.common.options import Options
 from grader.common.paths import COMMAND, INSTALLED
 from grader.common.text import Advice
 from grader.report import attention, class_results
-from grader.report.class_results import LabResults
+from grader.report.entries import LabResults
 from grader.results import seeds, version
 from grader.results.result import Result
 from grader.results.statuses import Status

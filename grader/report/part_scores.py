@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from grader.report.causes import Cause, rounded_to_sum
-from grader.report.class_results import Entry
+from grader.report.entries import Entry
 from grader.report.visibility import ShownTest
 from labs.course.lab import Part, total
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 from grader.common.students import Student
 from grader.report import class_results
-from grader.report.class_results import Entry, Pair
+from grader.report.entries import Entry, Pair
 from grader.results.result import Result
 from grader.results.score import Breakdown
 from grader.results.statuses import Status

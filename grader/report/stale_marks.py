@@ -19,7 +19,8 @@ from typing import NamedTuple
 from grader.common.errors import GraderError, StoreError
 from grader.common.text import number
 from grader.report import adjustments, class_results, json_lines, marks
-from grader.report.class_results import CourseResults, Entry, LabResults, Row
+from grader.report.class_results import CourseResults
+from grader.report.entries import Entry, LabResults, Row
 from grader.results import attempts, file_store
 from labs.course import questions
 from labs.course.course_file import Course

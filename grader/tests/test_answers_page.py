@@ -12,7 +12,7 @@ from urllib.parse import unquote
 import pytest
 
 from grader.cli import examples
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.entries import Entry, LabResults, Row
 from grader.report.pages import answers_page
 from grader.results import file_store
 from grader.results.score import Scheme

@@ -23,7 +23,8 @@ from grader.common.errors import GraderError, StoreError
 from grader.common.students import Student
 from grader.common.text import cell, cut, storable, visible
 from grader.report import diff, gradebook, gradescope_results, junit
-from grader.report.class_results import Entry, LabResults, Pair, Row, read, row
+from grader.report.class_results import read, row
+from grader.report.entries import Entry, LabResults, Pair, Row
 from grader.report.pages import class_statistics, leaderboard, overview, report
 from grader.report.pages.student_page import student_page
 from grader.report.visibility import view
@@ -643,5 +644,5 @@ def test_parallel_and_serial_reports_are_identical(
     for path in course.out.rglob("*.html"):
         path.unlink()
     monkeypatch.setattr(report, "BATCH_SIZE", 1)
-    monkeypatch.setattr(os, "sched_getaffinity", lambda _: {0, 1})
+    monkeypatch.setattr(report, "default_jobs", lambda: 2)
     assert pages() == alone

@@ -15,7 +15,8 @@ from hypothesis import strategies as st
 
 from grader.common.students import Student
 from grader.report import attention
-from grader.report.class_results import LabResults, row
+from grader.report.class_results import row
+from grader.report.entries import LabResults
 from grader.report.pages import overview
 from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page

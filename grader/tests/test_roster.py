@@ -12,7 +12,7 @@ import pytest
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.report import attention, import_file, roster
-from grader.report.class_results import LabResults
+from grader.report.entries import LabResults
 from grader.report.written_cells import WrittenCells
 from grader.results.result import Result
 from grader.results.settings import StoredOptions

@@ -14,8 +14,8 @@ import pytest
 from grader.common.errors import GraderError
 from grader.common.submission import Submission
 from grader.legacy.old_submissions import read_submission
-from grader.report.class_results import LabResults
 from grader.report.class_results import rows as rows_of
+from grader.report.entries import LabResults
 from grader.run import scheduler
 from grader.run.progress import summary
 from grader.intake.gradescope_export import METADATA

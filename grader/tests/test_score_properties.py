@@ -13,7 +13,7 @@ import pytest
 from grader.common.students import Student
 from grader.legacy.old_scoring import alternatives
 from grader.report.adjustments import Adjustment
-from grader.report.class_results import Entry, Row
+from grader.report.entries import Entry, Row
 from grader.report.gradescope_results import results_json
 from grader.report.marks import Mark
 from grader.report.pages.report_formats import converted

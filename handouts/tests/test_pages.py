@@ -18,7 +18,8 @@ from string import Template
 import pytest
 from selenium import webdriver
 
-from grader.report.class_results import LabResults, row, rows
+from grader.report.class_results import row, rows
+from grader.report.entries import LabResults
 from grader.report.pages import leaderboard, overview, similar_page
 from grader.report.pages.student_page import student_page
 from grader.results import file_store

@@ -16,7 +16,7 @@ from markupsafe import Markup, escape
 from grader.common.errors import StoreError
 from grader.common.text import format_names, visible
 from grader.report import marks, stale_marks
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.entries import Entry, LabResults, Row
 from grader.report.pages.marks_table import table_to_paste
 from grader.report.pages.templating import render
 from grader.report.stored_answers import answer_code, answers_of, inert_name

@@ -13,7 +13,7 @@ from markupsafe import Markup
 
 from grader.common.text import number
 from grader.legacy import old_reports
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.entries import Entry, LabResults, Row
 from grader.report.pages.templating import render
 from grader.results.result import TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict

@@ -16,7 +16,7 @@ from grader.common.students import Platform, Student
 from grader.common.text import format_names
 from grader.report import class_results
 from grader.report.adjustments import Adjustment
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.entries import Entry, LabResults, Row
 from grader.report.freshness import FEEDBACK_ZIP
 from grader.report.identity import flatten_name
 from grader.report.matching import Groups, looks_like_a_group, name_key

@@ -10,7 +10,7 @@ from typing import Iterator, Sequence
 
 from grader.common.text import number, one_line
 from grader.report import class_results, sections, stored_roster
-from grader.report.class_results import Entry, LabResults, Row
+from grader.report.entries import Entry, LabResults, Row
 from grader.report.pages.templating import environment
 from grader.results.result import Measure, Result
 from grader.results.seeds import grading_seed_of

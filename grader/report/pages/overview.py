@@ -13,7 +13,8 @@ from typing import Any, Sequence
 from grader.common.paths import INSTALLED
 from grader.common.text import Advice, format_names, number, visible
 from grader.report import attempt_list, attention
-from grader.report.class_results import Entry, LabResults, Row, label, rows
+from grader.report.class_results import label, rows
+from grader.report.entries import Entry, LabResults, Row
 from grader.report.pages.answers_page import AnswersLink
 from grader.report.pages.class_statistics import (
     OutcomeCounts,

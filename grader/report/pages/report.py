@@ -10,7 +10,6 @@ Each lab's results folder also gets similar.html (similar_page.py), answers.html
 from __future__ import annotations
 
 import gc
-import os
 import sys
 from concurrent.futures import ProcessPoolExecutor
 from multiprocessing import get_context
@@ -20,7 +19,8 @@ from typing import Collection, Sequence
 from grader.common.errors import GraderError, StoreError
 from grader.common.text import counted
 from grader.report import attention
-from grader.report.class_results import LabResults, Row, rows
+from grader.report.class_results import rows
+from grader.report.entries import LabResults, Row
 from grader.report.pages import answers_page, feedback, similar_page
 from grader.report.pages.class_statistics import (
     Statistics,
@@ -33,6 +33,7 @@ from grader.report.pages.overview import overview_page
 from grader.report.pages.student_page import student_page
 from grader.report.pages.templating import TEMPLATES
 from grader.results.result import write_atomically
+from labs.course.jobs import default_jobs
 
 BATCH_SIZE = 50  # the number of students per batch of work for a worker process
 
@@ -80,7 +81,7 @@ def write_all(
     _remove_obsolete(folder, students)
     state = students, folder, table_context(students, course_results, out)
     batches = range(0, len(students), BATCH_SIZE)
-    jobs = min(len(os.sched_getaffinity(0)), len(batches))
+    jobs = min(default_jobs(), len(batches))
     if jobs < 2:
         _init_worker(*state)
         statistics = merge_statistics(map(_write_batch, batches))

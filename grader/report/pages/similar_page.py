@@ -7,7 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from grader.report.class_results import LabResults, Row
+from grader.report.entries import LabResults, Row
 from grader.report.pages.templating import render
 from grader.report.similarity import documents, pairs
 from grader.report.similarity.documents import Document

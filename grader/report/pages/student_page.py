@@ -5,7 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from grader.report.causes import Cause, causes, points_lost
-from grader.report.class_results import Entry, Row, label
+from grader.report.class_results import label
+from grader.report.entries import Entry, Row
 from grader.report.pages.templating import environment
 from grader.report.part_scores import PartScore, part_scores
 from grader.report.visibility import ShownStatus, View, reason, view

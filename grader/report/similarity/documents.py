@@ -15,7 +15,7 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.legacy import old_starters
 from grader.report import class_results, stored_roster
-from grader.report.class_results import LabResults, Row
+from grader.report.entries import LabResults, Row
 from grader.report.similarity import sim
 from grader.intake.split_files import parent_file
 from grader.results import file_store
