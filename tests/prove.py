@@ -25,6 +25,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from types import FrameType
 
+from labs.course.jobs import default_jobs
 from labs.course.lab import SUITES, Lab, all_labs
 from tests.run_folder import run_folder
 from tests.step_results import (
@@ -345,7 +346,7 @@ def print_times(outcomes: list[Outcome]) -> None:
 def main() -> int:
     """Runs the selected steps. Returns 0 if nothing failed."""
     parser = argparse.ArgumentParser(description="Run the kit's tests and checks.")
-    parser.add_argument("--jobs", type=int, default=2)
+    parser.add_argument("--jobs", type=int, default=default_jobs())
     parser.add_argument("--steps", help="run only these comma-separated steps")
     parser.add_argument("--skip", help="omit these comma-separated steps")
     options = parser.parse_args()

@@ -28,7 +28,7 @@ from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import Slot
 from grader.sandbox.users import LOCK_FOLDER
 
-CGROUP = Path("/sys/fs/cgroup")
+CGROUP, OWN_CGROUPS = Path("/sys/fs/cgroup"), Path("/proc/self/cgroup")
 
 # Message prefixes for the external faults that the grader detects.
 BUILD = "the build was terminated externally"
@@ -59,11 +59,22 @@ int main(void)
 """
 
 
-def _quota_cores() -> float:
-    """Returns the CPU quota of this container in cores, or infinity if it has none."""
-    for names in (["cpu.max"], ["cpu/cpu.cfs_quota_us", "cpu/cpu.cfs_period_us"]):
+def _cpu_groups() -> Iterator[Path]:
+    """Yields the folders of this process's CPU control group and of its ancestors."""
+    with suppress(OSError):
+        for line in OWN_CGROUPS.read_text().splitlines():
+            _, controllers, name = line.split(":", 2)
+            if not controllers or "cpu" in controllers.split(","):
+                group = Path(name.lstrip("/"))
+                for each in (group, *group.parents):
+                    yield CGROUP / controllers / each
+
+
+def _quota_cores(group: Path) -> float:
+    """Returns a control group's CPU quota in cores, or infinity if it has none."""
+    for names in (["cpu.max"], ["cpu.cfs_quota_us", "cpu.cfs_period_us"]):
         with suppress(OSError, ValueError):
-            texts = ((CGROUP / name).read_text() for name in names)
+            texts = ((group / name).read_text() for name in names)
             quota, period = map(int, " ".join(texts).split())
             if quota > 0:
                 return quota / period
@@ -73,7 +84,7 @@ def _quota_cores() -> float:
 def is_busy() -> bool:
     """Returns whether the load average exceeds twice the number of available cores, or
     a quota allows less than one core."""
-    cores = min(len(os.sched_getaffinity(0)), _quota_cores())
+    cores = min([len(os.sched_getaffinity(0)), *map(_quota_cores, _cpu_groups())])
     return cores < 1 or os.getloadavg()[0] > 2 * cores
 
 

@@ -41,6 +41,7 @@ from grader.tests.conftest import is_traversable
 from grader.tests.real_backend import NeverBusyBackend
 from labs.course.attack_source import replaced_files
 from labs.course.attacks import FOLDER, Attack, load_attacks
+from labs.course.jobs import default_jobs
 from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
 from tests.builds import KIT, kit_without_rules
 from tests.support import command_lines
@@ -243,7 +244,7 @@ def grade(
             park_after=1000.0,
             total_s=40,
         ),
-        jobs=os.cpu_count() or 1,
+        jobs=default_jobs(),
         backend=NeverBusyBackend(),
     )
     scheduler.grade(plan, find_submissions(plan.submissions).sources)

@@ -300,12 +300,16 @@ def test_a_repeated_kit_fault_is_never_blamed_on_the_student(course: Course) -> 
         ({"cpu.max": b"50000 100000"}, True),
         ({"cpu.max": b"100000 100000"}, True),
         ({"cpu.max": b"200000 100000"}, False),
+        ({"slice/cpu.max": b"50000 100000", "slice/job/cpu.max": b"max 1000"}, True),
+        ({"other/cpu.max": b"50000 100000"}, False),
         ({"cpu/cpu.cfs_quota_us": b"-1", "cpu/cpu.cfs_period_us": b"100000"}, False),
         ({"cpu/cpu.cfs_quota_us": b"50000", "cpu/cpu.cfs_period_us": b"100000"}, True),
     ],
 )
 def test_a_cpu_quota_can_make_a_machine_busy(tmp_path, monkeypatch, files, is_busy):
-    monkeypatch.setattr(machine_faults, "CGROUP", write_files(tmp_path, files))
+    write_files(tmp_path, {"own": b"1:cpu:/docker/1\n0::/slice/job\n", **files})
+    monkeypatch.setattr(machine_faults, "CGROUP", tmp_path)
+    monkeypatch.setattr(machine_faults, "OWN_CGROUPS", tmp_path / "own")
     monkeypatch.setattr("os.sched_getaffinity", lambda _: range(8))
     monkeypatch.setattr("os.getloadavg", lambda: (3, 3, 3))
     assert machine_faults.is_busy() == is_busy

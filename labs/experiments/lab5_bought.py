@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
+from labs.course.jobs import default_jobs
 from labs.experiments.lab5_days import play, replay, shop_program
 from labs.experiments.plots import BLUE, INK, ORANGE, Axes, Figure, subplots
 
@@ -44,7 +44,7 @@ def measure() -> Goals | None:
     if (baseline := goal_without(whole)) is None:
         print(f'"{TITLE}" is drawn once make shop meets its goal.', file=sys.stderr)
         return None
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
+    with ThreadPoolExecutor(default_jobs()) as pool:
         return dict(zip(MECHANISMS, [baseline, *pool.map(goal_without, others)]))
 
 

@@ -1,7 +1,7 @@
 // stress.cc: lab3-stress, a long-running test of lab 3's store. The simulator
 // and the nodes run in the same process.
 //
-//       lab3-stress --lab=FILE [--seed=1] [--cases=10000]
+//       lab3-stress --lab=FILE [--seed=1] [--cases=10000] [--jobs=1]
 //
 // The first stage enumerates every schedule within the printed bounds. Two
 // clients each get and put twice through the same coordinator. Plain vector

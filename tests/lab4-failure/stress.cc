@@ -1,7 +1,7 @@
 // stress.cc: lab4-stress, a long-running randomised test of lab 4's store. The
 // simulator and the nodes run in a single process.
 //
-//       lab4-stress --lab=FILE [--seed=1] [--cases=10000]
+//       lab4-stress --lab=FILE [--seed=1] [--cases=10000] [--jobs=1]
 //
 // Runs random clients and faults, including disk faults, on seven nodes. It
 // tries `cases` consecutive seeds, starting at `seed`, in each of four

@@ -23,6 +23,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from handouts.tools import package
+from labs.course.jobs import default_jobs
 from labs.course.lab import all_labs, lab_of
 from labs.course.merged_source import whole
 from tests.support import PYTHON, ROOT
@@ -162,7 +163,7 @@ def main() -> int:
         for test in proof.explored:
             times = time_to_find(lab, source, test, options.runs)
             print(f"explorer finds the bug with {test}: {summarize(times)}", flush=True)
-    jobs = (os.cpu_count() or 1) if lab == "lab1" else 1
+    jobs = default_jobs() if lab == "lab1" else 1
     count = options.submissions or (50 if lab == "lab1" else 5)
     total, per_submission = grade(lab, count, jobs)
     print(f"grading {count} submissions of {lab}, {jobs} jobs: {total:.1f} s total")

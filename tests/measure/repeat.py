@@ -12,7 +12,6 @@ output. An interrupted run prints the --start value at which to resume.
 from __future__ import annotations
 
 import argparse
-import os
 import subprocess
 import sys
 import time
@@ -20,6 +19,7 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
+from labs.course.jobs import default_jobs
 from labs.course.lab import SUITES, Lab, all_labs, lab_of
 from tests.support import ROOT
 
@@ -151,7 +151,7 @@ def main() -> int:
     # Oversubscribe the cores so that the suites run under load. Real nodes are mostly
     # idle, so suites that use them need more parallelism to load the machine.
     has_real_nodes = any(suite.name in ("runtime", "conformance") for suite in chosen)
-    at_once = (6 if has_real_nodes else 2) * (os.cpu_count() or 1)
+    at_once = (6 if has_real_nodes else 2) * default_jobs()
     total = options.repeats or lab.proof.repeats
     return repeat(chosen, options.start, total, options.at_once or at_once)
 

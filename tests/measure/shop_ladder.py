@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import argparse
 import math
-import os
 import subprocess
 import sys
 from collections.abc import Callable
@@ -18,6 +17,7 @@ from functools import partial
 from itertools import islice
 from statistics import median_low
 
+from labs.course.jobs import default_jobs
 from tests.measure import shop_search
 from tests.verdicts.shops import designs
 from tests.verdicts.shops.designs import Design, Scorecard
@@ -60,7 +60,7 @@ def row(name: str, cards: list[Scorecard]) -> str:
 
 def play_seeds(design: Design, seeds: int, day: str = "full") -> list[Scorecard]:
     play = partial(designs.play, designs.build(design), day=day)
-    with ThreadPoolExecutor(os.cpu_count()) as pool:
+    with ThreadPoolExecutor(default_jobs()) as pool:
         return list(pool.map(play, range(1, seeds + 1)))
 
 

@@ -6,7 +6,6 @@ design at a time. Its seed is fixed, so it always tries the same designs.
 
 from __future__ import annotations
 
-import os
 import random
 import shutil
 import subprocess
@@ -15,6 +14,7 @@ from collections.abc import Callable, Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
+from labs.course.jobs import default_jobs
 from labs.course.lab import ROOT
 from tests.verdicts.shops import designs
 
@@ -91,7 +91,7 @@ def _search(
     while len(tried) < count:
         known = [each.choices for each in tried]
         distinct = {str(each): each for each in batch}.values()
-        with ThreadPoolExecutor(os.cpu_count()) as pool:
+        with ThreadPoolExecutor(default_jobs()) as pool:
             tried += pool.map(evaluate, [c for c in distinct if c not in known])
         tried.sort(key=lambda each: each.rank)
         batch = [

@@ -11,6 +11,7 @@ from contextlib import ExitStack, suppress
 from pathlib import Path
 
 from labs.course.errors import UserError
+from labs.course.jobs import default_jobs
 
 HEADERS = "uv.h lmdb.h msgpuck.h uthash.h openssl/hmac.h".split()
 DEMO_PORTS = 10
@@ -36,7 +37,7 @@ def _build(folder: Path, files: dict[str, bytes]) -> None:
     environment = os.environ | {"MAKEFLAGS": ""}
     environment.pop("CFLAGS", None)  # make has replaced the user's with the kit's
     done = subprocess.run(
-        ["make", "-s", f"-j{len(os.sched_getaffinity(0))}"],
+        ["make", "-s", f"-j{default_jobs()}"],
         cwd=folder,
         env=environment,
         capture_output=True,

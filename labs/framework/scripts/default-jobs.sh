@@ -3,8 +3,8 @@
 #
 #     sh default-jobs.sh [ROOT]
 #
-# This is one job per core, or fewer if memory or processes would run out. ROOT is the
-# folder that contains proc/ and sys/, for testing.
+# This is one job per core, or fewer if a CPU quota allows fewer cores, or if memory or
+# processes would run out. ROOT is the folder that contains proc/ and sys/, for testing.
 root=${1:-}
 # Grading lab 4 peaks at about 450 MB and 160 processes and threads. Compiling a judge
 # needs more memory.
@@ -26,6 +26,14 @@ limit_jobs_by_file() {
     limit_jobs "$total" "$2" "$used"
 }
 
+# limit_jobs_by_quota FILE... reads a quota and its period. Each job needs a whole core.
+limit_jobs_by_quota() {
+    [ -r "$1" ] || return
+    # shellcheck disable=SC2046
+    set -- $(cat "$@")
+    [ "${2:-0}" -gt 0 ] && limit_jobs "$1" "$2"
+}
+
 exec 2>/dev/null # any of these files may be missing
 limit_jobs "$(sed -n 's/^MemAvailable: *\([0-9]*\).*/\1/p' "$root/proc/meminfo")" $((JOB_MB << 10))
 
@@ -39,10 +47,13 @@ fi
 
 # Containers, batch systems and systemd set limits on a control group or its ancestors.
 while IFS=: read -r _ controller group; do
-    case $controller in '' | memory | pids) ;; *) continue ;; esac
+    case ,$controller, in ,, | ,memory, | ,pids, | *,cpu,*) ;; *) continue ;; esac
     while :; do
         folder=$root/sys/fs/cgroup/$controller$group
+        limit_jobs_by_quota "$folder/cpu.max"
+        limit_jobs_by_quota "$folder/cpu.cfs_quota_us" "$folder/cpu.cfs_period_us"
         limit_jobs_by_file "$folder/memory.max" $((JOB_MB << 20))
+        limit_jobs_by_file "$folder/memory.high" $((JOB_MB << 20))
         limit_jobs_by_file "$folder/memory.limit_in_bytes" $((JOB_MB << 20))
         limit_jobs_by_file "$folder/pids.max" $JOB_TASKS "$folder/pids.current"
         [ "$group" != "${group%/*}" ] || break

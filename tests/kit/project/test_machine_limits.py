@@ -13,6 +13,13 @@ SCRIPTS = ROOT / "labs/framework/scripts"
 LIMIT = "Max processes             64                   {}                  processes"
 CGROUP, GB = "sys/fs/cgroup", 1 << 30
 THREADS = {f"proc/7/task/{number}/stat": "" for number in range(250)}
+
+
+def v1_quota(quota_us: int) -> dict[str, int]:
+    prefix = f"{CGROUP}/cpu,cpuacct/job/cpu.cfs"
+    return {f"{prefix}_quota_us": quota_us, f"{prefix}_period_us": 100000}
+
+
 MACHINES = {
     "nothing is known": (32, {}),
     "no limit": (
@@ -24,6 +31,15 @@ MACHINES = {
     "processes in use": (3, {"proc/self/limits": LIMIT.format(1024), **THREADS}),
     "container": (2, {f"{CGROUP}/memory.max": 2 * GB}),
     "cgroup v1": (3, {f"{CGROUP}/memory/job/memory.limit_in_bytes": 3 * GB}),
+    "memory.high": (2, {f"{CGROUP}/a/memory.high": 2 * GB}),
+    "no CPU quota": (32, {f"{CGROUP}/cpu.max": "max 100000", **v1_quota(-1)}),
+    "CPU quota": (2, {f"{CGROUP}/cpu.max": "250000 100000"}),
+    "half a CPU": (1, {f"{CGROUP}/a/b/cpu.max": "50000 100000"}),
+    "lower quota in a parent": (
+        3,
+        {f"{CGROUP}/a/cpu.max": "150000 50000", f"{CGROUP}/a/b/cpu.max": "800 100"},
+    ),
+    "CPU quota of cgroup v1": (4, v1_quota(400000)),
     "user slice": (2, {f"{CGROUP}/a/pids.max": 700, f"{CGROUP}/a/pids.current": 150}),
 }
 
@@ -32,7 +48,8 @@ MACHINES = {
 def test_the_default_jobs_fit_a_machine_with_32_cores(tmp_path, machine):
     jobs, files = MACHINES[machine]
     if files:
-        files = {"proc/self/cgroup": "4:memory:/job\n0::/a/b", **files}
+        groups = "4:memory:/job\n2:cpu,cpuacct:/job\n0::/a/b"
+        files = {"proc/self/cgroup": groups, **files}
     write_files(tmp_path, {name: f"{text}\n".encode() for name, text in files.items()})
     environment = os.environ | {"OMP_NUM_THREADS": "32"}  # nproc obeys this variable
     assert (

@@ -6,7 +6,6 @@
 #include <chrono>
 #include <cstdio>
 #include <sys/wait.h>
-#include <thread>
 #include <unistd.h>
 
 namespace judge
@@ -52,7 +51,7 @@ bool RunSeeds(const std::string &what, TrialBody body)
     const Options &options = TheOptions();
     const uint64_t first = options.seed_given ? options.seed : 1,
                    count = options.cases > 0 ? options.cases : 10000,
-                   jobs = std::max(1u, std::thread::hardware_concurrency());
+                   jobs = std::max<uint64_t>(1, options.jobs);
     const auto start = Clock::now();
     uint64_t done = 0, events = 0, run_events = 0;
     int ends[2], status = 0;

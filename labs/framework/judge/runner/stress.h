@@ -8,11 +8,11 @@
 namespace judge
 {
 
-// Runs `body` on all cores with --cases seeds (default 10,000), starting at
-// --seed (default 1). The trials have no host, so the nodes must be linked into
-// this process.
+// Runs `body` in --jobs processes with --cases seeds (default 10,000), starting
+// at --seed (default 1). The trials have no host, so the nodes must be linked
+// into this process.
 //
-// Prints the progress, the first failing seed on each core, and a summary line
+// Prints the progress, the first failing seed of each job, and a summary line
 // that starts with `what`. Returns true if all runs passed.
 bool RunSeeds(const std::string &what, TrialBody body);
 
