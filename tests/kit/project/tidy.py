@@ -4,6 +4,7 @@
 - No source file exceeds MAX_LINES, and no line of C or C++ exceeds MAX_COLUMNS.
 - Markdown files render on GitHub with working links, anchors and images, and without
   visible markup. The paths and make targets that they mention exist.
+- The table in SCRIPTS has one row for each file in that folder.
 """
 
 from __future__ import annotations
@@ -19,6 +20,7 @@ ROOT = Path(__file__).resolve().parents[3]
 MAX_LINES = 800
 MAX_COLUMNS = 80  # clang-format enforces this for code, but not for comments
 SOURCE = (".c", ".h", ".cc", ".py", ".sh", ".js", ".awk", ".mk")
+SCRIPTS = "labs/framework/scripts/README.md"
 
 
 def tracked() -> list[Path]:
@@ -113,10 +115,21 @@ def mentions(files: list[Path]) -> list[str]:
     return problems
 
 
+def scripts(files: list[Path]) -> list[str]:
+    """Returns a message for each missing or obsolete row in the table of scripts."""
+    table = ROOT / SCRIPTS
+    rows = set(re.findall(r"(?m)^\| `(\S+)` \|", table.read_text("utf-8")))
+    names = {path.name for path in files if path.parent == table.parent} - {table.name}
+    return [f"{SCRIPTS} has no row for {name}" for name in sorted(names - rows)] + [
+        f"{SCRIPTS} lists {name}, which does not exist" for name in sorted(rows - names)
+    ]
+
+
 def main() -> int:
     files = tracked()
     problems = units(files) + lengths(files) + widths(files)
     problems += rendering(files, ROOT) + mentions(files)
+    problems += scripts(files)
     print("\n".join(problems), end="\n" if problems else "")
     return 1 if problems else 0
 
