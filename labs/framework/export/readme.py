@@ -36,7 +36,13 @@ others. Start that node with the next disk number, and anti-entropy refills it:
     ./dynamo-node --cluster cluster.conf --name a --disk=2
 
 Wait until its `INFO` shows `safe_to_replace_disk:yes` before you replace another disk.
-A cluster that was created with spare nodes can grow with `DYN.JOIN NAME`.
+An anti-entropy protocol without flow control can delay clients during a large refill.
+With the design in the course's handout and 100,000 keys, 6 of 103 requests through the
+empty node timed out.
+
+`DYN.JOIN NAME` and `DYN.LEAVE NAME` change the membership, but only if the cluster file
+has had a line such as `first 3` since the first start. That line makes the first three
+nodes the initial members, and any further nodes spares.
 
 """
 
