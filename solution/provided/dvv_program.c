@@ -119,7 +119,7 @@ static int node_open(struct node **node, const struct config *config,
                      struct env *env)
 {
     if (version_rules_written(&rules, env, rules.name) == DYN_ETODO) {
-        env_note_failure(env, "dvv_merge", "dvv.c");
+        env_note_failure(env, "dvv_merge", "");
         return DYN_ETODO;
     }
     return coordinator_open(node, config, env, &rules);
