@@ -58,14 +58,14 @@ class Checkpoint:
 def _edit_code(origin: str, edit: Mapping[str, Any], text: str) -> str:
     """Applies an edit. Comments are masked while it is matched, so that no edit can
     depend on their wording."""
-    comments, masked = COMMENT.findall(text), COMMENT.sub(ANY_COMMENT, text)
+    comments: list[str] = COMMENT.findall(text)
+    masked = COMMENT.sub(ANY_COMMENT, text)
     marked = apply_edit(origin, {**edit, "replace": "\0"}, masked, "the checkpoint")
     before, after = marked.split("\0")
     first_after = len(comments) - after.count(ANY_COMMENT)
     kept = iter(comments[: before.count(ANY_COMMENT)] + comments[first_after:])
-    return COMMENT.sub(lambda _: next(kept), marked).replace(
-        "\0", edit.get("replace", "")
-    )
+    restored = COMMENT.sub(lambda _: next(kept), marked)
+    return restored.replace("\0", str(edit.get("replace", "")))
 
 
 def _undo(
