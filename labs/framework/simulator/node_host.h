@@ -96,16 +96,37 @@ constexpr size_t kMaxRetainedBytes = 128 << 20; // bytes
 // as much memory as the trace.
 constexpr size_t kMaxTraceBytes = 128 << 20; // bytes
 
+constexpr size_t kBytesPerEffect = 512; // overhead of an OwnedMessage
+
+// Identifies the timer events that the guards against infinite loops ignore.
+// A node may poll every millisecond, both for itself and for each open request.
+// Polling always ends, because simulated time is bounded.
+class PollDetector
+{
+  public:
+    // Records that a timer has fired, and returns true if it counts as a poll.
+    bool IsPoll(uint64_t now_ms, size_t open_requests)
+    {
+        in_this_ms_ = now_ms == last_ms_ ? in_this_ms_ + 1 : 1;
+        last_ms_ = now_ms;
+        return in_this_ms_ <= 1 + open_requests;
+    }
+
+  private:
+    uint64_t last_ms_ = 0, in_this_ms_ = 0;
+};
+// A poll may cancel its timer before it sets the next one.
+constexpr size_t kEffectsPerPoll = 2;
+
 // Returns an estimate of the memory that the judge needs to keep these effects,
 // in bytes. Notes are excluded, because traces have a separate limit for them.
 inline size_t EffectsFootprint(const Effects &effects)
 {
-    constexpr size_t kPerEffect = 512; // overhead of an OwnedMessage
     size_t weight = 0;
 
     for (size_t i = 0; i < effects.count; i++)
         if (effects.list[i].kind != EFFECT_NOTE)
-            weight += kPerEffect + effects.list[i].key.size +
+            weight += kBytesPerEffect + effects.list[i].key.size +
                       effects.list[i].bytes.size;
     return weight;
 }

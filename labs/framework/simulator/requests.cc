@@ -55,8 +55,10 @@ std::optional<std::string> ReceivedRequests::Reply(request_id request)
 {
     const auto found = answered_.find(request);
 
-    if (found != answered_.end() && !std::exchange(found->second, true))
+    if (found != answered_.end() && !std::exchange(found->second, true)) {
+        replies_++;
         return std::nullopt;
+    }
     return IgnoredReplyText(request, found != answered_.end());
 }
 

@@ -32,9 +32,14 @@ class ReceivedRequests
     request_id Add(request_id request);
     // Records a reply. Returns IgnoredReplyText if the reply has no effect.
     std::optional<std::string> Reply(request_id request);
+    size_t Unanswered() const
+    {
+        return answered_.size() - replies_;
+    }
 
   private:
     std::map<request_id, bool> answered_;
+    size_t replies_ = 0;
 };
 
 } // namespace judge

@@ -112,7 +112,8 @@ struct Setup : ConfigValues {
         held = {};
     // A run is assumed to be in an infinite loop if its total number of events
     // exceeds this limit, or if the number at a single instant exceeds 1/20 of
-    // the limit. Graded runs have a few thousand events.
+    // the limit. The total excludes polls (node_host.h). Graded runs have a few
+    // thousand events.
     uint64_t event_limit = 400 * 1000;
     // Whether every second node runs in the --peers host, if one is given.
     bool uses_peers = true;

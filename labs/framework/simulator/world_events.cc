@@ -84,6 +84,7 @@ void World::State::Fire(const Event &event)
         .Number("arg", timer.arg);
     Effects effects;
     events++;
+    polls += state.poll_detector.IsPoll(now / kMs, state.requests.size());
     Guarded(event.node, [&] {
         effects = state.host->Timer(ClockMs(event.node), event.id, timer.kind,
                                     timer.arg);
@@ -96,7 +97,7 @@ void World::State::CheckEventLimits()
 {
     assert(now >= moment); // simulated time never goes backwards
     assert(setup.order == Order::Chosen || ready.empty());
-    if (events > setup.event_limit)
+    if (events - polls > setup.event_limit)
         Fail("a few operations finish within a few thousand events",
              "the run has not finished after " +
                  std::to_string(setup.event_limit) +
@@ -112,7 +113,8 @@ void World::State::CheckEventLimits()
              "more than " + std::to_string(setup.event_limit / 20) +
                  " events occurred at the same instant; look for a node that "
                  "keeps setting 0 ms timers or sending messages to itself");
-    if (trace.CountedEvents() > 4 * setup.event_limit ||
+    if (trace.CountedEvents() >
+            4 * setup.event_limit + (1 + kEffectsPerPoll) * polls ||
         trace.CountedBytes() > kMaxTraceBytes)
         Fail("handlers produce a bounded number of effects",
              "the trace is too large: " + std::to_string(events) +

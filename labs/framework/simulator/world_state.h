@@ -154,6 +154,7 @@ struct World::State final : MonitoredCluster {
         int64_t skew_ms = 0;
         uint64_t clock_ms = 0; // never goes backwards
         std::unordered_map<uint64_t, SetTimer> timers;
+        PollDetector poll_detector;
         // Maps the ID of each pending request to its operation, oldest first.
         std::map<uint64_t, int> requests;
         bool crash_armed = false; // crash in the next handler
@@ -236,6 +237,7 @@ struct World::State final : MonitoredCluster {
     // The current instant, and the number of events that preceded it.
     uint64_t moment = 0, events_before_moment = 0;
     uint64_t events = 0, writes = 0, digest = 0xcbf29ce484222325u;
+    uint64_t polls = 0;       // the events that setup.event_limit ignores
     uint64_t last_moment = 0; // Trial::NextMoment of the last event
     uint32_t strikes = 0, losses = 0, crashes = 0, cut_offs = 0, wipes = 0;
     bool healing = false, ticking = false;

@@ -1,6 +1,7 @@
 // run_test.cc: tests the healing phase and the rules that the simulator
 // enforces in every run.
 #include "kit/simulator/toy_world.h"
+#include "simulator/single_node.h"
 
 #include <gtest/gtest.h>
 #include <set>
@@ -202,6 +203,36 @@ TEST(Rules, RunsEnd)
     EXPECT_EQ(
         broken.seen.rfind("the run has not finished after 400000 events", 0),
         0u);
+}
+
+TEST(Rules, PollingIsNotAnInfiniteLoop)
+{
+    auto setup = ScriptedSetup(1);
+    setup.event_limit = 400;
+    const auto violation = [&](const std::string &timers) {
+        const auto op = ScriptOp(0, timers + "; timer 2000 {reply}");
+
+        return RunOf(Choices(1), OneClient(setup, {op})).violation;
+    };
+
+    // One timer is allowed for the node, and one for the open request.
+    EXPECT_FALSE(violation("times 2 {every 1 {}}"));
+    EXPECT_TRUE(violation("times 3 {every 1 {}}"));
+}
+
+TEST(Rules, ASingleNodeMayPollButNotSpin)
+{
+    const auto wait = [](const std::string &script) {
+        Trial trial(nullptr, Choices(1));
+        SingleNode node(trial, NodeOf(ScriptedSetup(1), 1));
+
+        node.Put("k", script + "; reply");
+        node.Wait(600 * 1000); // exceeds the limits on timers and on effects
+    };
+
+    EXPECT_NO_THROW(wait("every 1 {}"));
+    EXPECT_THROW(wait("every 0 {}"), Violation);
+    EXPECT_THROW(wait("times 2 {every 1 {}}"), Violation);
 }
 
 TEST(Rules, NotesDoNotCountTowardsLimits)
