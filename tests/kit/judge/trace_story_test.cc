@@ -188,5 +188,17 @@ TEST(StoryTest, ASummaryKeepsTheWrongStepAndTheCommands)
         EXPECT_EQ(Times(text, part), 1u) << part << text;
 }
 
+TEST(StoryTest, ANarrowSummaryContinuesALongCommand)
+{
+    const std::string test = "  Again     make test T=" + std::string(50, 'y');
+    FailureSummary summary = {"x"};
+
+    summary.commands = test + " SEED=0x1 CASE=7\n";
+    EXPECT_EQ(Times(FormatSummary(summary), summary.commands), 1u);
+    summary.columns = 80;
+    EXPECT_EQ(FormatSummary(summary), "  Seen      x\n" + test + " \\\n" +
+                                          "            SEED=0x1 CASE=7\n");
+}
+
 } // namespace
 } // namespace judge

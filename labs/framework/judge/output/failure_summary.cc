@@ -46,6 +46,23 @@ std::string LastCalls(const std::vector<std::string> &calls, size_t max_lines,
     return (shown == calls.size() ? "  Steps\n" : "  Last steps\n") + text;
 }
 
+// A narrow terminal would wrap a long command in the middle of a word, so this
+// continues it on a second line, which starts with the seed.
+std::string WrappedCommands(const std::string &commands, size_t columns)
+{
+    std::istringstream lines(commands);
+    std::string text;
+
+    for (std::string line; std::getline(lines, line);) {
+        const size_t seed = line.find(" SEED=");
+
+        if (columns < kColumns && Width(line) > columns && seed <= columns - 2)
+            line.replace(seed, 1, " \\\n" + std::string(12, ' '));
+        text += line + "\n";
+    }
+    return text;
+}
+
 } // namespace
 
 std::string WhereSentence(const std::vector<std::string> &clauses)
@@ -60,11 +77,13 @@ std::string WhereSentence(const std::vector<std::string> &clauses)
 std::string FormatSummary(const FailureSummary &summary)
 {
     const bool has_story = !summary.story.steps.empty();
+    const std::string commands =
+        WrappedCommands(summary.commands, summary.columns);
     std::string text;
     const auto lines_left = [&] {
         return kSummaryLines -
                std::min(kSummaryLines,
-                        ScreenLines(text + summary.commands, summary.columns));
+                        ScreenLines(text + commands, summary.columns));
     };
     const auto add = [&](const char *label, const std::string &field,
                          size_t max_lines) {
@@ -85,7 +104,7 @@ std::string FormatSummary(const FailureSummary &summary)
     if (!has_story) {
         add("Rule", summary.rule, 3);
         return text + LastCalls(summary.calls, lines_left(), summary.columns) +
-               summary.commands;
+               commands;
     }
     text += FormatShortStory(summary.story, lines_left(), summary.columns);
     // Add the test's rule and the optional command only if they still fit.
@@ -94,7 +113,9 @@ std::string FormatSummary(const FailureSummary &summary)
     };
     text += if_it_fits(
         SummaryField("Test", summary.rule, kSummaryLines, summary.columns));
-    return text + summary.commands + if_it_fits(summary.optional_command);
+    return text + commands +
+           if_it_fits(
+               WrappedCommands(summary.optional_command, summary.columns));
 }
 
 } // namespace judge
