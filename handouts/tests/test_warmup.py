@@ -43,6 +43,7 @@ def test_the_starter_is_created_and_fails_once_a_ping_is_lost(package):
     output = make(package.home, "warmup-lab2", status=2)
     assert OWN in output and "warning" not in output
     assert first_failure(output) == "lost-pings"
+    assert "handouts/lab2.html#program" in output[output.rindex("Next:") :]
 
 
 def test_the_solution_passes(package):

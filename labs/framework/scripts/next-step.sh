@@ -206,7 +206,8 @@ suggest_rest_of_step() {
         exit "$status"
         ;;
     warmup:*)
-        suggest "finish the warm-up in $shown/warmup/, and test it again" "warmup-$current"
+        suggest "finish the warm-up in $shown/warmup/, and test it again: handouts/$current.html#program" \
+            "warmup-$current"
         exit "$status"
         ;;
     missed:*)
