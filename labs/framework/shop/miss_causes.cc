@@ -261,12 +261,13 @@ bool MissAnalysis::WasDeniedHedge(size_t index) const
             return TimeInFlight(call, due_us, end_us) >= kLongUs;
         });
 
-    // The hedging budget is expected to run out under overload.
     if (slow == calls.end())
         return false;
-    for (const MissCause *overload : {&kOverload, &kHedgeStorm, &kStrayPuts})
-        if (&CauseOf(index) == overload)
-            return false;
+    const MissCause *const cause = &CauseOf(index);
+
+    // The hedging budget is expected to run out under overload.
+    if (cause == &kOverload || cause == &kHedgeStorm || cause == &kStrayPuts)
+        return false;
     for (const StoreCall &call : calls)
         if (call.is_hedge && call.is_put == slow->is_put &&
             call.sent_us >= slow->sent_us)

@@ -19,8 +19,8 @@ class MissAnalysis
     explicit MissAnalysis(const DayRecord &record);
 
     // Returns the calls that a request waited for. Requests may share calls, so
-    // these are the calls that the same instance had in flight for
-    // the key that completed last.
+    // these are the calls that the same instance had in flight for the key that
+    // completed last.
     std::vector<StoreCall> CallsOf(size_t request) const;
     const MissCause &CauseOf(size_t request) const;
     // Returns true if the request had a slow call that was not hedged, although
