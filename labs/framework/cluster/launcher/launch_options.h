@@ -47,6 +47,8 @@ struct LaunchOptions {
     std::filesystem::path Root() const;
     // Returns the maximum number of events on the page of a run that passes.
     uint64_t PageEvents() const;
+    // Returns false if --monitors=0 disables the protocol monitors.
+    bool IsMonitored() const;
 };
 
 // Parses the command line, and throws a UsageError if it is invalid. For

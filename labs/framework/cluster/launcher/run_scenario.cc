@@ -97,7 +97,7 @@ int RunScenario(const LaunchOptions &options)
     setup.budget_mb = 128;
     setup.trace_mb = 8;
     trial.Trace(head);
-    trial.SetMonitored(options.Number("monitors", 1, 0, 1) == 1);
+    trial.SetMonitored(options.IsMonitored());
     if (options.Has("record") && !real)
         recorder.emplace();
     try {

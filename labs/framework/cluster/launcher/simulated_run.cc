@@ -24,7 +24,7 @@ Trial PrepareTrial(const LaunchOptions &options, const ScenarioCluster &cluster)
     }
     CheckWeights(NodeOf(cluster.simulated, 1));
     trial.Trace("");
-    trial.SetMonitored(options.Number("monitors", 1, 0, 1) == 1);
+    trial.SetMonitored(options.IsMonitored());
     return trial;
 }
 
