@@ -31,12 +31,12 @@ $(H)/benchmark/host: $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp $(call la
 figures_host_lab5 := benchmark
 figures-lab5: export PROVIDED_FILES := $(unstarted) $(given_lab5)
 $(H)/benchmark-figures: $(H)/%-figures: $(wildcard labs/lab5-tail/figures*) labs/lab5-tail/histogram_stubs.h $(H)/%/host $$(plain_o) $(plain_library)
-	@$(call plain,$(filter %.c,$^) $(wildcard $(F)/base/*.c)) -lcrypto -lm
+	@$(plain_program)
 endif
 
 # Like the figures, the experiments are built without sanitizers.
 $(H)/$(measure_host)-measure: $(H)/%-measure: $(measure_c) $(measure_h) $(H)/%/host $$(plain_o) $(plain_library)
-	@$(call plain,$(measure_c) $(wildcard $(F)/base/*.c)) -lcrypto -lm
+	@$(plain_program)
 $(H)/lab5-figures: labs/lab5-tail/histogram_stubs.h
 
 # Nodes run in a host process even for the reference solution, so that instructors get
