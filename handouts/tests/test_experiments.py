@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import Any
 
@@ -35,7 +36,8 @@ def test_an_experiment_gets_its_own_page(
     assert figures.main(arguments) == 0
     assert not (tmp_path / "index.html").exists()
     page = (tmp_path / name / "index.html").read_text("utf-8")
-    assert page.count("<h2>") - page.count("<h2>Method") == 1
+    experiments = re.findall(r"<h2>(?!Method<)", page)  # labs 2 to 4 add a Method
+    assert len(experiments) == 1
     assert "Skipped" not in page and page.endswith("</html>\n")
 
 

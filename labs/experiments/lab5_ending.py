@@ -13,11 +13,12 @@ from typing import Any
 from labs.experiments.lab5_days import Scorecard, play, replay, shop_program
 from labs.experiments.lab5_measure_page import routing_table
 from labs.experiments.lab5_scorecard import COST, FIGURES, MEAN, P999, rule_cell
-from labs.experiments.page import Row, table, template_of, verdict
+from labs.experiments.page import ROOT, Row, table, template_of, verdict
 from labs.experiments.program import FiguresError
 
-# The keys are "starter" (the starter's scorecard), "own" (the learner's scorecard) and
-# "routing" (the result of `make measure-lab5`, or None if it has not been run).
+# The keys are "starter" (the starter's scorecard), "own" (the learner's scorecard),
+# "routing" (the result of `make measure-lab5`, or None if it has not been run) and
+# "handouts" (the path of the handouts, relative to the page).
 Ending = dict[str, Any]
 
 FINISHED = (
@@ -44,10 +45,12 @@ def measure() -> Ending | None:
     own, starter = replay(program, "full", 1), play(program, f"--shop={host}")
     if own is None or starter is None:
         raise FiguresError("the store crashed or hung; run make shop to find the cause")
+    build = program.parents[2]
     return {
         "starter": _summary(starter),
         "own": _summary(own),
-        "routing": _routing(program.parents[2]),
+        "routing": _routing(build),
+        "handouts": os.path.relpath(ROOT / "handouts", build / "figures/lab5/bought"),
     }
 
 
@@ -71,7 +74,7 @@ def texts(ending: Ending) -> dict[str, str]:
         "verdict": verdict(f"One step remains. {UNMEASURED}", good=False),
         "days": _days_table([ending["starter"], ending["own"]]),
         "table_2": f"<p>{UNMEASURED}</p>",
-        "handouts": "../../../../handouts",
+        "handouts": escape(ending["handouts"]),
     }
     if ending["routing"]:
         values["verdict"] = verdict(FINISHED, good=True)
