@@ -222,17 +222,25 @@ TEST(Rules, PollingIsNotAnInfiniteLoop)
 
 TEST(Rules, ASingleNodeMayPollButNotSpin)
 {
-    const auto wait = [](const std::string &script) {
+    const auto wait = [](const std::string &script, uint32_t retry_ms,
+                         uint64_t ms) {
         Trial trial(nullptr, Choices(1));
-        SingleNode node(trial, NodeOf(ScriptedSetup(1), 1));
+        NodeSetup setup = NodeOf(ScriptedSetup(1), 1);
+        setup.retry_ms = retry_ms;
+        SingleNode node(trial, setup);
 
         node.Put("k", script + "; reply");
-        node.Wait(600 * 1000); // exceeds the limits on timers and on effects
+        node.Wait(ms);
     };
 
-    EXPECT_NO_THROW(wait("every 1 {}"));
-    EXPECT_THROW(wait("every 0 {}"), Violation);
-    EXPECT_THROW(wait("times 2 {every 1 {}}"), Violation);
+    // This many polls would exceed the limits on timers and on effects.
+    EXPECT_NO_THROW(wait("every 1 {}", /*retry_ms=*/10, 550 * 1000));
+    // This wait ends in time only because most of its polls are skipped.
+    EXPECT_NO_THROW(
+        wait("every 1 {}", /*retry_ms=*/180000, 1000 * 1000 * 1000));
+    EXPECT_THROW(wait("every 0 {}", /*retry_ms=*/10, 1), Violation);
+    EXPECT_THROW(wait("times 9 {every 1 {}}", /*retry_ms=*/10, 20000),
+                 Violation);
 }
 
 TEST(Rules, NotesDoNotCountTowardsLimits)
