@@ -135,7 +135,7 @@ def remember(
     export: roster.Roster | None = None,
 ) -> None:
     """Saves the roster and the choices from the command line in the labs' folders.
-    `export` is the file of --roster, if the command has read it to fill in grades."""
+    `export` is the file passed to --roster, if the caller has already read it."""
     given = export
     if given is None and args.roster:
         given = roster.read(Path(args.roster))

@@ -62,7 +62,7 @@ def decided(
 
 
 def save(lab_results: LabResults) -> None:
-    """Records the meaning of the grades that were just exported."""
+    """Records whether the grades that were just exported include the check-off."""
     typed = lab_results.adjustments
     if typed.has_checkoff:
         title = columns.checkoff_title(lab_results.lab.label)

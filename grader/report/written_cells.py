@@ -47,7 +47,7 @@ class WrittenCells:
 
     def keep(self, key: str, value: str, graded: str) -> str:
         """Records that a cell keeps `value` although its computed grade is `graded`.
-        Returns the grade that was last reported before the cell got that value."""
+        Returns the computed grade at the time when the cell was set to `value`."""
         if old := self.kept.get(key):
             before = old.graded if old.value == value else old.latest
         else:

@@ -98,8 +98,8 @@ class Search:
         return [t for t in self._failed(part) if wrong_result(self._latest(t)[1])]
 
     def _parts_in_order(self) -> list[Part]:
-        """Puts the first part with a hang last. Its own file probably has the endless
-        loop, so its reruns would hang again and use up the other parts' time."""
+        """Moves the earliest part that hung to the end. Its own file probably has the
+        endless loop, so its reruns would hang again and use up the others' time."""
         hung = (t for t, outcome in self.outcomes.items() if outcome.kind == Kind.HANG)
         parts = {test.part for test in hung}
         first = next((part for part in self.lab.parts if part.id in parts), None)
@@ -210,9 +210,10 @@ class Search:
         key: Callable[[TestOutcome], object],
         symptom: Symptom,
     ) -> tuple[Test, Files, TestOutcome] | None:
-        """Finds a test whose `key` changes when `others` and the earlier files are
-        replaced in addition to `base`. Returns the test, a minimal set of files with
-        the same effect, and the new outcome. Each file shows `symptom` on its own."""
+        """Finds a test whose `key` changes when more files than `base` are replaced,
+        namely `others` and the files of earlier labs. Returns the test, a minimal set
+        of files to replace, and the new outcome. Every file in that set shows `symptom`
+        when it is the only student file."""
         base |= self.faulty_earlier
 
         def differs(test: Test, outcome: TestOutcome) -> bool:

@@ -85,7 +85,7 @@ size_t AvoidFullList(const RingModel &model, size_t n)
     return std::min(n, model.Size() - 1);
 }
 
-// A wrong walk is the first visible effect of a mistake in a join or a leave.
+// A mistake in a join or a leave first shows up as an incorrect ring walk.
 static std::string TokenAdvice(const RingModel &model, const Nodes &walk)
 {
     // Only the walk itself can list a node twice.

@@ -12,7 +12,7 @@
 namespace judge
 {
 
-// Follows the result of a wrong lookup in a failure report.
+// Advice that a failure report appends to the result of an incorrect lookup.
 constexpr char kTokenOrderAdvice[] =
     ". If the search looks right, check how the tokens are compared and sorted "
     "(handouts/lab1.html#members)";

@@ -141,7 +141,7 @@ const MissCause &CauseOfCall(const DayRecord &record, const StoreCall &call,
 }
 
 // Returns the kind of needless call that made up much of the load in the given
-// period, or null. A budget keeps the share of hedged calls lower.
+// period, or null. A shop with a hedging budget stays below the threshold.
 const MissCause *ExcessLoad(const std::vector<StoreCall> &calls,
                             uint64_t from_us, uint64_t to_us)
 {
