@@ -166,6 +166,11 @@ static bool RunWithCrash(Trial &t, const Setup &setup, const CausalRules &rules,
     int context = get(c);
     world.Follow(crash.lines.at(0));
     world.Quiet(1);
+    // A node that polls may crash in a timer handler, before any request.
+    if (!world.IsUp(victim)) {
+        world.Close();
+        return true;
+    }
     const int op = is_put ? world.PutAfter(entry, "x", "a", context)
                           : world.BeginGet(entry, "x");
     for (int ms = 0; ms < 10 && world.IsUp(victim); ms++)
