@@ -7,20 +7,26 @@ through a helper. If a module reads it on import, all of its tests need the mark
 
 from __future__ import annotations
 
+import inspect
 import os
+import traceback
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 
 import pytest
 
 _running: list[pytest.Item] = []
-_collecting: list[Path] = []
 _read_on_import: set[Path] = set()
 
 
 def is_thorough() -> bool:
     """Returns whether to run the checks that are too slow for `make test-all`."""
-    _read_on_import.update(_collecting)
+    # Test modules import each other, so only the innermost one has read the setting.
+    for frame, _ in traceback.walk_stack(inspect.currentframe()):
+        path = Path(frame.f_code.co_filename)
+        if frame.f_code.co_name == "<module>" and path.match("test_*.py"):
+            _read_on_import.add(path)
+            break
     for item in _running:
         _require_marker(item)
     return os.environ.get("THOROUGH") == "1"
@@ -44,13 +50,6 @@ def pytest_configure(config: pytest.Config) -> None:
         "thorough(only=False): make test-more runs this test. With only=True, other "
         "runs skip it.",
     )
-
-
-@pytest.hookimpl(hookwrapper=True)
-def pytest_make_collect_report(collector: pytest.Collector) -> Iterator[None]:
-    _collecting.append(collector.path)
-    yield
-    _collecting.pop()
 
 
 @pytest.hookimpl(hookwrapper=True)

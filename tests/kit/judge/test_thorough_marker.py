@@ -46,6 +46,12 @@ def test_reading_the_setting_without_the_marker_fails(tmp_path, source):
     assert "add pytest.mark.thorough" in run_pytest(tmp_path, source, status=1)
 
 
+def test_a_module_that_imports_a_reader_needs_no_marker(tmp_path):
+    reader = "pytestmark = pytest.mark.thorough\nN = is_thorough()\ndef test_it(): pass"
+    (tmp_path / "test_slow.py").write_text(IMPORTS + reader)
+    assert "2 passed" in run_pytest(tmp_path, "import test_slow\ndef test_it(): pass")
+
+
 def test_no_test_reads_the_variable_directly():
     readers = {
         path.name
