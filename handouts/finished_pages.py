@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from handouts import build
-from handouts.tools import directives, github_markdown, headers, steps, tour
+from handouts.tools import directives, github_markdown, headers, tour
 from labs.course import questions, short_path
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, Lab
@@ -89,10 +89,7 @@ def sources(labs: Sequence[Lab]) -> dict[str, str]:
     """Returns the expanded Markdown of each page. Unlike a self-study folder's pages,
     they omit the solution code of the steps."""
     return {"guide": directives.expand_common_guide(ROOT, labs)} | {
-        lab.id: directives.replace_directives(
-            lab, directives.text_of(lab), steps.numbered(directives.source_of(lab))
-        )
-        for lab in labs
+        lab.id: directives.expand(lab, show_code=False) for lab in labs
     }
 
 

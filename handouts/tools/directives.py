@@ -498,10 +498,11 @@ def steps_of(lab: Lab) -> list[steps.Step]:
     return steps.find(lab, source_of(lab)) if lab.handout else []
 
 
-def expand(lab: Lab) -> str:
-    """Returns the handout's expanded Markdown."""
+def expand(lab: Lab, show_code: bool = True) -> str:
+    """Returns the handout's expanded Markdown. A self-study handout includes each
+    step's solution code, unless `show_code` is false."""
     text = source_of(lab)
-    if lab.self_study and lab.id in short_path.PATH:
+    if show_code and lab.self_study and lab.id in short_path.PATH:
         text = checkpoints.with_folds(lab, text)
     return replace_directives(lab, text_of(lab), steps.numbered(text))
 
