@@ -32,7 +32,7 @@ def _last_puts(plan: Sequence[Step], nodes: Sequence[int], min_up: int) -> list[
 
 
 def _every_quorum_has(value: str, held: Sequence[str], cluster: Cluster) -> bool:
-    """Returns whether any R of the replicas that hold `held` include `value`."""
+    """Returns whether every read quorum sees `value`, given each replica's value."""
     return len(held) - held.count(value) < cluster.r
 
 
@@ -69,15 +69,12 @@ def weak_quorums(random: Random, runner: Runner) -> Prediction:
         *readers, unread = random.sample(cluster.owners, cluster.n)
         gets = readers[:3], readers[3:]
         held = [_last_puts(plan, up, cluster.r) for up in gets]
-        asked = [*gets, [unread]]
-        stored, acknowledged = (
-            [max(_last_puts(plan, up, min_up)) for up in asked]
-            for min_up in (cluster.r, cluster.w)
+        is_determined = all(_every_quorum_has(max(h), h, cluster) for h in held)
+        shows_failed_put = any(
+            max(_last_puts(plan, up, cluster.r)) != max(_last_puts(plan, up, cluster.w))
+            for up in (*gets, [unread])
         )
-        # The answer must depend on a put that failed after it was stored.
-        if stored != acknowledged and all(
-            _every_quorum_has(max(values), values, cluster) for values in held
-        ):
+        if is_determined and shows_failed_put:
             break
     plan += [Step(tuple(up), "carol", up[0]) for up in gets]
     script = cluster.script(plan)
@@ -120,8 +117,8 @@ TOPICS = [
         "B",
         weak_quorums,
         "A get returns the newest value on the nodes that are up. Since R + W <= N, "
-        "they may have missed acknowledged puts. A put with R nodes up stores its "
-        "value on them, although it fails. With fewer, it stores nothing.",
+        "they may have missed acknowledged puts. A put with only R nodes up fails, but "
+        "still stores its value on them. With fewer, it stores nothing.",
     ),
     Topic(
         "What the replicas hold",
