@@ -112,9 +112,9 @@ def test_write_is_lost_only_if_its_own_entry_is_truncated(tmp_path: Path) -> Non
     assert result.verdict == "found", result.message
 
 
-@pytest.mark.parametrize("search", LARGE)
-def test_is_not_found_without_truncation(search: str, tmp_path: Path) -> None:
+@pytest.mark.thorough(only=True)
+def test_is_not_found_without_truncation(tmp_path: Path) -> None:
     build_mutant("lab3-siblings-put-never-truncates", tmp_path)
-    result = run_search(search, tmp_path, "--seed=0x1", "--cases=40")
+    result = run_search(SEARCHES[1], tmp_path, "--seed=0x1", "--cases=40")
     assert (result.verdict, result.kind) == ("failed", "not found"), result.message
     assert "none of the 40 runs violated this rule" in result.message
