@@ -26,6 +26,7 @@ from tests.thorough import is_thorough
 pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("checkpoints")]
 LABS = {lab.id: lab for lab in self_study_labs()}
 DESIGNS = "lab1-tree lab2-list lab3-lists lab4-deep lab4-ordered lab5-sparse".split()
+LAST_RUN = "build/hosts/starter/failures/last-run"
 
 
 def checkpoints_of(lab):
@@ -51,6 +52,15 @@ def at_terminal(learner, line):
 
 def next_step(output):
     return re.findall(r"html#([\w-]+)", output[output.rindex("Next: ") :])[0]
+
+
+def start_over(learner, lab):
+    """Restores a lab's starters and clears its progress. All tests share one folder."""
+    for name in lab.files:
+        (learner.folder / "starter" / name).write_text(starter_of(lab, name))
+    (learner.folder / LAST_RUN).unlink(missing_ok=True)
+    for marker in learner.folder.glob(f"build/hosts/starter/finished/{lab.id}-*"):
+        marker.unlink()
 
 
 def write_register(learner, anchor, *edits):
@@ -110,17 +120,15 @@ def test_the_tests_of_unread_steps_are_not_shown_as_failures(learner):
     "lab", list(LABS.values())[: None if is_thorough() else 2], ids=lambda lab: lab.id
 )
 def test_each_checkpoint_leads_to_the_next_step(learner, lab):
-    for name in lab.files:
-        (learner.folder / "starter" / name).write_text(starter_of(lab, name))
-    results = learner.folder / "build/hosts/starter/failures/last-run"
-    results.unlink(missing_ok=True)
+    start_over(learner, lab)
     found, so_far = checkpoints_of(lab), set()
     for each, following in zip(found, [*found[1:], None]):
         (learner.folder / "starter" / each.file).write_text(each.after)
         part = "" if is_thorough() else f" PART={each.step.part.name}"
         output = at_terminal(learner, f"make test-{lab.id}{part}")
         so_far |= set(each.step.tests)
-        assert so_far <= set(re.findall(r"(\S+) passed", results.read_text()))
+        results = (learner.folder / LAST_RUN).read_text()
+        assert so_far <= set(re.findall(r"(\S+) passed", results))
         assert "warning" not in output
         assert following is None or next_step(output) == following.step.anchor
 
@@ -143,6 +151,7 @@ def test_taking_the_whole_file_keeps_every_earlier_version(learner):
 
 
 def test_the_next_lines_lead_from_the_starter_shop_to_the_ending(learner):
+    start_over(learner, LABS["lab5"])
     figures, typed = learner.folder / "build/figures/lab5", []
     output = learner("make next-step LAB=lab5")
     while "you have finished" not in output:
