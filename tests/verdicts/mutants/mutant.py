@@ -15,6 +15,7 @@ import shutil
 from dataclasses import asdict, dataclass, replace
 from functools import cache
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from typing import Any
 
 from labs.course.lab import Lab, all_labs, lab_of
@@ -168,15 +169,18 @@ def build_and_judge(request: JudgeRequest, out: Path) -> Evaluation:
     if match is None:
         return evaluation
     seed, case = match.groups()
-    replayed = workbench.judge(
-        request.lab,
-        out,
-        [first.test],
-        explorer=explorer,
-        seed=seed,
-        case=case,
-        shrink_s=0,  # only the failure kind is needed
-    )
+    # A judge run deletes the traces in its folder, and test_stories.py needs them.
+    with TemporaryDirectory() as folder:
+        Path(folder, "host").symlink_to(out / "host")
+        replayed = workbench.judge(
+            request.lab,
+            Path(folder),
+            [first.test],
+            explorer=explorer,
+            seed=seed,
+            case=case,
+            shrink_s=0,  # only the failure kind is needed
+        )
     return replace(evaluation, replay_kind=replayed[first.test].kind)
 
 
