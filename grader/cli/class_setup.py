@@ -132,11 +132,27 @@ def _has_grades(out: Path) -> bool:
     return any(result.counts for result in results_in(out))
 
 
+def _check_same_lab(kit: Lab, out: Path) -> None:
+    """Raises GraderError if `out` belongs to another lab. Grading there would overwrite
+    that lab's results, and treat its frozen tests as deleted tests of this lab."""
+    other = ""
+    for result in results_in(out):
+        if result.lab == kit.id:
+            return
+        other = result.lab
+    if other:
+        raise GraderError(
+            f"{out} contains the results of {other}, not {kit.id}; give each lab its "
+            "own folder with --out"
+        )
+
+
 def _load(
     kit: Lab, out: Path, args: argparse.Namespace, notices: list[str]
 ) -> tuple[Frozen | None, Settings]:
     """Reads a results folder. A new one inherits from the folders of collect --add, or
     else from the course."""
+    _check_same_lab(kit, out)
     record, stored = migrate_points.load(kit, out)
     stored.options = migrate_options.load(out)
     course = args.course

@@ -94,6 +94,24 @@ def test_an_older_moodle_download_is_recognized_without_having_been_graded(run, 
     assert "from 100/100 to 0/100" in run(*moodle_zip(9, BROKEN))
 
 
+def test_a_results_folder_is_not_reused_for_another_lab(run):
+    def grade_lab(lab, status):
+        folder = download(lab, work(lab, "full"))
+        words = "grade", folder, f"--lab={lab}", "--out=out", "--force", "--no-report"
+        return run(*words, status=status)
+
+    def contents():
+        return {p: p.read_bytes() for p in Path("out").rglob("*") if p.is_file()}
+
+    grade_lab("lab1", 0)
+    before = contents()
+    message = "contains the results of lab1, not lab2"
+    assert message in grade_lab("lab2", 2)
+    for command in ("regrade", "collect", "report"):
+        assert message in run(command, "--lab=lab2", "--out=out", status=2)
+    assert contents() == before
+
+
 def test_an_older_attempt_is_retried_after_a_machine_fault(run, fall):
     grade(run, {MIA.replace("500", "600"): BROKEN})
     test = re.findall(r'(?m)^"(.*)" =', (OUT / "frozen.toml").read_text())[0]
