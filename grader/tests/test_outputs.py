@@ -303,7 +303,7 @@ def test_the_lab_with_a_race_is_found(course: Course, capsys: Any) -> None:
     for lab, result in found.items():
         place = course.out / lab / "results"
         place.mkdir(parents=True)
-        (place / "ada.json").write_text(json.dumps(result.json()))
+        (place / "ada.json").write_text(json.dumps(replace(result, lab=lab).json()))
     assert main(["leaderboard", f"--out={course.out}"]) == 0
     assert "99.9th percentile" in capsys.readouterr().out
     assert (course.out / "lab3/leaderboard.html").is_file()
@@ -320,7 +320,7 @@ def test_two_labs_with_open_tasks_share_a_page(course: Course, capsys: Any) -> N
     for lab, result in found.items():
         place = course.out / lab / "results"
         place.mkdir(parents=True)
-        (place / "ada.json").write_text(json.dumps(result.json()))
+        (place / "ada.json").write_text(json.dumps(replace(result, lab=lab).json()))
     assert main(["leaderboard", f"--out={course.out}"]) == 0
     for text in capsys.readouterr().out, (course.out / "leaderboard.html").read_text():
         assert "97.39" in text
