@@ -98,6 +98,10 @@ constexpr size_t kMaxTraceBytes = 128 << 20; // bytes
 
 constexpr size_t kBytesPerEffect = 512; // overhead of an OwnedMessage
 
+// A node may defer work to a timer of 0 ms. When a test drives a single node,
+// each delivery is therefore followed by up to this many timers that are due.
+constexpr size_t kMaxDueTimers = 100;
+
 // Identifies the timer events that the guards against infinite loops ignore.
 // A node may poll every millisecond, both for itself and for each open request.
 // Polling always ends, because simulated time is bounded.

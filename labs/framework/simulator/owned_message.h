@@ -4,6 +4,7 @@
 
 #include "judge/support/contract.h"
 
+#include <iterator>
 #include <string>
 #include <utility>
 #include <vector>
@@ -34,6 +35,12 @@ struct OwnedMessage {
 
 // The messages that a node sent, as (recipient, message) pairs.
 using SentMessages = std::vector<std::pair<node_id, OwnedMessage>>;
+
+inline void Append(SentMessages *sent, SentMessages more)
+{
+    sent->insert(sent->end(), std::make_move_iterator(more.begin()),
+                 std::make_move_iterator(more.end()));
+}
 
 OwnedMessage Owned(const message &borrowed);
 

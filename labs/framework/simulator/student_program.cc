@@ -4,6 +4,7 @@
 #include "judge/calls/host_reply.h"
 #include "simulator/open_failure.h"
 #include "simulator/owned_message.h"
+#include "simulator/peer_replies.h"
 #include "simulator/requests.h"
 
 extern "C" {
@@ -145,12 +146,16 @@ void StudentProgram::Handle(const std::string &text,
                             Served *served, std::vector<Sent> *sent)
 {
     const bool before = served->replied.has_value();
+    const size_t sent_before = sent->size();
 
+    if (is_quiet_)
+        return ApplyEffects(
+            AnswerBytes(t_.Host().Quiet(function, arguments), 1), served, sent);
     ignored_reply_.clear();
     ApplyEffects(AnswerBytes(t_.Host().Call(text, function, arguments), 1),
                  served, sent);
     t_.Host().Answered(
-        "sends " + std::to_string(sent->size()) + " messages" +
+        "sends " + std::to_string(sent->size() - sent_before) + " messages" +
         (before || !served->replied
              ? ""
              : ", replies to the client with " + CodeText(*served->replied)) +
@@ -169,9 +174,7 @@ StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
                                                     int count, Served *served)
 {
     request req = {};
-    Questions requests;
-    std::vector<Sent> sent;
-    message decoded = {};
+    Questions queries;
 
     req.kind = REQUEST_GET;
     req.key = Slice(key);
@@ -179,18 +182,20 @@ StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
     t_.Host().Remark(count == 1 ? "client request: get " + key
                                 : std::to_string(count) +
                                       " client requests: get " + key);
-    for (int i = 0; i < count; i++)
-        ApplyEffects(
-            AnswerBytes(
-                t_.Host().Quiet(
-                    "node_request",
-                    json::array({now_ms_, received_.Add(++requests_), bytes})),
-                1),
-            served, &sent);
-    for (const Sent &one : sent)
-        if (message_decode(&decoded, Slice(one.message)) == DYN_OK)
-            requests.insert({one.to, decoded.operation});
-    return requests;
+    is_quiet_ = true;
+    for (int i = 0; i < count; i++) {
+        std::vector<Sent> sent;
+
+        Handle("", "node_request",
+               json::array({now_ms_, received_.Add(++requests_), bytes}),
+               served, &sent);
+        DeliverAll(std::move(sent), false, served);
+    }
+    is_quiet_ = false;
+    for (const auto &[to, message] : served->sent)
+        if (IsQuery(message.kind) && message.key == key)
+            queries.insert({to, message.operation});
+    return queries;
 }
 
 StudentProgram::Served
@@ -198,8 +203,8 @@ StudentProgram::GetFromAllReplicas(const std::string &key,
                                    const std::function<std::string()> &next_set)
 {
     Served served;
-    size_t answered = 0;
-    const auto expect_waiting = [&] {
+    std::map<node_id, std::string> sets; // of the replicas that have replied
+    const auto expect_waiting = [&](size_t answered) {
         if (served.replied)
             t_.Fail("a get waits for the replies of R replicas (N=" +
                         std::to_string(setup_.n) +
@@ -211,24 +216,19 @@ StudentProgram::GetFromAllReplicas(const std::string &key,
     };
     // The trace of an earlier node must not be shown as this get's story.
     t_.KeepRun("", "", 0, t_.NextMoment());
-    const Questions requests = BeginGets(key, /*count=*/1, &served);
+    const Questions queries = BeginGets(key, /*count=*/1, &served);
 
-    expect_waiting();
-    for (const auto &[to, operation] : requests) {
-        OwnedMessage reply;
+    expect_waiting(0);
+    for (const auto &[to, operation] : queries) {
+        OwnedMessage reply = {MESSAGE_VERSIONS, operation, key};
 
-        reply.kind = MESSAGE_VERSIONS;
-        reply.operation = operation;
-        reply.key = key;
-        reply.versions = next_set();
-        if (answered >= setup_.r && served.replied)
-            t_.Fail("a get sends one request to each of the key's " +
-                        std::to_string(setup_.n) + " replicas",
-                    "the node sent " + std::to_string(requests.size()) +
-                        " different requests");
-        expect_waiting();
-        served = Deliver(to, reply);
-        answered++;
+        if (sets.count(to) == 0) {
+            expect_waiting(sets.size());
+            sets[to] = next_set();
+        }
+        reply.versions = sets[to];
+        if (!served.replied)
+            served = Deliver(to, reply);
     }
     return served;
 }
@@ -268,65 +268,55 @@ StudentProgram::Served StudentProgram::Command(node_id who, uint32_t weight)
     return served;
 }
 
-// Returns the reply that a peer with an empty store would send, if any.
-static std::optional<OwnedMessage> EmptyPeerReply(const message &req)
-{
-    OwnedMessage response;
-
-    response.operation = req.operation;
-    response.key = View(req.key);
-    if (req.kind == MESSAGE_ASK_VERSION)
-        response.kind = MESSAGE_VERSION;
-    else if (req.kind == MESSAGE_READ)
-        response.kind = MESSAGE_VALUE;
-    else if (req.kind == MESSAGE_STORE)
-        response.kind = MESSAGE_STORED;
-    else if (req.kind == MESSAGE_ASK_VERSIONS)
-        response.kind = MESSAGE_VERSIONS;
-    else if (req.kind == MESSAGE_MERGE)
-        response.kind = MESSAGE_MERGED;
-    else if (req.kind == MESSAGE_FORWARD)
-        response.kind = MESSAGE_FORWARDED;
-    else if (req.kind == MESSAGE_PING)
-        response.kind = MESSAGE_PONG;
-    else
-        return std::nullopt;
-    if (req.kind == MESSAGE_STORE)
-        response.version = req.version;
-    return response;
-}
-
 // Delivers the node's messages to itself and, if `peers_reply` is true, the
-// replies of its peers. Continues until the node sends nothing more.
+// replies of its peers. Continues until the node sends nothing more, and has no
+// timer that is due.
 void StudentProgram::DeliverAll(std::vector<Sent> sent, bool peers_reply,
                                 Served *served)
 {
     constexpr size_t kLimit = 1000; // guards against infinite loops
+    size_t fired = 0;
 
-    for (size_t i = 0; i < sent.size() && i < kLimit; i++) {
+    for (size_t i = 0; i < kLimit; i++) {
+        while (i == sent.size())
+            if (fired++ == kMaxDueTimers || !FireTimer(now_ms_, served, &sent))
+                return;
         const Sent one = sent[i];
-        std::string bytes = one.message;
         message decoded = {};
 
         if (message_decode(&decoded, Slice(one.message)) != DYN_OK)
             continue;
-        if (one.to != setup_.self) {
-            const std::optional<OwnedMessage> response =
-                EmptyPeerReply(decoded);
+        std::optional<OwnedMessage> next = Owned(decoded);
 
-            served->sent.emplace_back(one.to, Owned(decoded));
-            if (!response || !peers_reply)
-                continue;
-            bytes = BytesOf(*response);
-            message_decode(&decoded, Slice(bytes));
+        if (one.to != setup_.self) {
+            served->sent.emplace_back(one.to, *next);
+            next = peers_reply ? EmptyReplyTo(*next) : std::nullopt;
         }
-        std::vector<Sent> more;
-        Handle("node " + std::to_string(one.to) + " sends \"" +
-                   message_label(decoded.kind) + "\"",
-               "node_message", json::array({now_ms_, one.to, Binary(bytes)}),
-               served, &more);
-        sent.insert(sent.end(), more.begin(), more.end());
+        if (next)
+            Handle("node " + std::to_string(one.to) + " sends \"" +
+                       message_label(next->kind) + "\"",
+                   "node_message",
+                   json::array({now_ms_, one.to, Binary(BytesOf(*next))}),
+                   served, &sent);
     }
+}
+
+bool StudentProgram::FireTimer(uint64_t until_ms, Served *served,
+                               std::vector<Sent> *sent)
+{
+    const auto next = std::min_element(
+        timers_.begin(), timers_.end(), [](const auto &a, const auto &b) {
+            return a.second.at_ms < b.second.at_ms;
+        });
+
+    if (next == timers_.end() || next->second.at_ms > until_ms)
+        return false;
+    const auto [id, timer] = *next;
+    timers_.erase(next);
+    now_ms_ = std::max(now_ms_, timer.at_ms);
+    Handle("timer " + std::to_string(id) + " fires", "node_timer",
+           json::array({now_ms_, id, timer.kind, timer.arg}), served, sent);
+    return true;
 }
 
 StudentProgram::Served
@@ -358,20 +348,10 @@ StudentProgram::Served StudentProgram::AwaitReply()
     Served served;
 
     for (int fired = 0; fired < kLimit && !served.replied; fired++) {
-        const auto next = std::min_element(
-            timers_.begin(), timers_.end(), [](const auto &a, const auto &b) {
-                return a.second.at_ms < b.second.at_ms;
-            });
-
-        if (next == timers_.end() || next->second.at_ms > until_ms)
-            break;
-        const auto [id, timer] = *next;
         std::vector<Sent> sent;
-        timers_.erase(next);
-        now_ms_ = std::max(now_ms_, timer.at_ms);
-        Handle("timer " + std::to_string(id) + " fires", "node_timer",
-               json::array({now_ms_, id, timer.kind, timer.arg}), &served,
-               &sent);
+
+        if (!FireTimer(until_ms, &served, &sent))
+            break;
         DeliverAll(std::move(sent), true, &served);
     }
     return served;

@@ -1,7 +1,7 @@
 // student_program.h: runs a node in the host process that is used for plain
 // function calls, where allocations can be made to fail. The node's peers are
 // stubs. They reply immediately, report that they hold no data, and acknowledge
-// every write.
+// every write. Each delivery also fires the node's timers of 0 ms.
 #pragma once
 
 #include "judge/api/graded_test.h"
@@ -54,12 +54,12 @@ class StudentProgram
 
     // Starts `count` gets for the same key and leaves the node's requests to
     // its peers unanswered. Returns the (recipient, operation number) pair of
-    // each request.
+    // each query.
     using Questions = std::set<std::pair<node_id, uint64_t>>;
     Questions BeginGets(const std::string &key, int count);
-    // Runs a get in a store with R = N, and answers each of its requests with
-    // the encoded set that `next_set` returns. Fails the test if the node
-    // replies to the client before the last of these answers.
+    // Runs a get in a store with R = N. Each replica in turn replies with the
+    // encoded set that `next_set` returns. Fails the test if the node replies to
+    // the client before the last replica has replied.
     Served GetFromAllReplicas(const std::string &key,
                               const std::function<std::string()> &next_set);
     // Delivers a message. Returns the code of the node's reply to a client, if
@@ -84,6 +84,9 @@ class StudentProgram
     };
     Questions BeginGets(const std::string &key, int count, Served *served);
     void DeliverAll(std::vector<Sent> sent, bool peers_reply, Served *served);
+    // Fires the earliest timer if it expires by `until_ms`, and returns whether
+    // it did.
+    bool FireTimer(uint64_t until_ms, Served *served, std::vector<Sent> *sent);
     void ApplyEffects(const std::vector<uint8_t> &effects, Served *served,
                       std::vector<Sent> *sent);
     void Handle(const std::string &text, const std::string &function,
@@ -93,6 +96,7 @@ class StudentProgram
     Trial &t_;
     NodeSetup setup_;
     uint64_t requests_ = 0, now_ms_ = 1000;
+    bool is_quiet_ = false; // handlers add no steps to the report
     Entries stored_;
     ReceivedRequests received_;
     std::string ignored_reply_; // appended to the result of the current step

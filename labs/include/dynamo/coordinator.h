@@ -114,6 +114,7 @@ enum { FORWARDS_KEPT = 64 };
  *
  * Everything else is up to you. For example, a node may:
  * - use any store layout, and access its own replica without a message;
+ * - send from a timer of 0 ms, instead of from the current handler;
  * - learn from any reply that a replica holds a version;
  * - keep sending a put after replying to the client;
  * - repair replicas whenever it notices that they are stale. */

@@ -43,8 +43,8 @@
  * on its latency is 3 * T + 4 * retry_ms plus message delays, unless it times
  * out first.
  *
- * If nothing fails, no request waits for a timer, and all N replicas hold a
- * put's version or a higher one within give_up_ms. */
+ * If nothing fails, no request waits for a timer longer than 0 ms, and all N
+ * replicas hold a put's version or a higher one within give_up_ms. */
 
 /* ---- Required behaviour ----
  *
@@ -55,8 +55,9 @@
  * ring_position(key), n), on the ring that setup_ring (setup.h) builds. Replies
  * from other nodes do not count.
  *
- * Messages. A replica replies immediately to any node's request. The reply
- * echoes `operation` and `key`, and "stored" also echoes `version`.
+ * Messages. A replica replies to any node's request, from the handler that
+ * receives it. The reply echoes `operation` and `key`, and "stored" also echoes
+ * `version`.
  *
  * Versions are compared by counter and then by writer, which is the node that
  * coordinated the put. A key that was never written has version 0.0. */
@@ -67,6 +68,8 @@
  * - The layout of the local store.
  * - How operation numbers and versions are made unique.
  * - Which replicas are contacted, and when requests are retried.
+ * - Whether an operation queries with "version?", "read?" or both.
+ * - Whether a coordinator sends at once or from a timer of 0 ms.
  * - Whether a coordinator sends messages to itself or uses its store directly.
  * - Whether concurrent operations are queued or combined.
  * - Which replies allow a get to skip the write-back. */

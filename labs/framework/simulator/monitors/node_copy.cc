@@ -4,6 +4,7 @@
 #include "judge/cases/choices.h"
 #include "simulator/key_text.h"
 #include "simulator/open_failure.h"
+#include "simulator/peer_replies.h"
 #include "simulator/requests.h"
 #include "simulator/student_placement.h"
 
@@ -13,6 +14,7 @@ extern "C" {
 }
 
 #include <algorithm>
+#include <map>
 #include <unordered_map>
 
 namespace judge
@@ -91,14 +93,13 @@ SentMessages NodeCopy::Deliver(node_id from, const OwnedMessage &message)
 
 SentMessages NodeCopy::Query(message_kind kind, const std::string &key)
 {
-    const message_kind reply = kind == MESSAGE_READ          ? MESSAGE_VALUE
-                               : kind == MESSAGE_ASK_VERSION ? MESSAGE_VERSION
-                                                             : MESSAGE_VERSIONS;
+    const OwnedMessage query = {kind, query_number_++, key};
+    // Other checks report a reply that does not echo the query's fields.
+    const auto reply = FindAttemptedReply(Deliver(peer_, query), peer_, query);
 
-    for (const auto &sent : Deliver(peer_, {kind, query_number_++, key}))
-        if (sent.second.kind == reply)
-            return {sent};
-    return {};
+    if (!reply || reply->kind != ReplyKindOf(kind))
+        return {};
+    return {{peer_, *reply}};
 }
 
 SentMessages NodeCopy::Get(const std::string &key)
@@ -136,25 +137,38 @@ SentMessages NodeCopy::Request(const request &client_request)
 SentMessages NodeCopy::Collect(const Effects &effects)
 {
     SentMessages sent;
-    const auto add_sends = [&sent](const Effects &from) {
+    std::map<timer_id, effect> due;
+    const auto record = [&](const Effects &from) {
         for (size_t i = 0; i < from.count; i++) {
+            const effect &next = from.list[i];
             message decoded = {};
 
-            if (from.list[i].kind == EFFECT_SEND &&
-                message_decode(&decoded, from.list[i].bytes) == DYN_OK)
-                sent.emplace_back(from.list[i].to, Owned(decoded));
+            if (next.kind == EFFECT_SEND &&
+                message_decode(&decoded, next.bytes) == DYN_OK)
+                sent.emplace_back(next.to, Owned(decoded));
+            else if (next.kind == EFFECT_TIMER && next.after_ms == 0)
+                due[next.id] = next;
+            else if (next.kind == EFFECT_CANCEL)
+                due.erase(next.id);
         }
     };
 
-    add_sends(effects);
-    for (size_t i = 0; i < sent.size() && i < kMaxCopyMessages; i++) {
-        int decoded = DYN_OK;
+    record(effects);
+    for (size_t i = 0, fired = 0;; fired++) {
+        for (; i < sent.size() && i < kMaxCopyMessages; i++) {
+            int decoded = DYN_OK;
 
-        if (sent[i].first == self_)
-            add_sends(host_->Message(kCopyTimeMs, self_,
-                                     Slice(BytesOf(sent[i].second)), &decoded));
+            if (sent[i].first == self_)
+                record(host_->Message(kCopyTimeMs, self_,
+                                      Slice(BytesOf(sent[i].second)),
+                                      &decoded));
+        }
+        if (due.empty() || fired == kMaxDueTimers)
+            return sent;
+        const effect timer = due.extract(due.begin()).mapped();
+        record(
+            host_->Timer(kCopyTimeMs, timer.id, timer.timer_kind, timer.arg));
     }
-    return sent;
 }
 
 SentMessages ProbeCopy(const NodeSetup &setup, const Entries &store,

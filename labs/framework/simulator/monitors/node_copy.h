@@ -21,7 +21,7 @@ namespace judge
 constexpr uint64_t kCopySeed = UINT64_MAX;
 
 // Each call returns the messages that the copy sent. Messages to the copy
-// itself are also delivered. Time stands still, so timers never fire.
+// itself are also delivered. Time stands still, so only timers of 0 ms fire.
 class NodeCopy
 {
   public:

@@ -3,6 +3,7 @@
 #include "simulator/key_text.h"
 #include "simulator/monitors/register_monitors.h"
 #include "simulator/monitors/register_versions.h"
+#include "simulator/peer_replies.h"
 #include "trace/reader.h"
 
 extern "C" {
@@ -73,6 +74,8 @@ class RegisterReplica : public Monitor
 
     void OnHandlerEnd(node_id node) override
     {
+        if (request_ && !request_->replied && request_->wrong_echo)
+            cluster_.Break(*request_->wrong_echo);
         if (request_ && !request_->replied)
             cluster_.Break({"a replica replies to a request immediately",
                             NodeName(node) +
@@ -106,6 +109,9 @@ class RegisterReplica : public Monitor
         TraceVersion version;
         uint64_t event;
         bool replied = false;
+        // The first reply to the requester that does not match the request. It
+        // may belong to another request, so it counts only if none matches.
+        std::optional<BrokenRule> wrong_echo = {};
     };
 
     // The highest version that a replica's replies have shown it to hold.
@@ -134,29 +140,30 @@ class RegisterReplica : public Monitor
 
     void CheckEcho(node_id node, const message &reply)
     {
-        const message_kind expected =
-            request_->kind == MESSAGE_STORE  ? MESSAGE_STORED
-            : request_->kind == MESSAGE_READ ? MESSAGE_VALUE
-                                             : MESSAGE_VERSION;
+        const auto expected = ReplyKindOf(request_->kind);
 
-        request_->replied = true;
-        if (reply.kind == expected && reply.operation == request_->operation &&
-            View(reply.key) == request_->key &&
-            (expected != MESSAGE_STORED ||
-             VersionIn(reply) == request_->version))
+        request_->replied |= reply.kind == expected &&
+                             reply.operation == request_->operation &&
+                             View(reply.key) == request_->key &&
+                             (expected != MESSAGE_STORED ||
+                              VersionIn(reply) == request_->version);
+        if (request_->replied || request_->wrong_echo)
             return;
-        cluster_.Break(
-            {"a reply has the kind that message.def lists and echoes the "
-             "operation and the key, and \"stored\" also echoes the version",
-             NodeName(node) + " replied to " + DescribeRequest() +
-                 (expected == MESSAGE_STORED
-                      ? " and version " + Shown(request_->version)
-                      : "") +
-                 " with " + Quoted(message_label(reply.kind)) + " for " +
-                 Quoted(std::string(View(reply.key))) + " with operation " +
-                 std::to_string(reply.operation) + " and version " +
-                 Shown(VersionIn(reply)),
-             Harm::None, node});
+        request_->wrong_echo = BrokenRule{
+            "a reply has the kind that message.def lists and echoes the "
+            "operation and the key, and \"stored\" also echoes the version",
+            NodeName(node) + " replied to " + DescribeRequest() +
+                (expected == MESSAGE_STORED
+                     ? " and version " + Shown(request_->version)
+                     : "") +
+                " with " + Quoted(message_label(reply.kind)) + " for " +
+                Quoted(std::string(View(reply.key))) + " with operation " +
+                std::to_string(reply.operation) + " and version " +
+                Shown(VersionIn(reply)),
+            Harm::None,
+            node,
+            {},
+            cluster_.LatestEvent()};
     }
 
     void CheckDurable(node_id node, node_id peer, const std::string &key,

@@ -6,6 +6,7 @@
 #include "simulator/monitors/node_copy.h"
 #include "simulator/monitors/register_monitors.h"
 #include "simulator/monitors/register_versions.h"
+#include "simulator/peer_replies.h"
 #include "trace/reader.h"
 
 extern "C" {
@@ -266,17 +267,16 @@ class RegisterUniqueness : public Monitor
             SentMessages stores;
 
             for (const auto &[to, query] : copy.Put(key, "")) {
-                const OwnedMessage reply = {query.kind == MESSAGE_READ
-                                                ? MESSAGE_VALUE
-                                                : MESSAGE_VERSION,
-                                            query.operation,
-                                            key,
-                                            {below, below > 0 ? to : 0}};
-
                 if (query.kind == MESSAGE_STORE)
                     stores.emplace_back(to, query);
-                else if (to != node && stores.empty())
-                    stores = copy.Deliver(to, reply);
+                if (!IsQuery(query.kind) || to == node || !stores.empty())
+                    continue;
+                OwnedMessage reply = *EmptyReplyTo(query);
+
+                reply.version = {below, below > 0 ? to : 0};
+                for (const auto &sent : copy.Deliver(to, reply))
+                    if (sent.second.kind == MESSAGE_STORE)
+                        stores.push_back(sent);
             }
             return stores;
         };
