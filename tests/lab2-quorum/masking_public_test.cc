@@ -3,7 +3,7 @@
 #include "consistency/quorum_sizes.h"
 #include "consistency/safe.h"
 #include "judge/support/edition_rules.h"
-#include "lab2-quorum/register_fixture.h"
+#include "lab2-quorum/script_fixture.h"
 #include "simulator/power_failure.h"
 #include "simulator/single_node.h"
 
@@ -190,21 +190,24 @@ void ExpectGetSeesAgreement(Trial &t, version agreed, bool liar_is_silent)
     const uint64_t agreed_ms = 2 * setup.retry_ms;
     SingleNode node(t, NonReplicaOf(setup));
     ScriptedOperation get(&node, /*is_put=*/false);
+    ScriptedReplicas replicas;
     std::optional<OwnedMessage> query; // the latest that the liar received
 
     get.Run(
         BudgetMs(setup, agreed_ms),
         [&](node_id to, const OwnedMessage &request) {
+            replicas.Store(to, get.age_ms < agreed_ms
+                                   ? Copy{{2, to}, ValueName(to)}
+                                   : Copy{agreed, "new"});
             if (to == liar)
                 query = request;
-            else if (get.age_ms < agreed_ms)
-                get.Deliver(to, ReplyTo(request, {2, to}, ValueName(to)));
             else
-                get.Deliver(to, ReplyTo(request, agreed, "new"));
+                get.Deliver(to, replicas.Reply(to, request));
         },
         [&] {
             if (query && !liar_is_silent)
-                get.Deliver(liar, ReplyTo(*query, {9 + get.age_ms, 1}, "lie"));
+                get.Deliver(liar,
+                            ReplyTo(*query, {{9 + get.age_ms, 1}, "lie"}));
         });
     get.ExpectResult(t, DYN_OK,
                      "a get completes soon after all correct replicas hold the "
@@ -231,13 +234,16 @@ void ExpectPutsIgnoreForgeries(Trial &t, Setup setup)
     constexpr uint64_t kForged = UINT64_MAX - 9;
     setup.nodes++;
     SingleNode node(t, NonReplicaOf(setup));
+    ScriptedReplicas replicas;
     std::set<node_id> liars;
 
-    for (int i = 0; i < 2; i++) {
-        ScriptedOperation put(&node, /*is_put=*/true);
+    for (const node_id id : IdsOf(ReplicasOf(setup, "x")))
+        replicas.Store(id, {{id, id}, "old"});
+    for (const char *value : {"a", "b"}) {
+        ScriptedOperation put(&node, /*is_put=*/true, value);
 
         put.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
-            OwnedMessage reply = ReplyTo(request, {to, to});
+            OwnedMessage reply = replicas.Reply(to, request);
 
             t.Expect(request.version.counter < kForged,
                      "Byzantine nodes cannot exhaust the version counters",

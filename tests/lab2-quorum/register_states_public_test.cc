@@ -1,6 +1,6 @@
 // register_states_public_test.cc: explores the schedules of a get, starting
 // from every combination of versions on three replicas.
-#include "lab2-quorum/register_fixture.h"
+#include "lab2-quorum/script_fixture.h"
 
 #include <algorithm>
 
@@ -16,12 +16,17 @@ namespace
 class ScheduledGet
 {
   public:
-    ScheduledGet(Trial &t, SingleNode *node, std::map<node_id, uint64_t> held)
-        : t_(t), node_(*node), held_(std::move(held))
+    ScheduledGet(Trial &t, SingleNode *node, uint64_t timeout_ms,
+                 const std::map<node_id, uint64_t> &counters)
+        : t_(t), node_(*node), timeout_ms_(timeout_ms)
     {
-        for (const auto &[replica, counter] : held_)
+        for (const auto &[replica, counter] : counters) {
+            ids_.push_back(replica);
+            replicas_.Store(replica,
+                            {{counter, ids_[0]}, std::to_string(counter)});
             story_ += "\nnode " + std::to_string(replica) +
                       " starts with version " + std::to_string(counter);
+        }
     }
 
     // Step i delivers the pending reply with index (*schedule)[i], or else the
@@ -29,20 +34,30 @@ class ScheduledGet
     // last.
     bool Run(std::vector<size_t> *schedule)
     {
-        constexpr size_t kMaxSteps = 40, kMaxVariedSteps = 5;
+        // These bound the number of schedules, however much the node sends.
+        constexpr size_t kMaxVariedSteps = 5, kMaxWidth = 5;
+        // Time passes while the node is idle, and also after this many steps.
+        constexpr size_t kStepsPerTick = 40;
+        constexpr uint64_t kTickMs = kHealthyMs / 4;
         const uint64_t completed = MajorityVersion();
         std::vector<size_t> widths;
+        uint64_t age_ms = 0;
 
         Collect(node_.Get("x"));
-        schedule->resize(kMaxSteps);
+        schedule->resize(kMaxVariedSteps);
         for (size_t step = 0; !node_.Replied(); step++) {
-            Expect(step < kMaxSteps, "the get completes", "it got no reply");
-            if (step < kMaxVariedSteps)
-                widths.push_back(pending_.size());
-            if (pending_.empty())
-                Collect(node_.Wait(kHealthyMs / 4));
-            else
-                Deliver((*schedule)[step] % pending_.size());
+            const bool is_varied = step < kMaxVariedSteps;
+
+            Expect(age_ms <= timeout_ms_, "the get completes",
+                   "it got no reply");
+            if (is_varied)
+                widths.push_back(std::min(pending_.size(), kMaxWidth));
+            if (pending_.empty() || (step + 1) % kStepsPerTick == 0) {
+                Collect(node_.Wait(kTickMs));
+                age_ms += kTickMs;
+            } else {
+                Deliver(is_varied ? (*schedule)[step] % pending_.size() : 0);
+            }
         }
         CheckResult(completed);
         while (!widths.empty() &&
@@ -54,41 +69,36 @@ class ScheduledGet
 
   private:
     // Returns the highest version that every later read quorum will find.
-    uint64_t MajorityVersion() const
+    uint64_t MajorityVersion()
     {
         std::vector<uint64_t> counters;
 
-        for (const auto &[replica, counter] : held_)
-            counters.push_back(counter);
+        for (const node_id replica : ids_)
+            counters.push_back(replicas_.CopyOf(replica).stamp.counter);
         std::sort(counters.begin(), counters.end());
         return counters[1];
     }
 
     void Collect(const SentMessages &sent)
     {
-        for (const auto &each : sent)
-            if (held_.count(each.first) > 0)
-                pending_.push_back(each);
+        for (const auto &[to, message] : sent)
+            if (IsRegisterRequest(message) &&
+                std::count(ids_.begin(), ids_.end(), to) > 0)
+                pending_.emplace_back(to, message);
     }
 
     void Deliver(size_t index)
     {
         const auto [replica, request] = pending_[index];
-        uint64_t &counter = held_[replica];
+        const OwnedMessage reply = replicas_.Reply(replica, request);
 
         pending_.erase(pending_.begin() + long(index));
-        story_ += "\nnode " + std::to_string(replica);
-        if (request.kind == MESSAGE_STORE) {
-            story_ += " acknowledges the write-back of version " +
-                      std::to_string(request.version.counter);
-            counter = std::max(counter, request.version.counter);
-        } else {
-            story_ +=
-                " replies to the read with version " + std::to_string(counter);
-        }
-        Collect(node_.Tell(replica,
-                           ReplyTo(request, {counter, held_.begin()->first},
-                                   std::to_string(counter))));
+        story_ += "\nnode " + std::to_string(replica) +
+                  (request.kind == MESSAGE_STORE
+                       ? " acknowledges the write-back of version "
+                       : " replies to the read with version ") +
+                  std::to_string(reply.version.counter);
+        Collect(node_.Tell(replica, reply));
     }
 
     void CheckResult(uint64_t completed)
@@ -125,7 +135,9 @@ class ScheduledGet
 
     Trial &t_;
     SingleNode &node_;
-    std::map<node_id, uint64_t> held_; // each replica's counter
+    uint64_t timeout_ms_;
+    std::vector<node_id> ids_;
+    ScriptedReplicas replicas_;
     SentMessages pending_;
     std::string story_;
 };
@@ -148,7 +160,7 @@ GRADED_WORLD(Register, GetIsSafeFromAnyReplicaStates, /*cases=*/1,
             std::vector<size_t> schedule;
             uint64_t base = 0; // grows, because the node may remember versions
 
-            while (ScheduledGet(t, &node,
+            while (ScheduledGet(t, &node, 2 * BudgetMs(setup),
                                 {{ids[0], base + ranks[0]},
                                  {ids[1], base + ranks[1]},
                                  {ids[2], base + ranks[2]}})

@@ -1,8 +1,7 @@
 // register_steps_public_test.cc: short tests of the get, the put and retries.
 // They pass before the write-back and crash recovery have been implemented.
-#include "consistency/node_record.h"
 #include "judge/support/edition_rules.h"
-#include "lab2-quorum/register_fixture.h"
+#include "lab2-quorum/script_fixture.h"
 
 #include <set>
 
@@ -16,12 +15,6 @@ namespace
 // Too short to trigger a retry, because the early steps do not implement them.
 constexpr uint64_t kBeforeRetryMs = 40;
 
-// A node's version and value.
-struct Copy {
-    version stamp = {};
-    std::string value = {};
-};
-
 // Pairs of a lower and a higher version, starting with the simplest.
 constexpr std::pair<version, version> kOrderedVersions[] = {
     {{1, 1}, {2, 1}},
@@ -30,11 +23,6 @@ constexpr std::pair<version, version> kOrderedVersions[] = {
     {{1, 1}, {1, UINT32_MAX}},
     {{1, 1}, {(1ull << 63) + 9, 1}}};
 
-std::string VersionText(version stamp)
-{
-    return Shown({stamp.counter, stamp.writer});
-}
-
 // Runs an operation while only R replicas are reachable, which requires W <= R.
 // The replica with index `holder` has the copy `special`, and the others have
 // `common`. A put must choose a higher version than that of `special`.
@@ -42,16 +30,16 @@ void RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
                      bool is_put, size_t holder, const Copy &special,
                      const Copy &common)
 {
-    const std::vector<node_id> replicas = IdsOf(ReplicasOf(setup, "x"));
-    const std::set<node_id> reachable(replicas.begin(),
-                                      replicas.begin() + setup.r);
+    const std::vector<node_id> ids = IdsOf(ReplicasOf(setup, "x"));
+    const std::set<node_id> reachable(ids.begin(), ids.begin() + setup.r);
     ScriptedOperation op(node, is_put);
+    ScriptedReplicas replicas;
 
+    for (const node_id id : ids)
+        replicas.Store(id, id == ids[holder] ? special : common);
     op.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
-        const Copy &copy = to == replicas[holder] ? special : common;
-
         if (reachable.count(to) > 0 && !op.result)
-            op.Deliver(to, ReplyTo(request, copy.stamp, copy.value));
+            op.Deliver(to, replicas.Reply(to, request));
         if (is_put)
             op.ExpectVersionAbove(t, special.stamp);
     });
@@ -59,23 +47,23 @@ void RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
                     "an operation succeeds if " + std::to_string(setup.r) +
                         " replicas reply, with R = " + std::to_string(setup.r) +
                         " and W = " + std::to_string(setup.w));
-    t.Expect(!is_put || op.stored.has_value(),
-             "a put sends its value to the replicas",
-             "the coordinator sent no \"store\" message");
+    if (is_put)
+        op.ExpectValueSent(t);
 }
 
 // Checks that an operation does not succeed while only `needed` - 1 replicas
-// reply to its requests of one kind. Those replies are duplicated, and a node
-// that is not a replica sends one too.
-void ExpectWaitsFor(Trial &t, const Setup &setup, message_kind kind,
+// reply in one phase. Those replies are duplicated, and a node that is not a
+// replica sends one too.
+void ExpectWaitsFor(Trial &t, const Setup &setup, const Phase &phase,
                     uint32_t needed, bool at_replica)
 {
-    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
-    const node_id stranger = IdOf(OthersThan(setup, replicas)[1]);
+    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
+    const node_id stranger = IdOf(OthersThan(setup, owners)[1]);
     const NodeSetup config =
-        at_replica ? NodeOf(setup, IdOf(replicas[0])) : NonReplicaOf(setup);
+        at_replica ? NodeOf(setup, IdOf(owners[0])) : NonReplicaOf(setup);
     SingleNode node(t, config);
-    ScriptedOperation op(&node, /*is_put=*/kind != MESSAGE_READ);
+    ScriptedOperation op(&node, phase.is_put);
+    ScriptedReplicas replicas;
     std::set<node_id> voters;
     std::optional<OwnedMessage> vote;
 
@@ -85,40 +73,39 @@ void ExpectWaitsFor(Trial &t, const Setup &setup, message_kind kind,
         // SingleNode delivers the messages that the node sends to itself.
         if (to == config.self || op.result)
             return;
-        if (request.kind != kind)
-            return op.Deliver(to, ReplyTo(request));
+        if (!phase.Sends(request))
+            return op.Deliver(to, replicas.Reply(to, request));
         vote = ReplyTo(request);
         if (voters.size() + 1 < needed)
             voters.insert(to);
         for (int copy = 0; copy < 2 && voters.count(to) && !op.result; copy++)
-            op.Deliver(to, *vote);
+            op.Deliver(to, replicas.Reply(to, request));
     });
     if (vote && !op.result)
         op.Deliver(stranger, *vote);
     t.Guards(op.result == DYN_OK ? Harm::Unsafe : Harm::None);
-    t.Expect(
-        !op.result,
-        std::string("the node waits until ") +
-            (kind == MESSAGE_STORE ? "W = " : "R = ") + std::to_string(needed) +
-            " distinct replicas have replied to " + Quoted(message_label(kind)),
-        "it returned " + CodeName(op.result.value_or(DYN_OK)) +
-            " when at most " + std::to_string(needed - 1) + " had replied");
+    t.Expect(!op.result,
+             std::string("the node waits until ") +
+                 (phase.is_second ? "W = " : "R = ") + std::to_string(needed) +
+                 " distinct replicas have replied to " + phase.Requests(),
+             "it returned " + CodeName(op.result.value_or(DYN_OK)) +
+                 " when at most " + std::to_string(needed - 1) +
+                 " had replied");
     t.Expect(vote.has_value(),
-             "the node sends " + Quoted(message_label(kind)) +
-                 " to the key's replicas",
+             "the node sends " + phase.Requests() + " to the key's replicas",
              "it sent none to another node");
     node.Close();
 }
 
 // Runs that check for several quorum sizes, all with R + W = N + 1.
-void ExpectWaitsForQuorum(Trial &t, message_kind kind)
+void ExpectWaitsForQuorum(Trial &t, const Phase &phase)
 {
     for (const bool at_replica : {false, true})
         for (const uint32_t needed : {2, 3}) {
-            const uint32_t r = kind == MESSAGE_STORE ? 4 - needed : needed;
+            const uint32_t r = phase.is_second ? 4 - needed : needed;
 
             ExpectWaitsFor(t, RegisterOf(/*nodes=*/5, /*n=*/3, r, /*w=*/4 - r),
-                           kind, needed, at_replica);
+                           phase, needed, at_replica);
         }
 }
 
@@ -127,7 +114,7 @@ void ExpectWaitsForQuorum(Trial &t, message_kind kind)
 GRADED_TEST(Register, GetWaitsForReadQuorum,
             "A get returns only after R distinct replicas have replied.")
 {
-    ExpectWaitsForQuorum(t, MESSAGE_READ);
+    ExpectWaitsForQuorum(t, kGetQuery);
 }
 
 // Checks the result of a get that finds `newest` on one replica and `older` on
@@ -184,8 +171,8 @@ GRADED_TEST(Register, PutWaitsForBothQuorums,
             "A put succeeds only after R distinct replicas have reported their "
             "versions, and W have stored the value.")
 {
-    ExpectWaitsForQuorum(t, MESSAGE_STORE);
-    ExpectWaitsForQuorum(t, MESSAGE_ASK_VERSION);
+    ExpectWaitsForQuorum(t, kPutWrite);
+    ExpectWaitsForQuorum(t, kPutQuery);
 }
 
 // Catches a put that overlooks one of its replies, or waits for all N replicas.
@@ -205,30 +192,31 @@ GRADED_TEST(Register, PutSupersedesEveryReply,
         }
 }
 
-// Loses all requests of one kind for a few retry intervals, while the first
+// Loses all requests of one phase for a few retry intervals, while the first
 // replica stays down.
-void ExpectRetries(Trial &t, message_kind lost)
+void ExpectRetries(Trial &t, const Phase &lost)
 {
     const Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     const node_id down = IdOf(ReplicasOf(setup, "x")[0]);
     const uint64_t outage_ms = 2 * setup.retry_ms + kSlackMs;
     SingleNode node(t, NonReplicaOf(setup));
-    ScriptedOperation op(&node, /*is_put=*/lost != MESSAGE_READ);
+    ScriptedOperation op(&node, lost.is_put);
+    ScriptedReplicas replicas;
     std::set<std::string> versions;
 
     op.Run(BudgetMs(setup, outage_ms), [&](node_id to,
                                            const OwnedMessage &request) {
-        if (request.kind == MESSAGE_STORE)
+        if (op.IsOwnWrite(request))
             versions.insert(VersionText(request.version));
-        if (to != down && (request.kind != lost || op.age_ms >= outage_ms))
-            op.Deliver(to, ReplyTo(request));
+        if (to != down && (!lost.Sends(request) || op.age_ms >= outage_ms))
+            op.Deliver(to, replicas.Reply(to, request));
     });
     op.ExpectResult(t, DYN_OK,
-                    "the node resends " + Quoted(message_label(lost)) +
+                    "the node resends " + lost.Requests() +
                         " until enough replicas have replied");
     t.Guards(Harm::Unsafe);
     t.Expect(op.age_ms >= outage_ms,
-             "an operation waits for replies to " + Quoted(message_label(lost)),
+             "an operation waits for replies to " + lost.Requests(),
              "it succeeded before any replica had received that request");
     t.Expect(versions.size() <= 1, "a retry repeats the put's version",
              "the put used " + std::to_string(versions.size()) + " versions");
@@ -242,8 +230,7 @@ GRADED_TEST(Register, RetriesEachPhase,
             "A node resends the current phase's request until a quorum has "
             "replied.")
 {
-    for (const message_kind lost :
-         {MESSAGE_READ, MESSAGE_ASK_VERSION, MESSAGE_STORE})
+    for (const Phase &lost : {kGetQuery, kPutQuery, kPutWrite})
         ExpectRetries(t, lost);
 }
 

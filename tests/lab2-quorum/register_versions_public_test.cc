@@ -1,6 +1,6 @@
 // register_versions_public_test.cc: checks that a put derives its version from
 // the versions that the replicas report.
-#include "lab2-quorum/register_fixture.h"
+#include "lab2-quorum/script_fixture.h"
 
 namespace judge
 {
@@ -9,23 +9,22 @@ namespace
 
 // ---- Part B ----
 
-// Runs a put while every replica holds version `held`. Checks that the put gets
-// a higher version, and returns that version.
-version ExpectPutSupersedes(Trial &t, SingleNode *node, version held,
-                            version previous, uint64_t timeout_ms)
+// Runs a put while every replica holds `held`. Checks that the put gets a higher
+// version, and returns that version.
+version ExpectPutSupersedes(Trial &t, SingleNode *node, const Copy &held,
+                            const std::string &value, uint64_t timeout_ms)
 {
-    ScriptedOperation put(node, /*is_put=*/true);
+    ScriptedOperation put(node, /*is_put=*/true, value);
+    ScriptedReplicas replicas;
 
     put.Run(timeout_ms, [&](node_id to, const OwnedMessage &request) {
-        put.Deliver(to, ReplyTo(request, held));
-        // The node may still be retransmitting its previous put.
-        if (put.stored && put.stored->counter != previous.counter)
-            put.ExpectVersionAbove(t, held);
+        replicas.Store(to, held);
+        put.Deliver(to, replicas.Reply(to, request));
+        put.ExpectVersionAbove(t, held.stamp);
     });
     put.ExpectResult(t, DYN_OK, kHealthyPutRule);
-    t.Expect(put.stored.has_value(), "a put sends its value to the replicas",
-             "the coordinator sent no \"store\" message");
-    put.ExpectVersionAbove(t, held);
+    put.ExpectValueSent(t);
+    put.ExpectVersionAbove(t, held.stamp);
     return *put.stored;
 }
 
@@ -38,12 +37,12 @@ GRADED_TEST(Register, PutSupersedesVersionsFromOtherNodes,
     constexpr uint64_t kLead = 1000 * 1000 * 1000;
     const Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
     SingleNode node(t, NonReplicaOf(setup));
-    const version first = ExpectPutSupersedes(t, &node, /*held=*/{},
-                                              /*previous=*/{}, BudgetMs(setup));
+    const version first =
+        ExpectPutSupersedes(t, &node, /*held=*/{}, "a", BudgetMs(setup));
     const version held = {first.counter + kLead,
                           IdsOf(ReplicasOf(setup, "x"))[0]};
 
-    ExpectPutSupersedes(t, &node, held, first, BudgetMs(setup));
+    ExpectPutSupersedes(t, &node, {held, "other"}, "b", BudgetMs(setup));
     node.Close();
 }
 
