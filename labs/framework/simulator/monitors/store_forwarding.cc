@@ -313,9 +313,7 @@ class ForwardingRules : public StoreRules
                  Harm::None);
         for (const Round &seek : state_.rounds)
             if (seek.put == &put && seek.kind == Round::Seek &&
-                std::none_of(
-                    seek.replies.begin(), seek.replies.end(),
-                    [&](const Reply &reply) { return reply.from == to; }))
+                !seek.alive.Has(to))
                 Fail(
                     "a put is forwarded to a replica that is known to be alive",
                     put.node, put,

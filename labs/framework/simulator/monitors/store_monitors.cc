@@ -605,12 +605,14 @@ class StoreMonitor : public Monitor
         if (!Counts(reply))
             return;
         RecordHolder(reply, reply.set);
-        if (sent == reply_events_.end())
-            return;
-        for (Round &round : state_.rounds)
-            if (round.node == reply.node && round.key == &reply.key &&
-                round.kind != Round::Write && round.started < sent->second)
+        for (Round &round : state_.rounds) {
+            if (round.node != reply.node || round.kind == Round::Write)
+                continue;
+            round.alive.Add(reply.peer);
+            if (round.key == &reply.key && sent != reply_events_.end() &&
+                round.started < sent->second)
                 AddReply(&round, reply, reply.set);
+        }
     }
 
     void ReceiveAck(const KeyMessage &ack)
