@@ -77,14 +77,14 @@ class TimedNode
     // Starts a request, and delivers the replies that are not late.
     void Begin()
     {
-        numbers_.clear();
+        sent_.clear();
         requests_++;
         if (kind_ == TimedKind::Get) {
             Observe(node_.Get("x"));
-            Reply(roles_.replicas[0], MESSAGE_VERSIONS,
-                  VersionSet(setup_.program)
-                      .Put({}, /*node=*/11, /*time_ms=*/5, "a")
-                      .Bytes());
+            AnswerQueries(roles_.replicas[0],
+                          VersionSet(setup_.program)
+                              .Put({}, /*node=*/11, /*time_ms=*/5, "a")
+                              .Bytes());
         } else if (kind_ == TimedKind::ForwardedPut) {
             Observe(
                 node_.Tell(roles_.others[0],
@@ -93,7 +93,7 @@ class TimedNode
             Observe(node_.Put("x", ValueName(requests_)));
         }
         if (kind_ == TimedKind::SlowResult)
-            Reply(roles_.replicas[1], MESSAGE_VERSIONS);
+            AnswerQueries(roles_.replicas[1]);
     }
 
     // Delivers the replies that the current request still needs.
@@ -102,36 +102,35 @@ class TimedNode
         const node_id peer = roles_.replicas[1];
 
         if (kind_ == TimedKind::Get || kind_ == TimedKind::SlowProbe)
-            Reply(peer, MESSAGE_VERSIONS);
+            AnswerQueries(peer);
         if (kind_ == TimedKind::Put || kind_ == TimedKind::ForwardedPut)
-            Reply(peer, MESSAGE_MERGED);
+            AcknowledgePut(peer, MESSAGE_MERGE);
         else if (kind_ != TimedKind::Get)
-            Reply(peer, MESSAGE_FORWARDED);
+            AcknowledgePut(peer, MESSAGE_FORWARD);
     }
 
-    // Lets `from` reply to the node's matching message, if the node sent one.
-    void Reply(node_id from, message_kind kind,
-               const std::string &versions = "")
+    void AnswerQueries(node_id from, const std::string &set = "")
     {
-        const auto found =
-            numbers_.find({from, kind == MESSAGE_VERSIONS ? MESSAGE_ASK_VERSIONS
-                                 : kind == MESSAGE_MERGED ? MESSAGE_MERGE
-                                                          : MESSAGE_FORWARD});
+        Observe(node_.TellEach(from, RepliesToQueries(sent_, from, "x", set)));
+    }
 
-        if (found != numbers_.end())
-            Observe(node_.Tell(from,
-                               MessageOf(kind, found->second, "x", versions)));
+    // Replies to each distinct message that has carried the current put.
+    void AcknowledgePut(node_id from, message_kind kind)
+    {
+        std::set<uint64_t> numbers;
+
+        for (const auto &[to, request] :
+             Carrying(sent_, kind, ValueName(requests_)))
+            if (to == from && numbers.insert(request.operation).second)
+                Observe(node_.Tell(from, *EmptyReplyTo(request)));
     }
 
     void Observe(const SentMessages &sent)
     {
-        for (const auto &[to, message] : sent)
-            if (message.kind != MESSAGE_FORWARDED)
-                // Keep the first number. Later messages may belong to an
-                // earlier put that the node is still replicating.
-                numbers_.insert({{to, message.kind}, message.operation});
-            else if (to == roles_.others[0] && message.operation == requests_)
-                results_.push_back(message.code);
+        Append(&sent_, sent);
+        for (const auto &[to, reply] : OfKind(sent, MESSAGE_FORWARDED))
+            if (to == roles_.others[0] && reply.operation == requests_)
+                results_.push_back(reply.code);
         if (node_.Replied())
             results_.push_back(*node_.Replied());
     }
@@ -155,8 +154,7 @@ class TimedNode
     Roles roles_;
     SingleNode node_;
     uint64_t requests_ = 0;
-    // The operation numbers of the current request, by recipient and kind.
-    std::map<std::pair<node_id, int>, uint64_t> numbers_;
+    SentMessages sent_; // since the current request began
     std::vector<int> results_;
 };
 

@@ -107,7 +107,6 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
     if (crash_after)
         node_.FailAfter(*crash_after);
     const SentMessages sent = node_.Tell(from.id, put->message);
-    const SentMessages replies = OfKind(sent, MESSAGE_FORWARDED, setup_.self);
     if (crash_after)
         node_.CrashAndRestart();
     if (node_.Stored() != stored)
@@ -131,14 +130,11 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
         t_.Guards(Harm::None);
         put->version = ++versions_;
         put->unfinished = true;
-        for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE, setup_.self))
-            merges_.push_back({to, merge.operation, put});
+        applied_[put->message.value] = put;
     }
+    RecordMerges(sent);
     CheckReplies(sent);
-    const bool replied =
-        std::any_of(replies.begin(), replies.end(), [&](const auto &reply) {
-            return reply.first == from.id && reply.second.operation == number;
-        });
+    const bool replied = FindReply(sent, from.id, put->message).has_value();
     if (crash_after)
         ForgetUnfinished();
     else
@@ -149,6 +145,29 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
             "still waiting for W replicas",
             "there was no reply to " + Describe(*put) + ". " + facts);
     return replied;
+}
+
+// Attributes each new "merge" to the latest put whose value it carries.
+void ForwardChecker::RecordMerges(const SentMessages &sent)
+{
+    for (const auto &[to, message] : OfKind(sent, MESSAGE_MERGE, setup_.self)) {
+        Merge merge = {to, message.operation, nullptr};
+
+        for (const std::string &value : ValuesOf(message.versions)) {
+            const auto found = applied_.find(value);
+
+            if (found != applied_.end() &&
+                (merge.put == nullptr ||
+                 found->second->version > merge.put->version))
+                merge.put = found->second;
+        }
+        if (merge.put != nullptr && merge.put->unfinished &&
+            std::none_of(merges_.begin(), merges_.end(), [&](const Merge &old) {
+                return old.to == merge.to && old.operation == merge.operation &&
+                       old.put == merge.put;
+            }))
+            merges_.push_back(merge);
+    }
 }
 
 void ForwardChecker::CheckReplies(const SentMessages &sent)
@@ -225,7 +244,11 @@ void ForwardChecker::Acknowledge(size_t index)
     // Each version supersedes the earlier ones, so the coordinator may count
     // this reply for earlier puts too.
     acknowledged_[merge.to] = std::max(acknowledged_[merge.to], put.version);
-    put.acknowledged.insert(merge.to);
+    // The node may have sent the put under several operation numbers.
+    if (std::none_of(merges_.begin(), merges_.end(), [&](const Merge &other) {
+            return other.to == merge.to && other.put == merge.put;
+        }))
+        put.acknowledged.insert(merge.to);
     CheckReplies(node_.Tell(
         merge.to, MessageOf(MESSAGE_MERGED, merge.operation, kForwardedKey)));
     ExpectHarmless(

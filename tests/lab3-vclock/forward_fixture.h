@@ -80,6 +80,7 @@ class ForwardChecker
 
     Put &FindOrCreate(size_t sender, uint64_t number, bool corrupt);
     bool Deliver(size_t sender, Put *put, std::optional<size_t> crash_after);
+    void RecordMerges(const SentMessages &sent);
     void CheckReplies(const SentMessages &sent);
     void CheckReply(Put *put, int code);
     void ForgetUnfinished();
@@ -93,6 +94,7 @@ class ForwardChecker
     std::vector<node_id> replicas_;
     SingleNode node_;
     std::vector<Sender> senders_;
+    std::map<std::string, Put *> applied_; // by value
     std::vector<Merge> merges_;
     // For each other replica, the latest version that it has acknowledged.
     std::map<node_id, uint64_t> acknowledged_;

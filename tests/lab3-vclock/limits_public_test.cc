@@ -35,11 +35,11 @@ struct LoneCoordinator {
     void ExpectIgnored(const std::string &versions, const std::string &what)
     {
         const std::string before = Set();
-        const SentMessages sent =
-            node.Tell(roles.others[0],
-                      MessageOf(MESSAGE_MERGE, /*operation=*/4, "x", versions));
+        const node_id from = roles.others[0];
+        const OwnedMessage merge =
+            MessageOf(MESSAGE_MERGE, /*operation=*/5, "x", versions);
 
-        t.Expect(OfKind(sent, MESSAGE_MERGED).empty(),
+        t.Expect(!FindReply(node.Tell(from, merge), from, merge),
                  "a replica does not acknowledge " + what,
                  "the replica replied \"merged\"");
         ExpectSet(t, Set(), before, "the set is unchanged by " + what);
@@ -73,18 +73,23 @@ struct LoneCoordinator {
 void ExpectOversizedGetFails(Trial &t, const std::string &program)
 {
     const Setup setup = StoreOf(program, /*nodes=*/2, kN1R1W1);
-    SingleNode node(t, NodeOf(setup, RolesOf(setup, "x").others[0]));
+    const Roles roles = RolesOf(setup, "x");
+    const node_id replica = roles.replicas[0];
+    SingleNode node(t, NodeOf(setup, roles.others[0]));
+    const SentMessages queries = node.Get("x");
 
-    for (const auto &[to, query] : node.Get("x"))
-        node.Tell(to, MessageOf(MESSAGE_VERSIONS, query.operation, "x",
-                                ManyVersions(program, REPLY_VALUES_MAX + 1)));
+    if (!node.Replied())
+        node.TellEach(
+            replica,
+            RepliesToQueries(queries, replica, "x",
+                             ManyVersions(program, REPLY_VALUES_MAX + 1)));
     const std::optional<int> code = node.Replied();
     t.Guards(code == DYN_OK ? Harm::Unsafe : Harm::None);
     t.Expect(
         code == DYN_ERANGE,
         "a get that finds REPLY_VALUES_MAX + 1 versions returns DYN_ERANGE",
         code ? CodeName(*code)
-             : "no valid reply from the handler that received these versions");
+             : "no valid reply after the node received these versions");
     t.Guards(Harm::None);
     node.Close();
 }
@@ -172,8 +177,9 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
     for (const bool restart : {false, true}) {
         if (restart)
             coordinator.node.CrashAndRestart();
-        const SentMessages sent =
-            coordinator.node.Tell(coordinator.roles.others[0], rejected);
+        const node_id from = coordinator.roles.others[0];
+        const auto reply =
+            FindReply(coordinator.node.Tell(from, rejected), from, rejected);
         const std::string set = coordinator.Set();
 
         if (set != small)
@@ -182,9 +188,8 @@ void ExpectSizeLimit(Trial &t, const std::string &program)
                   "a put that was rejected is never applied, even if its "
                   "\"forward\" arrives again when the set has room");
         t.Guards(Harm::Unsafe);
-        for (const auto &[to, reply] : OfKind(sent, MESSAGE_FORWARDED))
-            t.Expect(reply.code != DYN_OK,
-                     "a duplicate of a rejected put fails too", "DYN_OK");
+        t.Expect(!reply || reply->code != DYN_OK,
+                 "a duplicate of a rejected put fails too", "DYN_OK");
         t.Guards(Harm::None);
     }
     coordinator.ExpectRejected(
@@ -249,10 +254,10 @@ void ExpectRejectionFinal(Trial &t, const std::string &program,
         const node_id from = roles.others[sender];
         const OwnedMessage put =
             ForwardOf(number, "x", value, rejection.context);
-        const SentMessages sent = node.Tell(from, put),
-                           replies = OfKind(sent, MESSAGE_FORWARDED);
+        const SentMessages sent = node.Tell(from, put);
+        const auto reply = FindReply(sent, from, put);
 
-        if (replies.empty() || replies[0].second.code != rejection.code)
+        if (!reply || reply->code != rejection.code)
             return false;
         expect_not_applied(sent);
         rejected.emplace_back(from, put);
@@ -306,8 +311,8 @@ void ExpectRejectionFinal(Trial &t, const std::string &program,
 
             expect_not_applied(sent);
             t.Guards(Harm::Unsafe);
-            for (const auto &[to, reply] : OfKind(sent, MESSAGE_FORWARDED))
-                t.Expect(reply.code != DYN_OK, rule,
+            if (const auto reply = FindReply(sent, from, put))
+                t.Expect(reply->code != DYN_OK, rule,
                          "a duplicate of its \"forward\" returned DYN_OK");
             t.Guards(Harm::None);
         }
@@ -394,15 +399,6 @@ GRADED_WORLD(StoreLimits, RejectsOversizedSets, /*cases=*/1, /*explored=*/0,
 
 // ---- Allocation failures ----
 
-// Returns the first message of one kind that a node sent.
-std::optional<OwnedMessage> FirstOfKind(const StudentProgram::Served &served,
-                                        message_kind kind)
-{
-    const SentMessages sent = OfKind(served.sent, kind);
-
-    return sent.empty() ? std::nullopt : std::optional(sent[0].second);
-}
-
 // A replica that runs out of memory may stay silent, but whatever it does reply
 // must be true.
 void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
@@ -420,13 +416,12 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
                        forward = ForwardOf(/*operation=*/1, "x", "c");
     StudentProgram node(t, NodeOf(setup, roles.replicas[0]));
     std::optional<OwnedMessage> reply;
-    const auto deliver = [&](node_id from, const OwnedMessage &message,
-                             message_kind kind) {
-        reply = FirstOfKind(node.Deliver(from, message), kind);
+    const auto deliver = [&](node_id from, const OwnedMessage &request) {
+        reply = FindReply(node.Deliver(from, request).sent, from, request);
     };
     // Checks that the node still has "a", and has `value` if `stored` is true.
     const auto set_with = [&](const std::string &value, bool stored) {
-        deliver(peer, ask, MESSAGE_VERSIONS);
+        deliver(peer, ask);
         t.Expect(reply.has_value(), "a replica replies to \"versions?\"",
                  "no reply");
         const auto values = ValuesOf(reply->versions);
@@ -447,7 +442,7 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
                  MessageOf(MESSAGE_MERGE, /*operation=*/4, "x", a.Bytes()));
     const Entries stored = node.Stored();
     FailEachAllocation(
-        t, [&] { deliver(peer, ask, MESSAGE_VERSIONS); },
+        t, [&] { deliver(peer, ask); },
         [&] {
             if (reply)
                 ExpectSameSet(t, reply->versions, a.Bytes(),
@@ -457,15 +452,14 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
         t,
         [&] {
             deliver(peer,
-                    MessageOf(MESSAGE_MERGE, /*operation=*/4, "x", b.Bytes()),
-                    MESSAGE_MERGED);
+                    MessageOf(MESSAGE_MERGE, /*operation=*/4, "x", b.Bytes()));
         },
         [&] {
             if (set_with("b", reply.has_value()) != a.Bytes())
                 node.Reopen(stored);
         });
     FailEachAllocation(
-        t, [&] { deliver(sender, forward, MESSAGE_FORWARDED); },
+        t, [&] { deliver(sender, forward); },
         [&] {
             const int code = reply ? reply->code : DYN_EUNAVAILABLE;
 
@@ -475,7 +469,7 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
                      "DYN_EUNAVAILABLE when an allocation fails",
                      CodeName(code));
             const std::string once = set_with("c", code == DYN_OK);
-            deliver(sender, forward, MESSAGE_FORWARDED);
+            deliver(sender, forward);
             const std::string twice =
                 set_with("c", reply && reply->code == DYN_OK);
             t.Guards(Harm::Unsafe);
@@ -485,7 +479,7 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
             t.Guards(Harm::None);
             if (twice != a.Bytes()) {
                 node.Reopen(Entries(node.Stored()));
-                deliver(sender, forward, MESSAGE_FORWARDED);
+                deliver(sender, forward);
                 const std::string restarted = set_with("c", /*stored=*/true);
 
                 t.Guards(Harm::Unsafe);
@@ -512,12 +506,16 @@ void ExpectGetCompleteWithoutMemory(Trial &t, const std::string &program)
     FailEachAllocation(
         t,
         [&] {
-            for (const auto &[to, operation] : queries)
-                served = node.Deliver(
-                    to, MessageOf(MESSAGE_VERSIONS, operation, "x",
-                                  VersionSet(program)
-                                      .Put({}, to, /*time_ms=*/5, ValueName(to))
-                                      .Bytes()));
+            served = {};
+            for (const auto &[to, operation] : queries) {
+                const VersionSet set = VersionSet(program).Put(
+                    {}, to, /*time_ms=*/5, ValueName(to));
+                const StudentProgram::Served next =
+                    node.Deliver(to, MessageOf(MESSAGE_VERSIONS, operation, "x",
+                                               set.Bytes()));
+
+                served = next.replied ? next : served;
+            }
         },
         [&] {
             t.Guards(Harm::Unsafe);

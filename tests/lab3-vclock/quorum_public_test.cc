@@ -230,10 +230,7 @@ void ExpectCollectedRepliesIgnored(Trial &t, const std::string &program)
     const Roles roles = RolesOf(setup, "x");
     SingleNode node(t, NodeOf(setup, roles.others[0]));
     const auto reply = [&](const SentMessages &queries, node_id replica) {
-        for (const auto &[to, query] : queries)
-            if (to == replica)
-                node.Tell(to,
-                          MessageOf(MESSAGE_VERSIONS, query.operation, "x"));
+        node.TellEach(replica, RepliesToQueries(queries, replica, "x"));
     };
 
     reply(node.Get("x"), roles.replicas[0]);

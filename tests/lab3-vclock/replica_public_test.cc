@@ -51,14 +51,14 @@ void ExpectReplicaReplies(Trial &t, const std::string &program)
     // Once "merged" has been sent, the set must be durable, no matter where in
     // the handler the node crashes.
     other.Put(model.Context(), /*node=*/3, /*time_ms=*/8, "e");
+    const OwnedMessage request =
+        MessageOf(MESSAGE_MERGE, /*operation=*/4, "x", other.Bytes());
     bool replied = false;
     for (size_t effects = 1; effects < 100 && !replied; effects++) {
         node.FailAfter(effects);
-        replied = !OfKind(node.Tell(/*from=*/2,
-                                    MessageOf(MESSAGE_MERGE, /*operation=*/4,
-                                              "x", other.Bytes())),
-                          MESSAGE_MERGED)
-                       .empty();
+        replied =
+            FindReply(node.Tell(/*from=*/2, request), /*requester=*/2, request)
+                .has_value();
         node.CrashAndRestart();
         t.Guards(Harm::Unsafe);
         if (const std::string set = AskVersions(t, &node, /*from=*/9, "x");
@@ -212,7 +212,7 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     const std::vector<VersionSet> sets = ChooseReplicaSets(t, program, n);
     // The values that each other replica has replied with or has been sent.
     std::map<node_id, std::multiset<std::string>> known;
-    std::map<node_id, uint64_t> queries;
+    SentMessages queries;
     std::vector<node_id> repliers;
     VersionSet replies(program), written(program);
     // The time left for late replies, once the client has its reply.
@@ -225,11 +225,9 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     uint64_t until_deadline_ms = setup.give_up_ms - 2;
     SingleNode node(t, NodeOf(setup, self));
     const auto observe = [&](const SentMessages &sent) {
-        for (const auto &[to, message] : sent)
-            if (message.kind == MESSAGE_ASK_VERSIONS)
-                queries[to] = message.operation;
-            else if (message.kind == MESSAGE_MERGE && to != self)
-                known[to].merge(ValuesOf(message.versions));
+        Append(&queries, OfKind(sent, MESSAGE_ASK_VERSIONS, self));
+        for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE, self))
+            known[to].merge(ValuesOf(merge.versions));
     };
     const auto observe_get = [&](const SentMessages &sent) {
         observe(sent);
@@ -255,16 +253,15 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
             const VersionSet set = VersionSet(program).Put(
                 {}, 21 + i, /*time_ms=*/6, "new " + ValueName(i));
 
-            AskMerge(t, &node, from, "x", set.Bytes());
+            observe(AskMerge(t, &node, from, "x", set.Bytes()));
             written.Merge(set);
         }
         known[from].merge(sets[i].Values());
         repliers.push_back(from);
         replies.Merge(sets[i]);
         for (uint64_t copies = t.Between(1, 2); copies > 0; copies--)
-            observe_get(
-                node.Tell(from, MessageOf(MESSAGE_VERSIONS, queries[from], "x",
-                                          sets[i].Bytes())));
+            observe_get(node.TellEach(
+                from, RepliesToQueries(queries, from, "x", sets[i].Bytes())));
     }
     observe(node.Wait(RepairMs(setup)));
     if (is_replica) {
@@ -337,7 +334,8 @@ class StaleCoordinator
             set_.Put(set_.Context(), fresh, /*time_ms=*/1, NextValue());
         const auto observe = [&](const SentMessages &sent, uint64_t ms) {
             for (const auto &each : sent)
-                if (each.first != roles.replicas[0] && each.second.key == "x")
+                if (each.first != roles.replicas[0] && each.second.key == "x" &&
+                    ReplyKindOf(each.second.kind))
                     in_flight_.push_back(each);
             if (!done_ms && node.Replied() == DYN_OK &&
                 !node.RepliedValue().empty())
@@ -357,13 +355,11 @@ class StaleCoordinator
                 if ((is_merge || stalled_.count(request.operation) > 0) &&
                     (done_ms || ms < 2 * setup.retry_ms))
                     continue;
-                observe(node.Tell(to, MessageOf(is_merge ? MESSAGE_MERGED
-                                                         : MESSAGE_VERSIONS,
-                                                request.operation, "x",
-                                                !is_merge && to == fresh
-                                                    ? set_.Bytes()
-                                                    : "")),
-                        ms);
+                OwnedMessage reply = *EmptyReplyTo(request);
+
+                if (reply.kind == MESSAGE_VERSIONS && to == fresh)
+                    reply.versions = set_.Bytes();
+                observe(node.Tell(to, reply), ms);
             }
             observe(node.Wait(kStepMs), ms);
         }
@@ -475,9 +471,9 @@ void ExpectWholeSetReplicated(Trial &t)
     if (ShowSet(set) != ShowSet(model.Bytes()))
         t.Guards(Harm::Unsafe);
     ExpectSet(t, set, model.Bytes(), "the coordinator's set after a put");
-    for (const auto &retry : node.Wait(setup.retry_ms))
-        sent.push_back(retry);
-    for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE, self))
+    Append(&sent, node.Wait(setup.retry_ms));
+    for (const auto &[to, merge] :
+         Carrying(OfKind(sent, MESSAGE_MERGE, self), MESSAGE_MERGE, "a"))
         ExpectSameSet(t, merge.versions, model.Bytes(),
                       "the coordinator sends its whole set to node " +
                           std::to_string(to));

@@ -160,6 +160,35 @@ SentMessages OfKind(const SentMessages &sent, message_kind kind,
     return found;
 }
 
+SentMessages Carrying(const SentMessages &sent, message_kind kind,
+                      const std::string &value)
+{
+    SentMessages found;
+
+    for (const auto &[to, message] : OfKind(sent, kind))
+        if (kind == MESSAGE_FORWARD
+                ? message.value == value
+                : ValuesOf(message.versions).count(value) > 0)
+            found.emplace_back(to, message);
+    return found;
+}
+
+std::vector<OwnedMessage> RepliesToQueries(const SentMessages &sent,
+                                           node_id replica,
+                                           const std::string &key,
+                                           const std::string &set)
+{
+    std::vector<OwnedMessage> replies;
+    std::set<uint64_t> numbers;
+
+    for (const auto &[to, query] : OfKind(sent, MESSAGE_ASK_VERSIONS))
+        if (to == replica && query.key == key &&
+            numbers.insert(query.operation).second)
+            replies.push_back(
+                MessageOf(MESSAGE_VERSIONS, query.operation, key, set));
+    return replies;
+}
+
 Roles RolesOf(const Setup &setup, const std::string &key)
 {
     const std::vector<uint32_t> replicas = ReplicasOf(setup, key);
@@ -167,55 +196,52 @@ Roles RolesOf(const Setup &setup, const std::string &key)
     return {IdsOf(replicas), IdsOf(OthersThan(setup, replicas))};
 }
 
-static OwnedMessage AskReplica(Trial &t, SingleNode *node, node_id from,
-                               const OwnedMessage &request, message_kind kind)
+// Returns the reply to `request` among the messages that the node sent.
+static OwnedMessage ExpectReply(Trial &t, const SentMessages &sent,
+                                node_id from, const OwnedMessage &request)
 {
-    const auto describe = [&](message_kind of, const OwnedMessage &message) {
-        return Quoted(message_label(of)) + " with operation " +
+    const auto describe = [](const OwnedMessage &message) {
+        return Quoted(message_label(message.kind)) + " with operation " +
                std::to_string(message.operation) + " and key " +
                Quoted(message.key);
     };
-    const std::string rule = "a replica replies to " +
-                             Quoted(message_label(request.kind)) + " with " +
-                             describe(kind, request);
-    std::string seen = "no reply to node " + std::to_string(from);
 
-    for (const auto &[to, reply] : node->Tell(from, request)) {
-        if (to != from)
-            continue;
-        if (reply.kind == kind && reply.operation == request.operation &&
-            reply.key == request.key)
-            return reply;
-        seen = describe(reply.kind, reply);
-    }
-    t.Fail(rule, seen);
+    if (const auto reply = FindReply(sent, from, request))
+        return *reply;
+    const auto wrong = FindAttemptedReply(sent, from, request);
+    t.Fail("a replica replies to " + Quoted(message_label(request.kind)) +
+               " with " + describe(*EmptyReplyTo(request)),
+           wrong ? describe(*wrong)
+                 : "no reply to node " + std::to_string(from));
 }
 
 int AskForward(Trial &t, SingleNode *node, node_id from,
                const OwnedMessage &forward)
 {
-    return AskReplica(t, node, from, forward, MESSAGE_FORWARDED).code;
+    return ExpectReply(t, node->Tell(from, forward), from, forward).code;
 }
 
 std::string AskVersions(Trial &t, SingleNode *node, node_id from,
                         const std::string &key)
 {
+    const OwnedMessage query =
+        MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/3, key);
     const std::string set =
-        AskReplica(t, node, from,
-                   MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/3, key),
-                   MESSAGE_VERSIONS)
-            .versions;
+        ExpectReply(t, node->Tell(from, query), from, query).versions;
 
     return set == SiblingsModel().Bytes() || set == DvvModel().Bytes() ? ""
                                                                        : set;
 }
 
-void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
-              const std::string &versions)
+SentMessages AskMerge(Trial &t, SingleNode *node, node_id from,
+                      const std::string &key, const std::string &versions)
 {
-    AskReplica(t, node, from,
-               MessageOf(MESSAGE_MERGE, /*operation=*/4, key, versions),
-               MESSAGE_MERGED);
+    const OwnedMessage merge =
+        MessageOf(MESSAGE_MERGE, /*operation=*/4, key, versions);
+    SentMessages sent = node->Tell(from, merge);
+
+    ExpectReply(t, sent, from, merge);
+    return sent;
 }
 
 // ---- Checks that public and hidden tests share ----

@@ -4,6 +4,7 @@
 
 #include "lab3-vclock/versions_model.h"
 #include "simulator/node_numbers.h"
+#include "simulator/peer_replies.h"
 #include "simulator/single_node.h"
 #include "simulator/test_clients.h"
 
@@ -86,6 +87,16 @@ OwnedMessage ForwardOf(uint64_t operation, const std::string &key,
 // Returns the messages of one kind, except those that were sent to `self`.
 SentMessages OfKind(const SentMessages &sent, message_kind kind,
                     std::optional<node_id> self = std::nullopt);
+// Returns the "merge" or "forward" messages that carry a value. A node may still
+// be sending those of earlier puts, and may repair a replica at any time.
+SentMessages Carrying(const SentMessages &sent, message_kind kind,
+                      const std::string &value);
+// Returns the replies of a replica that holds `set`, one to each distinct query
+// for `key` that it was sent.
+std::vector<OwnedMessage> RepliesToQueries(const SentMessages &sent,
+                                           node_id replica,
+                                           const std::string &key,
+                                           const std::string &set = "");
 
 // The IDs of a key's replicas, in preference list order, and of all other
 // nodes.
@@ -96,13 +107,14 @@ Roles RolesOf(const Setup &setup, const std::string &key);
 
 // These send a request from the node `from`, and expect a reply that echoes its
 // operation number and key. AskForward returns the code in the reply.
-// AskVersions returns the set, which is zero bytes if it is empty.
+// AskVersions returns the set, which is zero bytes if it is empty. AskMerge
+// returns all the messages that the node sent.
 int AskForward(Trial &t, SingleNode *node, node_id from,
                const OwnedMessage &forward);
 std::string AskVersions(Trial &t, SingleNode *node, node_id from,
                         const std::string &key);
-void AskMerge(Trial &t, SingleNode *node, node_id from, const std::string &key,
-              const std::string &versions);
+SentMessages AskMerge(Trial &t, SingleNode *node, node_id from,
+                      const std::string &key, const std::string &versions);
 
 // ---- Checks that public and hidden tests share ----
 

@@ -388,18 +388,14 @@ void ExpectGetStateFreed(Trial &t)
     const std::string set =
         VersionSet("vclock").Put({}, /*node=*/3, /*time_ms=*/5, "a").Bytes();
     SingleNode node(t, NodeOf(setup, roles.others[0]));
-    uint64_t number = 0;
+    const SentMessages queries = node.Get("x");
 
-    for (const auto &[to, query] : node.Get("x"))
-        if (to == late)
-            number = query.operation;
-        else
-            node.Tell(to,
-                      MessageOf(MESSAGE_VERSIONS, query.operation, "x", set));
+    for (const node_id replica : {roles.replicas[0], roles.replicas[1]})
+        node.TellEach(replica, RepliesToQueries(queries, replica, "x", set));
     node.Wait(100 * setup.give_up_ms);
-    t.Expect(OfKind(node.Tell(late, MessageOf(MESSAGE_VERSIONS, number, "x")),
-                    MESSAGE_MERGE)
-                 .empty(),
+    const SentMessages sent =
+        node.TellEach(late, RepliesToQueries(queries, late, "x"));
+    t.Expect(Carrying(sent, MESSAGE_MERGE, "a").empty(),
              "a node frees the state of a get even if a replica never replies",
              "the node still had the get's set after 100 * give_up_ms");
     node.Close();
