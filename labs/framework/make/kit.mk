@@ -13,10 +13,15 @@ kit_files := $(patsubst labs/include/%,$(KIT)/include/%,$(wildcard labs/include/
 
 .PHONY: kit
 kit: $(KIT)/stamp $(kit_o)
-$(KIT)/stamp: $(call objects,$(KIT)/obj,$(kit_c) $(if $(originals),,$(lab_c))) $(kit_files) $(F)/scripts/archive-library.sh
+$(KIT)/stamp: $(call objects,$(KIT)/obj,$(kit_c) $(if $(originals),,$(lab_c))) $(kit_files) $(KIT)/declared-symbols \
+    $(F)/scripts/archive-library.sh
 	@rm -f $(filter-out $(kit_o),$(wildcard $(KIT)/obj/*/*.o)) # remove objects of deleted sources
-	@sh $(F)/scripts/archive-library.sh $(KIT)/lib $(call objects,$(KIT)/obj,$(lib_c))
+	@sh $(F)/scripts/archive-library.sh $(KIT)/lib $(KIT)/declared-symbols $(call objects,$(KIT)/obj,$(lib_c))
 	@touch $@
+$(KIT)/declared-symbols: $(F)/host/compile/c-tokens.awk $(F)/scripts/list-symbols.awk \
+    $(sort $(wildcard labs/include/dynamo/*.h labs/include/lib/*.h)) | $(B)/deps-student
+	@mkdir -p $(@D) && text=$$(gcc -std=c11 -w -E -Ilabs/include $(addprefix -include ,$(filter %.h,$^)) -x c /dev/null) && \
+	    printf '%s\n' "$$text" | LC_ALL=C awk $(addprefix -f ,$(filter %.awk,$^)) >$@.$$$$ && mv $@.$$$$ $@
 $(KIT)/include/%: labs/include/%
 	@mkdir -p $(@D) && cp $< $@
 $(KIT)/%: $(F)/host/compile/%

@@ -1,9 +1,9 @@
 #!/bin/sh
 # archive-library.sh: packs the objects of labs/framework/lib/ for build-host.sh.
 #
-#     sh labs/framework/scripts/archive-library.sh FOLDER OBJECT...
+#     sh labs/framework/scripts/archive-library.sh FOLDER TABLE OBJECT...
 #
-# Writes these files to FOLDER:
+# TABLE is the output of list-symbols.awk. Writes these files to FOLDER:
 #
 #   library.a      The whole library. It allocates memory in the same way as student code.
 #   helpers.a      The same with its entry points hidden, for code that defines its own.
@@ -12,13 +12,13 @@
 #   needs          The names in include/dynamo/ that the library uses.
 set -eu
 export LC_ALL=C
-folder=$1
-shift
+folder=$1 table=$2
+shift 2
 
 # Prints the declared names among the symbols that the nm option $1 selects.
 declared() {
     symbols=$(nm -gP "$1" "$folder/library.a" | cut -s -d ' ' -f 1)
-    grep -h '^[a-z]' labs/include/dynamo/*.h | grep -owF "$symbols" | sort -u
+    sed -n 's, dynamo/.*,,p' "$table" | grep -xF "$symbols" | sort
 }
 
 mkdir -p "$folder"

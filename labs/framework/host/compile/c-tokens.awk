@@ -5,6 +5,7 @@
 #                     brackets that they stand for.
 #   before[i]         The white space and directives that precede token i.
 #   place[i]          Its location, such as "ring.c:12".
+#   path              The file that the current line comes from.
 #   in_system[i]      Whether a line marker attributes it to a system header. Student
 #                     code can forge line markers, so no rule may depend on this.
 #   partner[i]        For a bracket, the index of the matching bracket.
@@ -45,7 +46,8 @@ function label_at(i,    j, name) {
 # the line ends with `text`, stops before any token that might continue.
 function add_tokens(text, ends_line,    used, piece, pieces, k) {
     used = length(text)
-    gsub(/"([^"\\]|\\.)*"|'([^'\\]|\\.)*'|[A-Za-z0-9_$\200-\377]+|<[:%]|[:%]>|\/[*\/]|[^ \t\f\v]/,
+    # The preprocessor writes a letter outside ASCII as \U and eight hex digits.
+    gsub(/"([^"\\]|\\.)*"|'([^'\\]|\\.)*'|([A-Za-z0-9_$\200-\377]|\\[uU])+|<[:%]|[:%]>|\/[*\/]|[^ \t\f\v]/,
         "\n&\n", text)
     pieces = split(text, piece, "\n") # alternately white space and a token
     if (!ends_line)
@@ -109,6 +111,7 @@ BEGIN {
     file = $0
     sub(/^# [0-9]+ "/, "", file)
     sub(/"[ 0-9]*$/, "", file)
+    path = file
     sub(/^.*\//, "", file)
     line = $2 - 1
     is_system = / 3( 4)?$/

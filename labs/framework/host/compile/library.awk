@@ -1,16 +1,8 @@
 # library.awk: functions that recognise a student's uses of the library in labs/framework/lib/.
-# The variable `kit` must name the kit's build folder.
+# Runs after declared-symbols.awk.
 #
 # A name refers to the library only in files that include the lib/ header that declares
 # it. Other files are free to use the same name for their own helpers.
-
-function read_library_header(object, path,    text) {
-    while ((getline text <path) > 0)
-        if ((text ~ /^extern / && match(text, /[A-Za-z0-9_]+;/)) ||
-            (text ~ /^[a-z]/ && text !~ /^(static|typedef) / && match(text, /[A-Za-z0-9_]+\(/)))
-            library_names[object, substr(text, RSTART, RLENGTH - 1)] = 1
-    close(path)
-}
 
 # Returns whether the source of `object` includes a lib/ header that declares `name`.
 function is_library_name(object, name,    dependencies, text, paths, i) {
@@ -18,11 +10,11 @@ function is_library_name(object, name,    dependencies, text, paths, i) {
         dependencies = object ".d"
         while ((getline text <dependencies) > 0)
             for (i = split(text, paths, " "); i > 0; i--)
-                if (match(paths[i], /(^|\/)lib\/[a-z_]+\.h$/))
-                    read_library_header(object, kit "/include/" substr(paths[i], RSTART))
+                if (match("/" paths[i], /\/lib\/[a-z_]+\.h$/))
+                    includes[object, substr(paths[i], RSTART)] = 1
         close(dependencies)
     }
-    return (object, name) in library_names
+    return name in library_header_of && (object, library_header_of[name]) in includes
 }
 
 # Returns whether `name`, which `object` defines, is a table of handlers such as

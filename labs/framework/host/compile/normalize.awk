@@ -15,7 +15,7 @@ function erase(first, last) {
 }
 
 function is_word(text) {
-    return text ~ /^[A-Za-z_$]/
+    return text ~ /^([A-Za-z_$]|\\[uU])/
 }
 
 # Returns whether `text` selects only optimisations that do not change what code means.

@@ -1,14 +1,16 @@
 # object-rules.awk: checks a student's object files against the coding rules, and
 # decides which of their symbols are visible to other files.
 #
-#     readelf -SsW ring.o ours.o | BESIDE_C=FILES awk -v objects=ring.o -v names=FILE \
-#         -v rejected=LIST -v kit=KIT -v archive=ARCHIVE -v allows_c23=0 \
-#         -f system-library.awk -f library.awk -f object-rules.awk \
-#         allowed-symbols.txt heap.syms include/dynamo/*.h -
+#     readelf -SsW ring.o ours.o | awk -v objects=ring.o -v names=FILE -v rejected=LIST \
+#         -v unknown=UNKNOWN -v unlinked=UNLINKED -v kit=KIT -v archive=ARCHIVE \
+#         -v allows_c23=0 -f declared-symbols.awk -f system-library.awk -f library.awk \
+#         -f object-rules.awk allowed-symbols.txt heap.syms -
 #
 # Prints one line per violation. Also writes one line per object to FILE, with the
 # object's name and its objcopy options. Writes the path of the library archive to link
 # to ARCHIVE. For each violation, LIST gets the source file and any missing symbol.
+# UNKNOWN gets the symbols that are neither allowed nor defined. UNLINKED has a line
+# "SYMBOL util.c" for each of them that a file with the wrong name defines.
 #
 # Global variables and forbidden library functions are not violations until they are
 # used. Variables are moved to read-only memory, and forbidden symbols are redirected to
@@ -23,7 +25,7 @@
 # last on its line and escapes line breaks as ^J.
 
 function reject(object, text, missing) {
-    print stem[object] ".c", missing >rejected
+    print stem[object] ".c", missing >>rejected
     rejections[object] = rejections[object] stem[object] ".c" text "\n"
 }
 
@@ -57,7 +59,7 @@ function protect_variable(object, symbol,    name, from, problem) {
     name = symbol
     sub(/\.[0-9]+$/, "", name)
     from = section_of[object, symbol]
-    if (from !~ /^\.(bss|data)\.[A-Za-z0-9_.$]+$/)
+    if (from !~ /^\.(bss|data)\.[A-Za-z0-9_.$\200-\377]+$/)
         problem = "is a global or static variable that cannot be made read-only; " \
             "remove its attributes, or move it into the struct that is passed to your function"
     else if ((object, from) in is_huge)
@@ -70,13 +72,23 @@ function protect_variable(object, symbol,    name, from, problem) {
             ",alloc,load,data,contents"
 }
 
+# In the heading of a relocation section, readelf writes bytes outside ASCII as <C3>.
+function unescaped(text,    high, low) {
+    while (match(text, /<[89A-F][0-9A-F]>/)) {
+        high = index("123456789ABCDEF", substr(text, RSTART + 1, 1))
+        low = index("123456789ABCDEF", substr(text, RSTART + 2, 1))
+        text = substr(text, 1, RSTART - 1) sprintf("%c", 16 * high + low) substr(text, RSTART + 4)
+    }
+    return text
+}
+
 # Records the symbols and sections that each section of an object refers to.
 function read_references(object,    command, text, fields, from) {
     command = "readelf -rW '" object "'"
     while ((command | getline text) > 0)
         if (text ~ /^Relocation section /) {
             split(text, fields, "'")
-            from = substr(fields[2], length(".rela") + 1)
+            from = unescaped(substr(fields[2], length(".rela") + 1))
         } else if (split(text, fields, " ") >= 5 && fields[3] ~ /^R_/)
             references[object, from] = references[object, from] " " fields[5]
     close(command)
@@ -100,7 +112,7 @@ function is_reachable(user, wanted,    at, i, n, names, object, name) {
             read_references(list[i])
             if (list[i] in table_of)
                 reach(list[i], table_of[list[i]])
-            for (name in declared)
+            for (name in contract_of)
                 if ((list[i], name) in defined_in)
                     reach(list[i], name)
         }
@@ -121,25 +133,35 @@ function is_reachable(user, wanted,    at, i, n, names, object, name) {
     return (user, wanted) in reached
 }
 
+# Explains how to rename the file `other`, so that it is linked with `family`.
+function renaming_advice(other, family,    better, rule) {
+    better = index(other, family "_") == 1 ? other : family "_" other
+    if (gsub(/[^A-Za-z0-9_.-]+/, "_", better))
+        rule = " (in ASCII, without spaces)"
+    return "only files named " family "_*.c" rule " in the same folder as " family ".c " \
+        "are linked; rename " other " to " better
+}
+
 # Handles a symbol that is neither allowed nor defined in the lab's files. It is an
 # error if it can be reached and no library defines it. Otherwise it becomes a trap.
 function forbid(object, name,    other, problem) {
-    other = unlinked_definer(name)
-    if (name ~ /^coordinator_(surround|rules|next|merge|drop)$/ && other == "")
+    print name >unknown
+    other = unlinked_definer[name]
+    if (name in contract_of && contract_of[name] == "dynamo/surroundings.h" && other == "")
         problem = "is undefined because your coordinator.c does not support lab 4 yet; extend " \
             "that file as surroundings.h describes, or remove it to use the reference " \
             "implementation"
-    else if (name ~ /^[A-Za-z_][A-Za-z0-9_]*$/ &&
+    else if (name ~ /^[A-Za-z_\200-\377][A-Za-z0-9_\200-\377]*$/ &&
              ((other == "" && is_in_library(name)) || !is_reachable(object, name))) {
         trapped[name] = 1
         guards[object] = guards[object] " --redefine-sym=" name "=" name ".forbidden"
         return
     } else if (other != "")
-        problem = "is defined in " other ", but only files named " family_of[object] "_*.c in " \
-            "the same folder as " family_of[object] ".c are linked; rename " other " to " \
-            family_of[object] "_" other
+        problem = "is defined in " other ", but " renaming_advice(other, family_of[object])
     else if (name in defined)
         problem = "is defined in several other files; rename or remove all but one definition"
+    else if (name in owner_of && (owner_of[name] ".c") in linked)
+        problem = "is not defined; " owner_of[name] ".c must define it (see " contract_of[name] ")"
     else
         problem = "is not defined in the lab's files; check the spelling, define it, or " \
             "include the header that provides it"
@@ -150,10 +172,10 @@ function forbid(object, name,    other, problem) {
 # Compiles one trap per forbidden symbol, and adds the resulting object to FILE. A trap
 # is a function whose first bytes are poisoned and which reads those bytes. Calling it
 # and accessing it as a variable therefore both cause an AddressSanitizer error.
-function compile_traps(    name, code, table, object, command) {
+function compile_traps(    name, n, code, table, object, command) {
     for (name in trapped) {
-        code = code "TRAP(" name ")\n"
-        table = table "{\"" name "\", trap_" name "}, "
+        code = code "TRAP(" ++n ", \"" name "\")\n"
+        table = table "{\"" name "\", trap_" n "}, "
     }
     if (code == "")
         return
@@ -161,9 +183,9 @@ function compile_traps(    name, code, table, object, command) {
     sub(/[^\/]*$/, "forbidden-symbols.o", object)
     command = "gcc -w -x c -c - -o '" object "'"
     print "void __asan_load1(void *), __asan_poison_memory_region(void *, unsigned long);\n" \
-        "#define TRAP(name) void trap_##name(void) __asm__(#name \".forbidden\"); " \
-        "__attribute__((aligned(16))) void trap_##name(void) " \
-        "{ __asan_load1(trap_##name); __builtin_trap(); }\n" code \
+        "#define TRAP(n, name) void trap_##n(void) __asm__(name \".forbidden\"); " \
+        "__attribute__((aligned(16))) void trap_##n(void) " \
+        "{ __asan_load1(trap_##n); __builtin_trap(); }\n" code \
         "const struct { const char *name; void *address; } host_traps[] = {" table "{0}};\n" \
         "__attribute__((constructor)) static void poison(void) {\n" \
         "    for (int i = 0; host_traps[i].name; i++)\n" \
@@ -179,7 +201,7 @@ function compile_traps(    name, code, table, object, command) {
 function is_omitted_callback(name) {
     return name ~ /^(register|coordinator)_(open|on_request|on_message|on_timer|close)$/ &&
         !(name in defined || name in provided) &&
-        !((declared[name] "_open") in defined || (declared[name] "_open") in provided)
+        !((owner_of[name] "_open") in defined || (owner_of[name] "_open") in provided)
 }
 
 # Compiles stubs for the omitted callbacks, and adds the resulting object to FILE. The
@@ -198,22 +220,6 @@ function compile_stubs(    name, code, object, command) {
     if (close(command) != 0)
         exit 1
     print object >names
-}
-
-# Returns the name of a file in BESIDE_C that defines the function `name` but is not
-# being linked, or "" if there is none.
-function unlinked_definer(name,    files, n, i, text, found) {
-    n = name ~ /^[A-Za-z0-9_]+$/ ? split(ENVIRON["BESIDE_C"], files, "\n") - 1 : 0
-    for (i = 1; i <= n && found == ""; i++) {
-        while (found == "" && (getline text < files[i]) > 0)
-            if (text ~ "^[A-Za-z_].*[ *]" name " *[(]" && text !~ /^static[ \t]|;[ \t\r]*$/)
-                found = files[i]
-        close(files[i])
-        sub(/^.*\//, "", found)
-        if (found in linked)
-            found = ""
-    }
-    return found
 }
 
 # Returns the object that supplies `name` to the files split from `family`. This is the
@@ -265,6 +271,9 @@ BEGIN {
             if (index(stem[list[i]], stem[list[j]] "_") == 1)
                 family_of[list[i]] = family_of[list[j]]
     }
+    while ((getline <unlinked) > 0)
+        if (!($1 in unlinked_definer))
+            unlinked_definer[$1] = substr($0, length($1) + 2)
     object = objects # readelf omits the "File:" line if there is only one file
     is_student = 1
     # The functions that labs/framework/host/libc_extras.c replaces.
@@ -284,22 +293,6 @@ files == 1 {
 # These symbols are already renamed to the host's counting wrappers.
 FILENAME ~ /\.syms$/ {
     counted[$1]
-    next
-}
-
-# Record each name that the headers declare, along with its header. Declarations start
-# with a lowercase letter in the first column, and comments do not.
-FILENAME != "-" {
-    if (!/^[a-z]/)
-        next
-    if (/\(/ && !/^(static|typedef) /)
-        match($0, /[A-Za-z0-9_]+\(/)
-    else if (!/^extern / || !match($0, /[A-Za-z0-9_]+;/))
-        next
-    name = substr($0, RSTART, RLENGTH - 1)
-    declared[name] = FILENAME
-    sub(/^.*\//, "", declared[name])
-    sub(/\.h$/, "", declared[name])
     next
 }
 
@@ -387,7 +380,7 @@ END {
         n = split(uses[object], symbols, " ")
         for (j = 1; j <= n; j++) {
             name = symbols[j]
-            if (name in counted || (name in defined && name in declared) ||
+            if (name in counted || (name in defined && name in contract_of) ||
                 is_library_name(object, name))
                 continue
             definer = definer_of(name, family_of[object])
@@ -417,8 +410,8 @@ END {
             if ((object, name) in shared) {
                 options = options " --keep-global-symbol=" shared[object, name]
                 renamed[object] = renamed[object] " --redefine-sym=" name "=" shared[object, name]
-            } else if (name in declared && name !~ allowed) {
-                definer = definer_of(name, declared[name])
+            } else if (name in contract_of && name !~ allowed) {
+                definer = definer_of(name, owner_of[name])
                 if (definer == "" || definer == object)
                     options = options " --keep-global-symbol=" name
             }

@@ -1,9 +1,9 @@
 # split-files.awk: selects which of a student's additional files to link into a host.
 #
 #     readelf -sW ring.o ours.o ring_old.o ring_walk.o | awk -v objects=ring.o \
-#         -v further="ring_old.o ring_walk.o" -v backups=ring_old.o -v lacking=FILE \
-#         -v kit=KIT -f library.awk -f split-files.awk \
-#         allowed-symbols.txt heap.syms include/dynamo/*.h -
+#         -v further="ring_old.o ring_walk.o" -v backups="ring_old.o 1" -v lacking=FILE \
+#         -v kit=KIT -f declared-symbols.awk -f library.awk -f split-files.awk \
+#         allowed-symbols.txt heap.syms -
 #
 # Prints each object in `further` that defines a symbol needed by `objects`, by another
 # selected object, or by the kit. Writes one line to FILE for each symbol that remains
@@ -11,8 +11,9 @@
 # it is an allowed library symbol, which the student may define but does not have to.
 #
 # A file that redefines an existing symbol is probably a leftover copy. It is selected
-# only if no other file defines the missing symbol. The same applies to `backups`. A
-# backup that is also a copy never replaces a library symbol.
+# only if no other file defines the missing symbol. The same applies to `backups`, each of
+# which is followed by its rank (see split-candidates.awk). A backup that is also a copy
+# never replaces a library symbol.
 
 function stem_of(object) {
     sub(/^.*\//, "", object)
@@ -36,6 +37,8 @@ function choose(object,    names, n, i) {
     n = split(defines[object], names, " ")
     for (i = 1; i <= n; i++)
         defined[names[i]] = 1
+    for (i = 1; i <= n && !(object in backup_rank); i++)
+        is_current[names[i]] = 1
 }
 
 function is_copy(object,    names, n, i) {
@@ -49,16 +52,20 @@ function is_copy(object,    names, n, i) {
 # Returns the best object to supply `name` to `family`. Prefers objects that are not
 # backups or leftover copies, and breaks ties in favour of the same family.
 function definer_of(name, family,    i, rank, best, found, second) {
-    best = name ~ allowed ? 6 : 8
     for (i = 1; i <= parts; i++) {
         if (index(defines[part[i]] " ", " " name " ") == 0)
             continue
-        rank = 4 * (part[i] in is_backup) + 2 * copy[part[i]] + (family_of(part[i]) != family)
-        if (rank < best) {
+        rank = 2 * copy[part[i]] + (family_of(part[i]) != family)
+        if (part[i] in backup_rank) {
+            if (name in defined_before || (name ~ allowed && copy[part[i]]))
+                continue
+            rank += 4 * backup_rank[part[i]]
+        }
+        if (found == "" || rank < best) {
             best = rank
             found = part[i]
             second = ""
-        } else if (rank == best && found != "" && second == "")
+        } else if (rank == best && second == "")
             second = part[i]
     }
     if (second != "" && !(name in reported)) {
@@ -70,14 +77,15 @@ function definer_of(name, family,    i, rank, best, found, second) {
     return found
 }
 
-# Resolves a symbol that `file` uses, and selects the object that defines it.
+# Resolves a symbol that `file` uses, and selects the object that defines it. A backup
+# that was selected for another symbol does not keep a current file from being selected.
 function resolve(name, file, family,    found) {
-    if (name in defined_before)
+    if (name in defined_before && defined_before[name])
         return
     found = definer_of(name, family)
-    if (found == "")
+    if (found == "" && !(name in defined_before))
         undefined[++undefined_count] = (name ~ allowed ? "?" : file) " " name
-    else if (!(found in is_chosen)) {
+    else if (found != "" && !(found in is_chosen)) {
         choose(found)
         print found
     }
@@ -86,7 +94,7 @@ function resolve(name, file, family,    found) {
 # Returns whether the student's definition of an allowed symbol takes precedence. The
 # kit's functions and the allocator cannot be replaced (see object-rules.awk).
 function is_replaceable(name) {
-    return name ~ allowed && name !~ /^_/ && !(name in header) && !(name in counted)
+    return name ~ allowed && name !~ /^_/ && !(name in contract_of) && !(name in counted)
 }
 
 # Resolves either the library symbols or the other symbols that `object` uses.
@@ -101,7 +109,7 @@ function resolve_uses(object, library,    names, n, i) {
 function library_uses(    names, i, j, result) {
     for (i = split(library_list("needs"), names, " "); i > 0; i--)
         for (j = 1; j <= given; j++)
-            if (names[i] in header && header[names[i]] == stem_of(chosen[j]) &&
+            if (names[i] in owner_of && owner_of[names[i]] == stem_of(chosen[j]) &&
                 !index(entry_points " ", " " names[i] " "))
                 result = result " " names[i]
     return result
@@ -109,8 +117,8 @@ function library_uses(    names, i, j, result) {
 
 BEGIN {
     entry_points = library_list("entry-points")
-    for (i = split(backups, names, " "); i > 0; i--)
-        is_backup[names[i]] = 1
+    for (i = split(backups, names, " "); i > 0; i -= 2)
+        backup_rank[names[i - 1]] = names[i]
     parts = split(further, part, " ")
     n = split(objects, own, " ")
     object = own[1] # readelf omits the "File:" line if there is only one file
@@ -124,19 +132,6 @@ files == 1 {
 
 FILENAME ~ /\.syms$/ {
     counted[$1] = 1
-    next
-}
-
-# Record the functions and constants that the headers declare. Declarations start in the
-# first column.
-FILENAME != "-" {
-    if ((/^[a-z].*\(/ && !/^(static|typedef) / && match($0, /[A-Za-z0-9_]+\(/)) ||
-        (/^extern / && match($0, /[A-Za-z0-9_]+;/))) {
-        name = substr($0, RSTART, RLENGTH - 1)
-        header[name] = FILENAME
-        sub(/^.*\//, "", header[name])
-        sub(/\.h$/, "", header[name])
-    }
     next
 }
 
@@ -167,7 +162,7 @@ END {
         if (!(object in is_chosen) && !(object in is_part)) {
             m = split(defines[object], names, " ")
             for (i = 1; i <= m; i++)
-                defined[names[i]] = 1
+                defined[names[i]] = is_current[names[i]] = 1
             kit_uses = kit_uses uses[object]
         }
     # Each round resolves the symbols that were undefined at its start.
@@ -176,15 +171,15 @@ END {
         undefined_count = 0
         split("", defined_before)
         for (name in defined)
-            defined_before[name] = 1
+            defined_before[name] = name in is_current
         for (i = 1; i <= parts; i++)
             copy[part[i]] = is_copy(part[i])
         for (i = 1; i <= before; i++)
             resolve_uses(chosen[i], 0)
         m = split(kit_uses, names, " ")
         for (j = 1; j <= m; j++)
-            if (names[j] in header && names[j] !~ allowed)
-                resolve(names[j], "-", header[names[j]])
+            if (names[j] in owner_of && names[j] !~ allowed)
+                resolve(names[j], "-", owner_of[names[j]])
         # Library symbols come last, when it is known which files are copies.
         if (count == before)
             for (i = 1; i <= before; i++)
