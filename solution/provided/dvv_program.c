@@ -22,7 +22,8 @@ static int encode_set(const struct dvv *set, struct slice *bytes)
     size_t size;
     int rv;
 
-    (void)dvv_encode(set, NULL, 0, &size);
+    if (dvv_encode(set, NULL, 0, &size) == DYN_ETODO)
+        return DYN_ETODO;
     buffer = malloc(size);
     if (buffer == NULL)
         return DYN_ENOMEM;

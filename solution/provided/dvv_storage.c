@@ -199,7 +199,8 @@ int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
 
     if (set == NULL || length == NULL || (bytes == NULL && capacity > 0))
         return DYN_EINVAL;
-    (void)vclock_encode(set->clock, NULL, 0, &clock_size);
+    if (vclock_encode(set->clock, NULL, 0, &clock_size) == DYN_ETODO)
+        return DYN_ETODO;
     *length = NUMBER_SIZE + clock_size + NUMBER_SIZE;
     for (size_t i = 0; i < set->count; i++)
         *length += VERSION_HEADER_SIZE + set->versions[i].value.size;

@@ -200,9 +200,12 @@ static int read_version(struct siblings *set, struct slice *rest)
     rv = vclock_decode(&clock, clock_bytes.data, clock_bytes.size);
     if (rv != DYN_OK)
         return rv;
-    for (size_t i = 0; i < set->count; i++)
-        if (vclock_compare(clock, set->versions[i].clock) != VCLOCK_CONCURRENT)
-            rv = DYN_ECORRUPT;
+    for (size_t i = 0; i < set->count; i++) {
+        const int order = vclock_compare(clock, set->versions[i].clock);
+
+        if (order != VCLOCK_CONCURRENT)
+            rv = order == DYN_ETODO ? DYN_ETODO : DYN_ECORRUPT;
+    }
     if (rv == DYN_OK)
         rv = siblings_insert(set, clock, value);
     vclock_close(clock);

@@ -6,6 +6,7 @@
 #include "env/effects.h"
 #include "env/observer.h"
 #include "env/send_filter.h"
+#include "env/stubs.h"
 #include "wire/wire.h"
 
 #include <assert.h>
@@ -20,6 +21,7 @@ struct env {
     uint64_t now_ms;
     timer_id last_timer;
     int error;
+    bool reached_stub;      /* in the current event; see stubs.h */
     struct effect *effects; /* `count` used, `capacity` allocated */
     size_t count, capacity;
     size_t notes, note_bytes; /* the notes' share of `count` and `arena` */
@@ -59,6 +61,7 @@ void env_begin(struct env *env, uint64_t now_ms)
     arena_reset(&env->arena);
     env->count = env->notes = env->note_bytes = 0;
     env->error = DYN_OK;
+    env->reached_stub = false;
     env->now_ms = now_ms;
 }
 
@@ -195,11 +198,22 @@ static bool copy_encoded(struct env *env, struct slice *copied,
     return true;
 }
 
+static bool hides_stub(const struct env *env, int code)
+{
+    return env->reached_stub && code == DYN_ENOMEM;
+}
+
 static void record_send(struct env *env, node_id to,
                         const struct message *message)
 {
     struct effect *effect = prepare(env, EFFECT_SEND);
+    struct message corrected;
 
+    if (hides_stub(env, message->code)) {
+        corrected = *message;
+        corrected.code = DYN_ETODO;
+        message = &corrected;
+    }
     if (effect == NULL ||
         !copy_encoded(env, &effect->bytes, encode_message, message))
         return;
@@ -229,7 +243,10 @@ void env_send(struct env *env, node_id to, const struct message *message)
 void env_reply(struct env *env, request_id request, const struct reply *reply)
 {
     struct effect *effect = prepare(env, EFFECT_REPLY);
+    const struct reply todo = {.code = DYN_ETODO};
 
+    if (hides_stub(env, reply->code))
+        reply = &todo;
     if (effect == NULL ||
         !copy_encoded(env, &effect->bytes, encode_reply, reply))
         return;
@@ -316,6 +333,20 @@ void env_note_failure(struct env *env, const char *function, const char *file)
     (void)snprintf(origin, sizeof origin, "%s:%s", file, function);
     record_note(env, (struct slice){(const uint8_t *)text, strlen(text)},
                 (struct slice){(const uint8_t *)origin, strlen(origin)});
+}
+
+int env_check_stub(struct env *env, const char *function, int rv)
+{
+    if (rv == DYN_ETODO) {
+        env->reached_stub = true;
+        env_note_failure(env, function, "");
+    }
+    return rv;
+}
+
+bool env_reached_stub(const struct env *env)
+{
+    return env->reached_stub;
 }
 
 /* ---- Time and randomness ---- */

@@ -21,6 +21,7 @@
 #include "router.h"
 
 #include "../env/send_filter.h"
+#include "../env/stubs.h"
 #include "route.h"
 
 #include <assert.h>
@@ -43,6 +44,8 @@ struct router {
     bool is_put;                /* it is a put, from a client or a node */
     enum message_kind received; /* before translation; 0 if not a message */
     struct route *route;        /* of the operation that it concerns, or NULL */
+    const struct message *forward; /* the put that a node sent, or NULL */
+    node_id forwarder;
 };
 
 /* ---- Targets ---- */
@@ -56,6 +59,7 @@ static int find_targets(struct router *router, struct env *env,
     if (around->targets != NULL)
         return around->targets(around->of, env, key, router->targets);
     rv = pending_table_replicas(router->pending, key, router->nodes);
+    (void)env_check_stub(env, "ring_preference_list", rv);
     for (size_t i = 0; i < router->config->n; i++)
         router->targets[i] =
             (struct target){router->nodes[i], router->nodes[i]};
@@ -423,6 +427,7 @@ static void begin_event(struct router *router, struct env *env)
     router->is_put = false;
     router->received = 0;
     router->route = NULL;
+    router->forward = NULL;
     router->store->owner = router->config->self;
     /* Decision point: env_send is intercepted until router_end_event. */
     env_filter_sends(env, router->is_enabled ? translate_send : check_send,
@@ -454,6 +459,8 @@ bool router_begin_message(struct router *router, struct env *env, node_id *from,
         return true;
     case MESSAGE_FORWARD:
     case MESSAGE_STAND_IN:
+        router->forward = message;
+        router->forwarder = *from;
         return accept_put(router, env, *from, message);
     case MESSAGE_VERSIONS:
     case MESSAGE_MERGED:
@@ -478,6 +485,13 @@ void router_end_event(struct router *router, struct env *env)
 {
     struct route *route = router->route;
 
+    /* The put may have been dropped, and its sender would only time out. */
+    if (router->forward != NULL && env_reached_stub(env))
+        env_send(env, router->forwarder,
+                 &(struct message){.kind = MESSAGE_FORWARDED,
+                                   .operation = router->forward->operation,
+                                   .key = router->forward->key,
+                                   .code = DYN_ETODO});
     env_filter_sends(env, NULL, NULL);
     if (route == NULL)
         return;

@@ -21,7 +21,8 @@ void router_close(struct router *router);
 void router_enable(struct router *router);
 
 /* Call one of these before each of the protocol's handlers. The second
- * translates a message and its sender, or returns false to drop it. */
+ * translates a message and its sender, or returns false to drop it. The
+ * message must remain valid until router_end_event. */
 void router_begin_request(struct router *router, struct env *env,
                           const struct request *request);
 bool router_begin_message(struct router *router, struct env *env, node_id *from,

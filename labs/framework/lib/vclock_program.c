@@ -4,6 +4,7 @@
 #include "dynamo/err.h"
 #include "dynamo/siblings.h"
 
+#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -68,6 +69,16 @@ static int merge_versions(struct slice a, struct slice b, struct slice *merged)
     return rv;
 }
 
+/* Returns whether siblings_at or siblings_count is still a stub. */
+static bool is_unreadable(const struct siblings *set)
+{
+    const struct vclock *clock;
+    struct slice value;
+    const int rv = siblings_at(set, 0, &clock, &value);
+
+    return rv == (siblings_count(set) == 0 ? DYN_OK : DYN_ETODO);
+}
+
 static int read_versions(struct slice set, struct slice **values, size_t *count,
                          struct vclock **context)
 {
@@ -80,6 +91,10 @@ static int read_versions(struct slice set, struct slice **values, size_t *count,
 
     if (rv != DYN_OK)
         return rv;
+    if (is_unreadable(held)) {
+        siblings_close(held);
+        return DYN_ETODO;
+    }
     versions = siblings_count(held);
     for (size_t i = 0; siblings_at(held, i, &clock, &value) == DYN_OK; i++)
         size += value.size;

@@ -52,7 +52,8 @@ static inline int setup_join(struct ring *ring, const struct config *config,
 
 /* Creates a ring that contains all members. The caller must close it.
  * DYN_EINVAL: no ring can be built from this configuration.
- * DYN_ENOMEM: out of memory. */
+ * DYN_ENOMEM: out of memory.
+ * DYN_ETODO: ring_open or ring_join is not implemented yet. */
 static inline int setup_ring(struct ring **ring, const struct config *config)
 {
     struct ring *made = NULL;
@@ -64,7 +65,8 @@ static inline int setup_ring(struct ring **ring, const struct config *config)
         *ring = made;
     else if (made != NULL)
         ring_close(made);
-    return rv == DYN_OK || rv == DYN_ENOMEM ? rv : DYN_EINVAL;
+    return rv == DYN_OK || rv == DYN_ENOMEM || rv == DYN_ETODO ? rv
+                                                               : DYN_EINVAL;
 }
 
 /* Marks an empty store as belonging to the program `name`, or checks the
