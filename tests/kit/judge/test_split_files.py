@@ -18,6 +18,7 @@ import pytest
 from tests.builds import build_host
 from tests.kit.judge import bad_ring
 from tests.support import ROOT
+from tests.thorough import sampled
 
 # The starter's ring.c without load_efficiency, which the header requires.
 REST = (
@@ -171,6 +172,51 @@ def test_a_wrapped_prototype_is_not_a_definition(workspace: Workspace) -> None:
     assert workspace.must_use("ring_walk.c") == ""
 
 
+# Text for ring.c and for ring_walk.c that must not make the latter look like a copy.
+LOOKALIKES = {
+    "disabled code": (f"#if 0\n{returns(3)}#endif\n/*\n{returns(3)}*/\n", ""),
+    "static helpers": ("static int\nsame (void)\n{ return 0; }\n",) * 2,
+    "global helpers": ("int same(void) { return 0; }\n",) * 2,
+    "a duplicate": ("", EFFICIENCY + BODY),
+}
+
+
+@pytest.mark.parametrize("case", sampled(LOOKALIKES, "disabled code", "a duplicate"))
+def test_a_backup_never_wins(workspace: Workspace, case: str) -> None:
+    in_ring, in_walk = LOOKALIKES[case]
+    workspace.write(ring=REST + CALLS + in_ring, ring_walk=returns(1, in_walk))
+    workspace.write(**{"ring_walk.bak": returns(2), "ring_old_walk": returns(2)})
+    assert "both define" not in workspace.must_use("ring_walk.c")
+
+
+def test_a_needed_backup_does_not_hide_a_current_file(workspace: Workspace) -> None:
+    inner = "int inner(void) { return 1; }\n"
+    workspace.write(
+        ring=REST + CALLS + "int former(void);\nint f(void) { return former(); }\n",
+        ring_walk="int inner(void);\nint helper(void) { return inner(); }\n",
+        ring_parts=inner,
+        ring_old=inner + "int former(void) { return 0; }\n",
+    )
+    workspace.must_use("ring_parts.c", "ring_walk.c", "ring_old.c")
+
+
+def test_names_may_have_letters_outside_ascii(workspace: Workspace) -> None:
+    workspace.write(
+        ring=REST + CALLS + "int zwölf(void);\nint helper(void) { return zwölf(); }\n",
+        ring_part="static int größen[] = {1, 2};\ninline int übrig(void) { return 0; }\n"
+        "int später(void);\nint unused(void) { return später(); }\n"
+        "int zwölf(void) { return größen[übrig()]; }\n",
+    )
+    assert workspace.build().returncode == 0
+    workspace.write(ring_part="int zwölf(int n) { if (n) return n; }\n")
+    assert "can end without returning a value" in workspace.build().stderr
+    workspace.write(
+        ring_part="int maß(void);\nint zwölf(void) { return maß(); }\n",
+        ring_größe="int maß(void) { return 1; }\n",
+    )
+    assert "rename ring_größe.c to ring_gr_e.c" in workspace.build().stderr
+
+
 def test_a_duplicate_definition_is_reported(workspace: Workspace) -> None:
     workspace.write(ring=REST + CALLS, ring_one=returns(1), ring_two=returns(2))
     stderr = workspace.must_use("ring_one.c")
@@ -247,7 +293,12 @@ def test_a_misnamed_file_gets_a_hint(workspace: Workspace) -> None:
         r"in the same folder as ring\.c are linked; rename util\.c to ring_util\.c\n",
         built.stderr,
     )
-    workspace.write(util="static int helper(void) { return 1; }\n")
+    workspace.write(util='#include "gone.h"\nint\nhelper(void)\n{ return 1; }\n')
+    assert "rename util.c to ring_util.c" in workspace.build().stderr
+    workspace.write(
+        util="static int\nhelper(void) { return 1; }\n",
+        other=f"#if 0\n{returns(1)}#endif\n",
+    )
     assert "is not defined in the lab's files" in workspace.build().stderr
     (workspace.folder / "util.c").write_text(returns(1))
     (workspace.folder / "util.c").rename(workspace.folder / "ring_util.c")

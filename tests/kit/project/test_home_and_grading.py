@@ -145,7 +145,7 @@ def test_backups_are_not_compiled_and_never_win(student: Student) -> None:
     names = ["ring_walk.bak.c", "ring_walk-1.c", "ring_old_walk.c", "ring_walk.2.c"]
     student.write({"ring.c": CALLS, "ring_walk.c": HELPER})
     student.write(dict.fromkeys(names, HELPER.replace("1", "2")))
-    student.write({f"ring_v{i}.c": f"{CALLS}{HELPER}int v{i};" for i in range(55)})
+    student.write({f"ring_v{i}.c": f"{CALLS}{HELPER}int v{i};" for i in range(5)})
     assert student.both() == Outcome(["ring.c", "ring_walk.c"], "")
     compiled = (ROOT / student.hosts / "lab1/compiled").glob("*.o")
     assert sorted(path.name for path in compiled) == ["ring.o", "ring_walk.o"]

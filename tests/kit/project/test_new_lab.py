@@ -14,9 +14,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.builds import copy_objects
+from tests.builds import build_host, copy_objects
 from tests.kit.journeys.clone import clean_clone
-from tests.support import PYTHON, make, run
+from tests.support import PYTHON, make, run, write_files
 
 STEPS = "build/steps.txt"  # the output of make new-lab
 
@@ -77,6 +77,15 @@ def test_new_lab_can_be_graded(project: Path) -> None:
     results = (json.loads(path.read_text()) for path in grades.glob("results/*.json"))
     scores = {result["student"]["name"]: result["score"] for result in results}
     assert scores == {"starter": 0, "solution": 100}
+
+
+def test_a_missing_function_of_new_lab_is_blamed_on_its_file(project: Path) -> None:
+    source, out = project / "build/empty/leases.c", project / "build/empty/out"
+    write_files(source.parent, {source.name: b"typedef int unfinished;"})
+    make(project, "kit")
+    built = build_host("lab6", [source], out, project / "build/kit")
+    assert "leases.c: 'leases_majority' is not defined; " in built.stderr
+    assert (out / "culprits").read_text() == "leases.c\n"
 
 
 def test_mutants_of_new_lab_are_caught(project: Path) -> None:
