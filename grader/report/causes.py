@@ -88,8 +88,11 @@ def _stub_title(entry: Entry, part_id: str) -> str:
     needs = entry.result.needs if entry.result else []
     files = next(part.files for part in entry.lab.parts if part.id == part_id)
     subject = f"Part {entry.lab.part_name(part_id)}"
-    if names := [n.file for n in needs if n.whose == "starter" and n.file in files]:
-        return visible(f"{subject}: {' and '.join(names)} did not build.")
+    starters = [n for n in needs if n.whose == "starter" and n.file in files]
+    if names := " and ".join(dict.fromkeys(n.cause or n.file for n in starters)):
+        if all(need.cause for need in starters):
+            return visible(f"{subject} depends on {names}, which did not build.")
+        return visible(f"{subject}: {names} did not build.")
     return f"{subject} calls functions that are not implemented yet."
 
 

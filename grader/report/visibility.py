@@ -234,6 +234,16 @@ def _graded_files(files: list[str], lab: Lab) -> list[Notice]:
 
 
 def _need_message(need: Need, lab: Lab) -> str:
+    if need.cause and need.file in lab.files:
+        outcome = (
+            "the starter was graded in its place"
+            if need.whose == "starter"
+            else "it was not used"
+        )
+        return visible(
+            f"Your {need.file} cannot be linked because of the error in {need.cause}, "
+            f"so {outcome}:"
+        )
     if need.whose == "starter":
         return visible(
             f"Your {need.file} does not build, so the starter was graded in its "

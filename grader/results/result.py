@@ -148,6 +148,9 @@ class Need:
     # True if the student's version was not graded, although it builds and is not known
     # to lower the score.
     usable: bool = False
+    # If the file was replaced only because it uses another file's helper, the file in
+    # which the error is.
+    cause: str = ""
 
     @property
     def requires_reference(self) -> bool:
@@ -356,7 +359,7 @@ class Result:
             (table, "earlier_package"),
             (table, "allowance"),
             (table, "out_of_time"),
-            *((need, "usable") for need in table["needs"]),
+            *((need, key) for need in table["needs"] for key in ("usable", "cause")),
             *((t, key) for t in table["tests"] for key in _OPTIONAL_TEST_KEYS),
             *((each, "fault") for each in (table["build"], *table["tests"]) if each),
         ):

@@ -23,6 +23,7 @@ known_good       checks the tools and the sandbox with files that must work
 builder          runs the builds of one submission within a time limit
 selection        the versions of the files that a host is built from
 fallbacks        replaces files that do not build, and chooses each grading's files
+lost_helpers     recognizes files that only lack a helper of a replaced file
 reference_files  the files that come from the reference solution for a whole class
 judge_process    runs a judge and reads its verdicts
 judge_check      checks that lab.toml and the judges list the same tests

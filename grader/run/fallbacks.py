@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import cached_property
 
 from grader.legacy import old_builds
 from grader.results.result import Build
 from grader.results.statuses import BuildStatus
 from grader.run.build import Built
+from grader.run.lost_helpers import dependency_of
 from grader.run.selection import Selection
 
 DOES_NOT_BUILD = "your version does not build with this lab's files"
@@ -18,25 +19,34 @@ BY_DEFAULT = "your version is used only if it raises your score"
 BuildHost = Callable[[Selection], Built]
 
 
-def repaired(files: Selection | None, build: BuildHost) -> Selection | None:
+def repaired(
+    submitted: Selection, build: BuildHost, omitted: Sequence[str] = ()
+) -> Selection | None:
     """Replaces faulty files until the rest build. Returns None if they never do."""
+    files: Selection | None = _omit(submitted, *omitted)
     while files and not (built := build(files)).ok:
-        files = _without_culprit(files, built)
+        files = _without_culprit(submitted, files, built)
     return files
 
 
-def _without_culprit(files: Selection, built: Built) -> Selection | None:
+def _without_culprit(
+    submitted: Selection, files: Selection, built: Built
+) -> Selection | None:
     for culprit in built.culprits:
         name = files.main_file(culprit)
         if name in files.replaced:
             if culprit != name and culprit in files.texts:
                 return files.without([culprit])  # another file still links this helper
         elif name in files.optional:
-            return files.with_reference([name], DOES_NOT_BUILD, built.log)
+            dependency = dependency_of(name, submitted, files, built)
+            why, log, cause = dependency or (DOES_NOT_BUILD, built.log, "")
+            return files.with_reference([name], why, log, cause=cause)
         elif name in files.own:
             # Never replace the student's last file, since stubs alone earn no points.
             if len(files.own) == 1 or not files.lab.has_rule("starter_fallback"):
                 return None
+            if dependency := dependency_of(name, submitted, files, built):
+                return files.with_starter(name, *dependency)
             why = "your version does not build"
             if built.status == BuildStatus.REFUSED:
                 why = f"your code breaks a rule: {Build(built.status, built.log).rule}"
@@ -57,7 +67,7 @@ class Gradings:
 
     @cached_property
     def without_earlier(self) -> Selection | None:
-        return repaired(_omit(self.submitted, *self.submitted.earlier), self.build)
+        return repaired(self.submitted, self.build, self.submitted.earlier)
 
     def first(self) -> Selection:
         """Selects the files to grade first. A student's file from an earlier lab is

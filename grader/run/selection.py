@@ -65,17 +65,24 @@ class Selection:
         return replace(self, texts=texts)
 
     def with_reference(
-        self, names: Iterable[str], why: str = "", log: str = "", usable: bool = False
+        self,
+        names: Iterable[str],
+        why: str = "",
+        log: str = "",
+        usable: bool = False,
+        cause: str = "",
     ) -> Selection:
-        needs = {name: Need(name, "reference", why, log, usable) for name in names}
+        needs = {
+            name: Need(name, "reference", why, log, usable, cause) for name in names
+        }
         return replace(self.without(needs), replaced={**self.replaced, **needs})
 
-    def with_starter(self, name: str, why: str, log: str) -> Selection:
+    def with_starter(self, name: str, why: str, log: str, cause: str = "") -> Selection:
         """Also drops the student's copies of the starter's provided files."""
         provided = [n for n in provided_files(self.lab) if self.main_file(n) == name]
         starter = starter_of(self.lab, name).encode()
         texts = {**self.without(provided).texts, name: starter}
-        replaced = {**self.replaced, name: Need(name, "starter", why, log)}
+        replaced = {**self.replaced, name: Need(name, "starter", why, log, cause=cause)}
         return replace(self, texts=texts, replaced=replaced)
 
     def build_inputs(self, reference: Path) -> tuple[list[str], dict[str, bytes]]:

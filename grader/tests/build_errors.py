@@ -35,14 +35,6 @@ int SYMBOL(void) { return helper(); }
 """
 
 
-def errors_for(name: str) -> list[str]:
-    """Returns the edits that break this file. Programs are optional symbols, so
-    omitting one is not a link error."""
-    if name in ("register.c", "coordinator.c", "dvv.c"):
-        return [e for e in EDITS if e not in ("missing definition", "no functions")]
-    return [*EDITS]
-
-
 def _required_symbol(name: str, text: str) -> str:
     """Returns a symbol that is declared in the file's header and defined in `text`."""
     if program := re.search(r"(?m)^const struct program (\w+) =", text):

@@ -10,8 +10,10 @@ from grader.run.build import Target, build
 from grader.run.fallbacks import Gradings
 from grader.run.selection import Selection
 from grader.sandbox.slot import Slot, detect
-from grader.tests.build_errors import EDITS, broken, errors_for
+from grader.tests.build_errors import EDITS, broken
 from grader.tests.test_blame import LABS, independent_files
+from labs.course.lab import lab_of
+from labs.course.starter import starter_of
 from tests.thorough import sampled
 
 pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("fallbacks")]
@@ -23,8 +25,9 @@ CALLER = broken("register.c", CORRECT["register.c"], "unwritten helper")
 
 
 @pytest.fixture(scope="module")
-def origins(folder, confine):
-    """Returns a function that builds a submission and lists the replaced files."""
+def replaced(folder, confine):
+    """Returns a function that builds a submission and returns its replaced files, each
+    with the reason. The function fails if no selection of the files builds."""
 
     def build_host(files):
         names, texts = files.build_inputs(Options.reference)
@@ -39,24 +42,60 @@ def origins(folder, confine):
         absent = dict.fromkeys(set(lab.needs) - set(earlier), "")
         submission = Submission(own, earlier=earlier, reference=absent)
         files = Gradings(Selection.of(lab, submission), build_host).first()
-        return {n: need.whose for n, need in files.replaced.items() if n not in absent}
+        assert (built := build_host(files)).ok, built.log
+        return {n: need for n, need in files.replaced.items() if n not in absent}
 
     out = Path("out")
     with Slot(confine, detect(confine), 0, folder) as slot:
         yield run
 
 
+def origins(needs):
+    return {name: need.whose for name, need in needs.items()}
+
+
 FILES = [f"{lab.id}/{name}" for lab in [*LABS.values()][1:4] for name in lab.files]
 
 
+@pytest.mark.parametrize("error", EDITS)
 @pytest.mark.parametrize("file", sampled(FILES, "lab2/quorum.c"))
-def test_only_the_broken_file_is_replaced(origins, file):
+def test_only_the_broken_file_is_replaced(replaced, file, error):
     lab_id, name = file.split("/")
     lab = LABS[lab_id]
     texts = {n: text for n, text in independent_files(lab).items() if n in lab.files}
-    for error in errors_for(name):
-        edited = texts | broken(name, texts[name], error)
-        assert origins(lab, edited) == {name: "starter"}, error
+    needs = replaced(lab, texts | broken(name, texts[name], error))
+    assert origins(needs) == {name: "starter"} and not needs[name].cause
+
+
+def test_a_file_without_its_program_is_replaced(replaced):
+    texts = {"quorum.c": CORRECT["quorum.c"], "register.c": "typedef int unfinished;"}
+    needs = replaced(LAB, texts)
+    assert origins(needs) == {"register.c": "starter"}
+    assert "register.c: 'register_program' is not defined" in needs["register.c"].log
+
+
+# The end of quorum.c, any split files, and the file that staleness.c depends on.
+HELPERS = {
+    "syntax error": (HELPER + "oops", {}, "quorum.c"),
+    "rule violation": (HELPER + '__asm__("nop");', {}, "quorum.c"),
+    "broken split file": ("", {"quorum_util.c": HELPER + "oops"}, "quorum_util.c"),
+    "static helper": (f"static\n{HELPER}oops", {}, ""),
+    "helper in a comment": (f"/* {HELPER} */ oops", {}, ""),
+    "another caller": ("int f(void) { if (helper()) { oops; } }", {}, ""),
+}
+
+
+@pytest.mark.parametrize("case", sampled([*HELPERS], "syntax error"))
+def test_a_caller_of_a_lost_helper_breaks_no_rule(replaced, case):
+    end, split, cause = HELPERS[case]
+    lab = lab_of("lab2")
+    texts = {name: starter_of(lab, name) for name in lab.files} | split
+    texts |= broken("staleness.c", texts["staleness.c"], "unwritten helper")
+    texts["quorum.c"] += end
+    need = replaced(lab, texts)["staleness.c"]
+    assert need.cause == cause
+    assert (f"uses 'helper' from {cause}" in need.why) == bool(cause)
+    assert ("breaks a rule" in need.why) != bool(cause)
 
 
 CASES = {
@@ -80,6 +119,6 @@ CASES = {
 
 
 @pytest.mark.parametrize("case", CASES)
-def test_errors_that_involve_several_files(origins, case):
+def test_errors_that_involve_several_files(replaced, case):
     texts, expected = CASES[case]
-    assert origins(LAB, CORRECT | texts) == expected
+    assert origins(replaced(LAB, CORRECT | texts)) == expected

@@ -15,7 +15,7 @@ import pytest
 
 from grader.legacy.lab_copies import completed
 from grader.report.class_results import row
-from grader.report.pages.class_statistics import review_reasons
+from grader.report.pages.class_statistics import costly_errors, review_reasons
 from grader.report.pages.student_page import student_page
 from grader.results.reader import load_lazily
 from grader.results.statuses import BuildStatus, Status
@@ -39,7 +39,8 @@ class JoinsScripts(FakeBackend):
     A line that ends in "with NAME.c" applies only if the student's version of that file
     is used, like a bug that only one schedule reveals. "with NAME.o" is the opposite.
     A file that starts with a key of ERRORS does not build, and one that contains
-    "requires NAME.c" links only with the student's version of that file.
+    "requires NAME.c" links only with the student's version of that file. One that
+    contains "calls helper" lacks that symbol.
     """
 
     def build(self, slot, kit, target, names, files, out, incremental=False):
@@ -49,6 +50,11 @@ class JoinsScripts(FakeBackend):
         for name in names:
             if set(re.findall(r"requires (\S+)", files[name].decode())) - set(names):
                 return Built(BuildStatus.REFUSED, "undefined", culprits=(name,))
+            if b"calls helper" in files[name]:
+                lacking = ((name, "helper"),)
+                return Built(
+                    BuildStatus.REFUSED, "?", culprits=(name,), rejected=lacking
+                )
         order = sorted(names, key=lambda n: (not n.startswith("old"), n), reverse=True)
         lines = b"\n".join(files[name] for name in order).splitlines()
         split = (line.partition(b" with ") for line in lines)
@@ -210,6 +216,19 @@ def test_a_file_that_does_not_build_is_its_starter(course, grade, starters, brok
     assert page.index("old.c") < page.index("Points lost")
     reason, *_ = review_reasons(*row(course.lab, result).entries)
     assert ("breaks a rule: a.c:1" in reason) == (broken == "asm")
+
+
+def test_a_build_error_is_not_blamed_on_the_callers_of_its_helpers(
+    course, grade, starters
+):
+    result = grade(a="syntax error; int helper(void) {}", c="calls helper")
+    (entry,) = row(course.lab, result).entries
+    assert costly_errors(entry) == ["the build error in a.c costs 33 points"]
+    assert review_reasons(entry)[1] == (
+        "the starter version of c.c was used: it uses 'helper' from a.c, which was replaced"
+    )
+    page = text_of(student_page(row(course.lab, result)))
+    assert "Your c.c cannot be linked because of the error in a.c" in page
 
 
 @pytest.mark.parametrize(

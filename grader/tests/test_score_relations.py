@@ -7,7 +7,7 @@ import random
 
 import pytest
 
-from grader.tests.build_errors import broken, errors_for
+from grader.tests.build_errors import EDITS, broken
 from grader.tests.test_blame import LABS, grade, without_real_clusters
 from labs.course.starter import starter_of
 from tests.thorough import sampled
@@ -43,8 +43,7 @@ class Student:
         return mutant.without_assertions(chosen)
 
     def build_error(self, names):
-        name = self.rng.choice(names)
-        error = self.rng.choice(errors_for(name))
+        name, error = self.rng.choice(names), self.rng.choice([*EDITS])
         print(f"{error} in {name}")
         return broken(name, self.correct([name])[name], error)
 

@@ -15,7 +15,7 @@ from grader.common.text import number
 from grader.legacy import old_reports
 from grader.report.entries import Entry, LabResults, Row
 from grader.report.pages.templating import render
-from grader.results.result import TestResult
+from grader.results.result import Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from labs.course.lab import Lab
 
@@ -60,9 +60,23 @@ def _count(counts: dict[str, OutcomeCounts], entry: Entry, student: str) -> None
             count.failed.append(student)
 
 
+def _lost_to_build_errors(result: Result, lab: Lab) -> dict[str, set[str]]:
+    """Maps each file with a build error to the failed tests of the files that were
+    replaced because of it, including the tests of other parts that use those files."""
+    files_of = {part.id: part.files for part in lab.parts}
+    lost = defaultdict(set)
+    for need in (n for n in result.needs if n.log and n.file in lab.files):
+        for test in (test for test in result.tests if not test.passed):
+            blamed = test.rerun.files if test.rerun else ()
+            if need.file in (*files_of.get(test.part, ()), *blamed):
+                lost[need.cause or need.file].add(lab.current_name(test.name))
+    return lost
+
+
 def costly_errors(entry: Entry) -> list[str]:
     """Describes each source line at which a crash or a broken coding rule costs more
-    than COSTLY_SHARE of the lab. The cost includes hidden tests and other parts."""
+    than COSTLY_SHARE of the lab. Also describes each build error that costs as much, or
+    that keeps other files from linking. Costs include hidden tests and other parts."""
     result, score = entry.result, entry.breakdown
     if result is None or score.charges is None or entry.adjustment.score is not None:
         return []
@@ -71,11 +85,16 @@ def costly_errors(entry: Entry) -> list[str]:
         if not test.passed and (site := old_reports.completed(test).site):
             names_by_site[site].add(entry.lab.current_name(test.name))
     costs = {site: charges.cost(names) for site, names in names_by_site.items()}
-    return [
+    limit, causes = COSTLY_SHARE * score.code_max, {n.cause for n in result.needs}
+    found = [
         f"one error, in {site}, costs {number(cost)} points"
         for site, cost in costs.items()
-        if cost > COSTLY_SHARE * score.code_max
+        if cost > limit
     ]
+    for file, names in _lost_to_build_errors(result, entry.lab).items():
+        if (cost := charges.cost(names)) > limit or file in causes:
+            found.append(f"the build error in {file} costs {number(cost)} points")
+    return found
 
 
 def review_reasons(entry: Entry) -> list[str]:
