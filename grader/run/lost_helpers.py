@@ -32,10 +32,10 @@ def _lost_symbols(
     found: dict[str, str] = {}
     for name, text in submitted.texts.items():
         if name in files.replaced or name not in files.texts or name in built.unbuilt:
-            for symbol in filter(None, _DEFINITION.findall(without_comments(text))):
-                symbol = symbol.decode("utf-8", "replace")
+            for match in _DEFINITION.finditer(without_comments(text)):
+                symbol = (match[1] or b"").decode("utf-8", "replace")
                 # Prefer a lab's file to a leftover copy of it.
-                if symbol not in found or name in files.replaced:
+                if symbol and (symbol not in found or name in files.replaced):
                     found[symbol] = name
     return found
 

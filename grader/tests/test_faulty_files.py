@@ -225,7 +225,8 @@ def test_a_build_error_is_not_blamed_on_the_callers_of_its_helpers(
     (entry,) = row(course.lab, result).entries
     assert costly_errors(entry) == ["the build error in a.c costs 33 points"]
     assert review_reasons(entry)[1] == (
-        "the starter version of c.c was used: it uses 'helper' from a.c, which was replaced"
+        "the starter version of c.c was used: "
+        "it uses 'helper' from a.c, which was replaced"
     )
     page = text_of(student_page(row(course.lab, result)))
     assert "Your c.c cannot be linked because of the error in a.c" in page

@@ -20,7 +20,8 @@ STUBS = {
         "sloppy.c",
         "DYN_ETODO",
         "lab4",
-        "SloppyStore.StaysAvailableDuringAPartition:ActorId.ChangesBeforeACounterIsLost",
+        "SloppyStore.StaysAvailableDuringAPartition:"
+        "ActorId.ChangesBeforeACounterIsLost",
     ),
     "view_members": ("view.c", "0", "lab4", "Membership.MovesKeysToNewOwners"),
     "ring_join": ("ring.c", "DYN_ETODO", "lab2", "Register.GetReturnsLatestPut"),

@@ -12,6 +12,8 @@ print_definitions() (
     ulimit -t 3
     if ! preprocess "$object.i"; then
         rm -f "$object.d"
+        grep -q ':[0-9]*: .*error: ' "$object.said" || exit # gcc exceeded a limit
+        # Try again without the student's headers, one of which may be missing.
         sed -E '/^ *# *include *"/ { /"(dynamo|lib)\//!d; }' "$file" |
             run_gcc $language -w -E -x c - >"$object.i"
     elif gcc $language -w -c "$object.i" -o "$object"; then
@@ -21,7 +23,7 @@ print_definitions() (
     # -Q prints each name after a space, and ends with a table of timings.
     LC_ALL=C.UTF-8 gcc $language -w -Q -fsyntax-only -fno-diagnostics-show-caret "$object.i" 2>&1 |
         sed -n '/^Time variable/q; /^ /s/ /\n/gp' | grep .
-) 2>/dev/null
+) </dev/null 2>/dev/null
 
 # Writes the symbols of each given file NAME.c to OUT/probed/NAME.o.defines.
 probe_split_files() {
