@@ -70,7 +70,7 @@ void gossip_look(struct gossip *gossip, struct env *env);
 
 /* Handles a "view?" or "view" and returns true, or returns false for any other
  * message. Sets *changed to whether the message added any changes to this
- * node's view. */
+ * node's view. If it did, stores the view before returning. */
 bool gossip_take(struct gossip *gossip, struct env *env, node_id from,
                  const struct message *message, bool *changed);
 
