@@ -202,6 +202,9 @@ class QuietPair
     void ExpectNoFalseSuspicion()
     {
         Update();
+        // The requests that the node sent while it opened or stored the test's
+        // writes were lost, so they must not count.
+        cluster_.Post({behind_, ahead_, MessageOf(MESSAGE_PONG)});
         for (uint32_t step = 0; step < 4 * kStepsPerRound; step++) {
             cluster_.Run(cluster_.step_ms);
             const OwnedMessage status = cluster_.Node(ahead_).Ask(

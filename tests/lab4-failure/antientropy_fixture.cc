@@ -1,6 +1,7 @@
 #include "lab4-failure/antientropy_fixture.h"
-#include "simulator/ageing.h"
 
+#include "lab4-failure/peers_fixture.h"
+#include "simulator/ageing.h"
 #include "simulator/set_text.h"
 #include "simulator/trace_log.h"
 #include "trace/reader.h"
@@ -82,11 +83,14 @@ Owners SyncCluster::OwnersOf(const std::string &key) const
 
 std::string SyncCluster::Held(node_id node, const std::string &key)
 {
-    for (const auto &[to, reply] :
-         Node(node).Tell(kTestSender,
-                         MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, key)))
-        if (to == kTestSender)
-            return reply.versions;
+    const OwnedMessage query =
+        MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, key);
+    const SentMessages sent = Node(node).Tell(kTestSender, query);
+
+    if (IsReachable(node))
+        Send(node, sent);
+    if (const auto reply = FindAttemptedReply(sent, kTestSender, query))
+        return reply->versions;
     if (const Owners owners = OwnersOf(key);
         std::count(owners.begin(), owners.end(), node) > 0)
         Fail("a replica replies to \"versions?\"",
@@ -162,8 +166,8 @@ void SyncCluster::Write(node_id node, const Sets &sets)
 
 void SyncCluster::Track(node_id node, const std::string &key)
 {
-    client_keys_.insert(key);
-    if (const std::string set = Held(node, key); !set.empty())
+    coordinator_keys_.insert(key);
+    if (const std::string set = Held(node, key); !IsEmptySet(set))
         Require(key, set);
 }
 
@@ -210,7 +214,8 @@ void SyncCluster::Send(node_id from, const SentMessages &sent)
     constexpr uint64_t kMaxMessages = 100 * 1000; // stops infinite loops
 
     for (const auto &[to, message] : sent) {
-        if (to == from) // SingleNode has delivered the message
+        // SingleNode has delivered the node's messages to itself.
+        if (to == from || to == kTestSender)
             continue;
         const size_t bytes = BytesOf(message).size();
         PairTraffic &pair = pairs_[std::minmax(from, to)];
@@ -227,8 +232,7 @@ void SyncCluster::Send(node_id from, const SentMessages &sent)
             FailFlood();
         if ((message.kind == MESSAGE_ASK_VERSIONS ||
              message.kind == MESSAGE_MERGE) &&
-            message.operation >> 63 == 0 &&
-            client_keys_.count(message.key) == 0)
+            !IsBackground(message) && coordinator_keys_.count(message.key) == 0)
             Fail("anti-entropy sets the highest bit of its operation "
                  "numbers, so that no reply counts towards a client's "
                  "quorum",
@@ -247,8 +251,12 @@ void SyncCluster::DeliverDuePackets()
         const auto entry = in_flight_.extract(in_flight_.begin());
         const auto &[from, to, message] = entry.mapped();
 
-        if (IsReachable(to))
-            Send(to, Node(to).Tell(from, message));
+        if (!IsReachable(to))
+            continue;
+        // The coordinator may notice that the sender is stale, and repair it.
+        if (IsWrite(message))
+            coordinator_keys_.insert(message.key);
+        Send(to, Node(to).Tell(from, message));
     }
 }
 
@@ -470,11 +478,11 @@ void SyncCluster::ExpectCheapConvergence(uint64_t min_rounds)
 // Returns whether a get completes once its only peer has replied.
 static bool CompletesGet(SingleNode &node)
 {
-    for (const auto &[to, ask] : node.Get("x"))
-        if (to == 2 && ask.kind == MESSAGE_ASK_VERSIONS)
-            (void)node.Tell(to, MessageOf(MESSAGE_VERSIONS, ask.operation, "x",
-                                          SetNumber(1)));
-    return node.Replied() == DYN_OK;
+    ScriptedPeers peers(&node);
+
+    peers.sets["x"][2] = SetNumber(1);
+    peers.Answer(node.Get("x"));
+    return peers.replied == DYN_OK;
 }
 
 void ExpectRepliesReachCoordinator(Trial &t)

@@ -124,7 +124,9 @@ class SyncCluster
     std::multimap<uint64_t, Packet> in_flight_; // by arrival time
     uint64_t now_ms_ = 0, loaded_ = 0, writes_ = 0;
     Sets merged_; // the result of all writes to each key
-    std::set<std::string> differing_, client_keys_;
+    std::set<std::string> differing_;
+    // The keys for which a coordinator may send requests of its own.
+    std::set<std::string> coordinator_keys_;
     // The traffic since the start of the last ExpectConvergence.
     Traffic total_;
     std::map<message_kind, Traffic> traffic_;

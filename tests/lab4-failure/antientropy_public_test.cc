@@ -1,6 +1,7 @@
 // antientropy_public_test.cc: public graded tests for anti-entropy.
 #include "lab4-failure/antientropy_fixture.h"
 #include "lab4-failure/final_reads_fixture.h"
+#include "simulator/peer_replies.h"
 
 #include <algorithm>
 
@@ -71,7 +72,7 @@ GRADED_WORLD(AntiEntropy, CoversAllWritePaths, /*cases=*/1, /*explored=*/0,
     cluster.Track(/*node=*/1, "put");
     cluster.ExpectConvergence("after a put that reached only its coordinator");
     for (const auto &[to, ask] : cluster.Node(1).Get("read"))
-        if (to != 1)
+        if (IsQuery(ask.kind) && ask.key == "read")
             (void)cluster.Node(1).Tell(to, MessageOf(MESSAGE_VERSIONS,
                                                      ask.operation, ask.key,
                                                      SetNumber(5)));

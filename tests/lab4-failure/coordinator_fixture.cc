@@ -1,6 +1,7 @@
 #include "lab4-failure/coordinator_fixture.h"
 
 #include "judge/api/placement_model.h"
+#include "lab4-failure/peers_fixture.h"
 #include "lab4-failure/store_fixture.h"
 #include "lab4-failure/student_detector.h"
 #include "simulator/set_text.h"
@@ -47,7 +48,8 @@ class WatchedOperation
     // The node is at index `rank` of the key's preference list.
     WatchedOperation(Trial &t, SingleNode *node, const NodeSetup &setup,
                      uint64_t number, size_t rank)
-        : t_(t), node_(*node), setup_(setup), self_(setup.self), number_(number)
+        : t_(t), node_(*node), peers_(node), setup_(setup), self_(setup.self),
+          number_(number)
     {
         const Placement placement(setup.ring, setup.members);
 
@@ -56,16 +58,19 @@ class WatchedOperation
             owners_ = placement.Owners(key_, setup.members.size());
         }
         owners_.resize(setup.n);
+        for (const node_id peer : setup.members)
+            peers_.sets[key_][peer] =
+                SetOf({{90 + peer, 1, "from " + std::to_string(peer)}});
     }
 
     // Runs a get to which the last owner does not reply.
     void SuspectLastOwner()
     {
+        ScriptedPeers empty_peers(&node_);
+
         Recover(setup_.members);
-        for (auto [to, message] : node_.Get(key_))
-            if (to != self_ && to != owners_.back())
-                (void)node_.Tell(
-                    to, MessageOf(MESSAGE_VERSIONS, message.operation, key_));
+        empty_peers.silent = {owners_.back()};
+        empty_peers.Answer(node_.Get(key_));
         (void)node_.Wait(setup_.give_up_ms + 3 * setup_.retry_ms);
         Recover(setup_.members, owners_.back());
     }
@@ -73,13 +78,10 @@ class WatchedOperation
     void Start(Arrival arrival)
     {
         const SetModel earlier = StoreEarlierVersions();
-        OwnedMessage put = MessageOf(MESSAGE_STAND_IN, number_, key_);
 
         arrival_ = arrival;
-        put.value = kValue;
-        put.owner = IsOwner(self_) ? self_ : owners_.back();
         Observe(IsGet()                       ? node_.Get(key_)
-                : arrival == Arrival::StandIn ? node_.Tell(kOutsider, put)
+                : arrival == Arrival::StandIn ? node_.Tell(kOutsider, StandIn())
                                               : node_.Put(key_, kValue));
         if (IsGet() || is_forwarding_)
             return;
@@ -178,6 +180,15 @@ class WatchedOperation
         return std::count(owners_.begin(), owners_.end(), node) > 0;
     }
 
+    OwnedMessage StandIn() const
+    {
+        OwnedMessage put = MessageOf(MESSAGE_STAND_IN, number_, key_);
+
+        put.value = kValue;
+        put.owner = IsOwner(self_) ? self_ : owners_.back();
+        return put;
+    }
+
     bool HasHint(node_id owner, const std::string &value) const
     {
         return HasValue(StoredHint(node_.Stored(), owner, key_), value);
@@ -242,21 +253,13 @@ class WatchedOperation
     void Reply(size_t index)
     {
         const auto [from, request] = requests_[index];
-        OwnedMessage reply = MessageOf(MESSAGE_MERGED, request.operation, key_);
+        const OwnedMessage reply = peers_.Execute(from, request).value();
 
-        if (request.kind == MESSAGE_ASK_VERSIONS) {
-            reply.kind = MESSAGE_VERSIONS;
-            reply.versions =
-                SetOf({{90 + from, 1, "from " + std::to_string(from)}});
-        } else if (request.kind == MESSAGE_HINT) {
-            reply.kind = MESSAGE_HINTED;
-            reply.owner = request.owner;
-        } else if (request.kind != MESSAGE_MERGE) {
-            reply.kind = MESSAGE_FORWARDED;
-            is_done_elsewhere_ = true;
-        }
-        if (IsGet() ? reply.kind == MESSAGE_VERSIONS
-                    : HasValue(request.versions, kValue))
+        is_done_elsewhere_ |= IsForward(request);
+        // Any reply may show that a peer holds the put.
+        if (IsGet() ? IsQuery(request.kind)
+                    : HasValue(request.versions, kValue) ||
+                          HasValue(reply.versions, kValue))
             replied_.insert(from);
         Observe(node_.Tell(from, reply));
     }
@@ -267,14 +270,12 @@ class WatchedOperation
     {
         if (!code_)
             code_ = node_.Replied();
-        for (const auto &[to, message] : sent) {
-            if (message.key != key_ || message.operation >> 63 != 0)
-                continue;
-            if (to == kOutsider)
-                code_ = message.code;
-            else if (to != self_)
+        if (const auto result = FindReply(sent, kOutsider, StandIn()))
+            code_ = result->code;
+        for (const auto &[to, message] : sent)
+            if (to != self_ && to != kOutsider && message.key == key_ &&
+                ReplyKindOf(message.kind) && !IsBackground(message))
                 CheckRequest(to, message);
-        }
         const uint32_t needed = IsGet() ? setup_.r : setup_.w;
         if (code_ != DYN_OK || is_done_elsewhere_ ||
             replied_.size() + 1 >= needed)
@@ -289,14 +290,13 @@ class WatchedOperation
     {
         const bool names_owner = message.kind == MESSAGE_HINT ||
                                  message.kind == MESSAGE_STAND_IN,
-                   forwards = message.kind == MESSAGE_FORWARD ||
-                              message.kind == MESSAGE_STAND_IN;
+                   forwards = IsForward(message);
         const node_id owner = names_owner ? message.owner : to;
 
         requests_.emplace_back(to, message);
-        if (!IsGet() && (forwards || message.kind == MESSAGE_ASK_VERSIONS))
+        if (!IsGet() && (forwards || IsQuery(message.kind)))
             is_forwarding_ = true;
-        if (message.kind == MESSAGE_ASK_VERSIONS)
+        if (!forwards && !IsWrite(message))
             return;
         if (!IsOwner(owner)) {
             // A fallback node would keep the put as its own data forever.
@@ -355,6 +355,7 @@ class WatchedOperation
 
     Trial &t_;
     SingleNode &node_;
+    ScriptedPeers peers_;
     const NodeSetup &setup_;
     const node_id self_;
     const uint64_t number_;

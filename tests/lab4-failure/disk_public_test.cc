@@ -1,4 +1,5 @@
 // disk_public_test.cc: public graded tests for nodes that lose their disk.
+#include "lab4-failure/peers_fixture.h"
 #include "lab4-failure/store_fixture.h"
 #include "simulator/single_node.h"
 
@@ -83,24 +84,37 @@ GRADED_WORLD(NewDisk, UsesANewActorId, /*cases=*/2, /*explored=*/0,
     world.Close();
 }
 
-// Makes a node that does not own "x" start a put, and lets an owner with the
-// given disk number reply first. Returns the forwarded put.
-OwnedMessage ForwardedPut(Trial &t, SingleNode *node, uint64_t disk,
-                          node_id *coordinator)
+struct ForwardedPut {
+    node_id coordinator;
+    OwnedMessage probe; // the "versions?" that found the coordinator
+    OwnedMessage put;
+};
+
+// Makes a node that does not own "x" start a put. Replies to its queries one by
+// one, with the given disk number, until it forwards the put.
+ForwardedPut ForwardPut(Trial &t, SingleNode *node, uint64_t disk)
 {
     const SentMessages asked = node->Put("x", "a");
+    bool has_probed = false;
 
-    t.Expect(!asked.empty() && asked[0].second.kind == MESSAGE_ASK_VERSIONS,
-             "a node that is not a target of a key sends \"versions?\" before "
-             "it forwards a put",
-             DescribeSent(asked));
-    OwnedMessage versions =
-        MessageOf(MESSAGE_VERSIONS, asked[0].second.operation, "x");
-    versions.disk = disk;
-    *coordinator = asked[0].first;
-    return node->Ask(*coordinator, versions,
-                     "the node forwards the put to the first target that "
-                     "replies");
+    for (const auto &[target, probe] : asked) {
+        if (!IsQuery(probe.kind))
+            continue;
+        OwnedMessage versions = EmptyReplyTo(probe).value();
+
+        has_probed = true;
+        versions.disk = disk;
+        for (const auto &[to, message] : node->Tell(target, versions))
+            if (to == target && IsForward(message))
+                return {target, probe, message};
+    }
+    if (!has_probed)
+        t.Fail(
+            "a node that is not a target of a key sends \"versions?\" before "
+            "it forwards a put",
+            DescribeSent(asked));
+    t.Fail("the node forwards the put to the first target that replies",
+           "the node did not forward the put");
 }
 
 // Checks that each disk has room for its operation numbers.
@@ -109,17 +123,14 @@ void ExpectDisksHaveSeparateNumbers(Trial &t, const Setup &setup, node_id self)
     constexpr uint64_t kMaxOperations = (uint64_t{1} << 44) - 1;
     NodeSetup config = NodeOf(setup, self);
     uint64_t lowest = 0;
-    node_id coordinator = 0;
 
     for (const uint32_t disk : {1, 2, 3, HANDOFF_DISKS - 1, +HANDOFF_DISKS}) {
         config.disk = disk;
         SingleNode node(t, config);
-        const uint64_t first =
-            ForwardedPut(t, &node, /*disk=*/0, &coordinator).operation;
+        const uint64_t first = ForwardPut(t, &node, /*disk=*/0).put.operation;
 
         node.CrashAndRestart();
-        const uint64_t second =
-            ForwardedPut(t, &node, /*disk=*/0, &coordinator).operation;
+        const uint64_t second = ForwardPut(t, &node, /*disk=*/0).put.operation;
         t.Guards(Harm::Unsafe);
         t.Expect(first >= lowest && second > first,
                  "on disk " + std::to_string(disk) +
@@ -235,25 +246,24 @@ void ExpectDiskIsEchoed(Trial &t, bool to_fallback)
     const Setup setup = SloppyStoreOf(/*nodes=*/3, /*n=*/1, /*r=*/1, /*w=*/1);
     const std::vector<node_id> list = FullPreferenceList(setup, "x");
     SingleNode node(t, NodeOf(setup, list[2]));
-    node_id coordinator = 0;
 
     if (to_fallback) {
         (void)node.Get("x");
         (void)node.Wait(2 * setup.retry_ms);
     }
-    const OwnedMessage put = ForwardedPut(t, &node, /*disk=*/2, &coordinator);
+    const auto [coordinator, probe, put] = ForwardPut(t, &node, /*disk=*/2);
     t.Expect(put.disk == 2,
              DescribeMessage(put) + " echoes disk number 2 from \"versions\"",
              "disk number " + std::to_string(put.disk));
     // The coordinator loses its disk and replies to a duplicate "versions?".
-    OwnedMessage versions = MessageOf(MESSAGE_VERSIONS, put.operation, "x");
+    OwnedMessage versions = EmptyReplyTo(probe).value();
     versions.disk = 3;
     SentMessages sent = node.Tell(coordinator, versions);
     for (const auto &retry : node.Wait(setup.retry_ms))
         sent.push_back(retry);
     t.Guards(Harm::Unsafe);
     for (const auto &[to, retry] : sent)
-        t.Expect(retry.kind != put.kind || retry.disk == 2,
+        t.Expect(!IsForward(retry) || retry.disk == 2,
                  "a retry of " + DescribeMessage(put) +
                      " carries the original disk number, 2, because the put "
                      "may have been applied on that disk",
@@ -315,9 +325,9 @@ GRADED_WORLD(NewDisk, ChecksDiskNumberOfForwardedPuts, /*cases=*/1,
     message.kind = MESSAGE_ASK_VERSIONS;
     message.operation = 10;
     t.Guards(Harm::Unsafe);
-    t.Expect(lone.Ask(asker, message, "a replica replies to \"versions?\"")
-                 .versions.empty(),
-             "the rejected puts create no versions",
+    const OwnedMessage after =
+        lone.Ask(asker, message, "a replica replies to \"versions?\"");
+    t.Expect(IsEmptySet(after.versions), "the rejected puts create no versions",
              "the node holds versions of the key");
     t.Guards(Harm::None);
     message.kind = MESSAGE_FORWARD;

@@ -45,6 +45,14 @@ std::string ShowView(const std::string &bytes)
     return view ? Show(view->All()) : "an invalid view encoding";
 }
 
+OwnedMessage ViewMessage(const std::string &bytes)
+{
+    OwnedMessage message = MessageOf(MESSAGE_VIEW);
+
+    message.view = bytes;
+    return message;
+}
+
 // ---- One node ----
 
 namespace
@@ -55,6 +63,16 @@ Setup WithoutAntiEntropy(Setup setup)
     // Disable anti-entropy, leaving only gossip and handoff messages.
     setup.sync_ms = 0;
     return setup;
+}
+
+SentMessages AddressedTo(node_id to, const SentMessages &sent)
+{
+    SentMessages found;
+
+    for (const auto &one : sent)
+        if (one.first == to)
+            found.push_back(one);
+    return found;
 }
 
 void ExpectAnswered(Trial &t, const std::string &command, int expected,
@@ -121,16 +139,37 @@ SentMessages GossipNode::Ask(node_id from, const std::string &hash)
 
     ask.kind = MESSAGE_ASK_VIEW;
     ask.hash = hash;
-    return Gossip(node.Tell(from, ask));
+    return AddressedTo(from, Gossip(node.Tell(from, ask)));
 }
 
 SentMessages GossipNode::SendView(node_id from, const std::string &bytes)
 {
-    OwnedMessage message;
+    return AddressedTo(from, Gossip(node.Tell(from, ViewMessage(bytes))));
+}
 
-    message.kind = MESSAGE_VIEW;
-    message.view = bytes;
-    return Gossip(node.Tell(from, message));
+SentMessages GossipNode::Exchange(node_id from, const ViewModel &theirs,
+                                  const std::string &when)
+{
+    const std::string before = view.Bytes();
+    const SentMessages sent = node.Tell(from, ViewMessage(theirs.Bytes()));
+
+    view.Merge(theirs);
+    // The view from before the merge also has every change that `theirs` lacks.
+    if (view.Bytes() != theirs.Bytes() && ViewSentTo(from, sent) != before)
+        ExpectView(Gossip(sent), from, when);
+    return sent;
+}
+
+SentMessages GossipNode::AwaitView(node_id to, SentMessages sent)
+{
+    if (ViewSentTo(to, sent))
+        return sent;
+    for (const auto &one : RunRound(/*times=*/1))
+        sent.push_back(one);
+    // The wait must not leave any peer suspected.
+    for (node_id peer = 1; peer <= setup.nodes; peer++)
+        (void)node.Tell(peer, MessageOf(MESSAGE_PONG));
+    return sent;
 }
 
 SentMessages GossipNode::RunRound(uint64_t times)
@@ -158,10 +197,12 @@ void GossipNode::ExpectNoView(const SentMessages &sent, const std::string &when)
 void GossipNode::ExpectView(const SentMessages &sent, node_id to,
                             const std::string &when)
 {
-    if (ViewSentTo(to, sent) != view.Bytes())
+    const SentMessages replies = AwaitView(to, sent);
+
+    if (ViewSentTo(to, replies) != view.Bytes())
         t->Fail("node " + std::to_string(to) + " is sent the view " +
                     Show(view.All()) + " " + when,
-                ShowSent(sent));
+                ShowSent(AddressedTo(to, replies)));
 }
 
 void GossipNode::ExpectStored(const std::string &when)
@@ -186,7 +227,8 @@ void GossipNode::ExpectReportsView(const std::string &when)
 std::string GossipNode::ReportedView()
 {
     const node_id peer = self % setup.nodes + 1;
-    const SentMessages sent = Ask(peer, std::string(16, '\xff'));
+    const SentMessages sent =
+        AwaitView(peer, Ask(peer, std::string(16, '\xff')));
     const std::optional<std::string> reported = ViewSentTo(peer, sent);
 
     t->Expect(reported.has_value(),

@@ -26,6 +26,7 @@ ViewModel FirstView(const Setup &setup);
 std::string HashOf(const ViewModel &view);
 // Formats the changes in an encoded view.
 std::string ShowView(const std::string &bytes);
+OwnedMessage ViewMessage(const std::string &bytes);
 
 // A single node under test. The test plays the role of all other nodes. `view`
 // is the view that the node is expected to have.
@@ -37,9 +38,16 @@ struct GossipNode {
     void Joins(node_id who, uint32_t weight = 1);
     void Leaves(node_id who);
     // These methods send the node a "view?" or a "view", and return the gossip
-    // messages that it sends in response.
+    // messages that it immediately sends back to `from`.
     SentMessages Ask(node_id from, const std::string &hash);
     SentMessages SendView(node_id from, const std::string &bytes);
+    // Sends the node a view, and merges it into `view`. Checks the reply, if
+    // one is due. Returns all the messages that the node sends immediately.
+    SentMessages Exchange(node_id from, const ViewModel &theirs,
+                          const std::string &when);
+    // Returns `sent` if it has a view for node `to`. Otherwise runs a round,
+    // because a node may reply from gossip_look, and adds that round's gossip.
+    SentMessages AwaitView(node_id to, SentMessages sent);
     // Advances time by `times` gossip rounds and returns the gossip messages
     // that the node sends.
     SentMessages RunRound(uint64_t times);
@@ -51,8 +59,8 @@ struct GossipNode {
                                                  const SentMessages &sent);
 
     void ExpectNoView(const SentMessages &sent, const std::string &when);
-    // Checks that `sent` includes a "view" to node `to` that carries the
-    // expected view.
+    // Checks that the node sends the expected view to node `to`, either in
+    // `sent` or in the next round.
     void ExpectView(const SentMessages &sent, node_id to,
                     const std::string &when);
     // ExpectReportsView checks that the node reports the expected view when

@@ -2,6 +2,7 @@
 #include "lab4-failure/antientropy_fixture.h"
 #include "lab4-failure/final_reads_fixture.h"
 #include "lab4-failure/gossip_fixture.h"
+#include "lab4-failure/peers_fixture.h"
 #include "simulator/single_node.h"
 
 #include "judge/support/bytes.h"
@@ -177,15 +178,14 @@ GRADED_WORLD(Gossip, MergesReceivedViews, /*cases=*/1, /*explored=*/0,
 
     subject.Leaves(/*who=*/4);
     (void)theirs.Join(/*by=*/1, /*node=*/6, /*weight=*/2);
-    subject.view.Merge(theirs);
-    subject.ExpectView(subject.SendView(/*from=*/1, theirs.Bytes()), /*to=*/1,
-                       "in reply to a view that has a new change but lacks "
-                       "another");
+    (void)subject.Exchange(/*from=*/1, theirs,
+                           "in reply to a view that has a new change but lacks "
+                           "another");
     subject.ExpectStored(
         "after receiving a view that has a new change but lacks another");
 
-    subject.ExpectView(subject.SendView(/*from=*/3, theirs.Bytes()), /*to=*/3,
-                       "in reply to a view that lacks a change");
+    (void)subject.Exchange(/*from=*/3, theirs,
+                           "in reply to a view that lacks a change");
     subject.node.CrashAndRestart();
     subject.ExpectReportsView("after a crash");
     subject.node.Close();
@@ -204,32 +204,6 @@ void ExpectComparisonCompletes(Trial &t)
     cluster.Close();
 }
 
-// Counts the messages in which the node hands off one of `keys` to a node with
-// ID `first` or higher. The other nodes reply to every ping, confirming the
-// view that the ping refers to.
-size_t CountHandoffs(GossipNode *subject, const std::set<std::string> &keys,
-                     node_id first)
-{
-    size_t handoffs = 0;
-
-    for (uint64_t ms = 0; ms < 10 * subject->setup.handoff_ms; ms += 10) {
-        SentMessages sent = subject->node.Wait(/*ms=*/10);
-
-        for (size_t i = 0; i < sent.size(); i++) {
-            OwnedMessage answer = sent[i].second;
-
-            handoffs += answer.kind == MESSAGE_MERGE &&
-                        sent[i].first >= first && keys.count(answer.key) > 0;
-            if (answer.kind != MESSAGE_PING)
-                continue;
-            answer.kind = MESSAGE_PONG;
-            for (const auto &more : subject->node.Tell(sent[i].first, answer))
-                sent.push_back(more);
-        }
-    }
-    return handoffs;
-}
-
 GRADED_WORLD(
     Gossip, ReportsViewChanges, /*cases=*/1, /*explored=*/0,
     "gossip_take sets *changed to true if and only if the view gained "
@@ -240,14 +214,13 @@ GRADED_WORLD(
     GossipNode subject(t, GossipStoreOf(/*nodes=*/8, /*first=*/3), /*self=*/2);
     ViewModel theirs = subject.view;
     std::vector<OwnedMessage> merges(20);
-    std::set<std::string> keys;
+    ScriptedPeers peers(&subject.node);
 
     for (size_t i = 0; i < merges.size(); i++) {
         merges[i].kind = MESSAGE_MERGE;
         merges[i].operation = i + 1;
         merges[i].key = "key" + std::to_string(i);
         merges[i].versions = SetNumber(i);
-        keys.insert(merges[i].key);
     }
     (void)subject.node.DeliverMany(/*from=*/1, merges,
                                    "the test sends the node a \"merge\" for "
@@ -255,11 +228,16 @@ GRADED_WORLD(
                                    "own");
     for (node_id who = 4; who <= 8; who++)
         (void)theirs.Join(/*by=*/1, who, /*weight=*/20);
-    subject.view.Merge(theirs);
-    (void)subject.SendView(/*from=*/1, theirs.Bytes());
+    peers.Answer(subject.node.Tell(/*from=*/1, ViewMessage(theirs.Bytes())));
+    // The node first turns its keys into hints, and then has 10 rounds to send
+    // them (handoff.h).
+    peers.Run(12 * subject.setup.handoff_ms);
     t.Expect(
-        CountHandoffs(&subject, keys, /*first=*/4) > 0,
-        "within 10 * handoff_ms of learning that nodes 4 to 8 have joined, "
+        std::any_of(peers.history.begin(), peers.history.end(),
+                    [](const auto &sent) {
+                        return sent.first >= 4 && IsWrite(sent.second);
+                    }),
+        "within 12 * handoff_ms of learning that nodes 4 to 8 have joined, "
         "the node hands off some of its 20 keys to them",
         "no key was handed off (does gossip_take set *changed to true when "
         "the view gains changes?)");
@@ -295,33 +273,32 @@ GRADED_WORLD(Gossip, PersistsBeforeSending, /*cases=*/1, /*explored=*/0,
              "A node stores its view before sending it, so a power failure "
              "at any point cannot lose a change that the node has sent.")
 {
-    bool replied = false;
+    bool is_stored = false;
 
-    for (size_t effects = 0; effects < 100 && !replied; effects++) {
+    // The power fails later and later, until the merged view survives.
+    for (size_t effects = 0; effects < 100 && !is_stored; effects++) {
         GossipNode subject(t, GossipStoreOf(/*nodes=*/6, /*first=*/3),
                            /*self=*/2);
         ViewModel theirs = subject.view;
 
         subject.Joins(/*who=*/4);
         (void)theirs.Join(/*by=*/1, /*node=*/5, /*weight=*/1);
+        subject.view.Merge(theirs);
         subject.node.FailAfter(effects);
-        const SentMessages sent = subject.SendView(/*from=*/1, theirs.Bytes());
         std::string revealed;
-        for (const auto &[to, message] : sent)
+        for (const auto &[to, message] :
+             subject.node.Tell(/*from=*/1, ViewMessage(theirs.Bytes())))
             if (message.kind == MESSAGE_VIEW)
                 revealed = message.view;
-        replied = !revealed.empty();
         subject.ExpectSurvivesCrash(revealed, "it sends that view");
-        if (replied) {
-            subject.view.Merge(theirs);
-            subject.ExpectReportsView(
-                "after crashing right after it replied with the merged view");
-        }
+        is_stored = subject.ReportedView() == subject.view.Bytes();
+        if (is_stored)
+            (void)subject.Exchange(/*from=*/1, theirs,
+                                   "in reply to a view that lacks a change");
         subject.node.Close();
     }
-    t.Expect(replied,
-             "the node replies to a \"view\" that lacks one of its changes",
-             "the node did not reply");
+    t.Expect(is_stored, "gossip_take stores the merged view before it returns",
+             "after a crash, the node has a different view");
 }
 
 // Adds a random join or leave to another node's view. The cluster has five
@@ -334,29 +311,28 @@ void IssueConcurrentChange(Trial &t, ViewModel *view, node_id by)
         (void)view->Join(by, who, static_cast<uint32_t>(t.Between(1, 2)));
 }
 
-// Sends the node a view, and checks the reply and the result in *changed. The
-// provided node pings its peers if and only if *changed is true.
+// Sends the node a view, and checks the reply and the result in *changed.
 void ExpectViewIsMerged(Trial &t, GossipNode *subject, const ViewModel &theirs)
 {
     const std::string before = subject->view.Bytes();
-    const node_id from = subject->self % 5 + 1;
-    OwnedMessage message = MessageOf(MESSAGE_VIEW);
-
-    message.view = theirs.Bytes();
-    const SentMessages all = subject->node.Tell(from, message),
-                       sent = GossipNode::Gossip(all);
-    subject->view.Merge(theirs);
-    if (subject->view.Bytes() != message.view)
-        subject->ExpectView(sent, from,
-                            "in reply to a view that lacks a change");
+    const SentMessages sent =
+        subject->Exchange(subject->self % 5 + 1, theirs,
+                          "in reply to a view that lacks a change");
     const bool changed = subject->view.Bytes() != before;
+    // If *changed is true, the provided node asks its peers to confirm the view
+    // (view_barrier.h). Unlike a probe, that "ping" has an operation number.
+    const bool is_switching =
+        std::any_of(sent.begin(), sent.end(), [](const auto &one) {
+            return one.second.kind == MESSAGE_PING && one.second.operation != 0;
+        });
+
     t.Guards(changed ? Harm::Unsafe : Harm::None);
-    t.Expect(changed == (all.size() > sent.size()),
+    t.Expect(changed == is_switching,
              std::string("gossip_take sets *changed to ") +
                  (changed ? "true, because the message added a change"
                           : "false, because the message added no change") +
                  "; the node's view was " + ShowView(before) +
-                 ", and the message's view was " + ShowView(message.view),
+                 ", and the message's view was " + Show(theirs.All()),
              changed ? "the node did not start to switch rings"
                      : "the node started to switch rings");
     t.Guards(Harm::None);

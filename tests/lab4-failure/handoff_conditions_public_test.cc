@@ -281,13 +281,17 @@ void ExpectRetriedDuringStream(Trial &t, HintHolder *holder,
     holder->Keep(hint, VersionNumber(1));
     (void)holder->AwaitHandoff(hint);
     size_t next = holder->history.size();
-
-    for (size_t round = 0; round < 10; round++) {
-        holder->Keep({busy, OrderKey(round)}, VersionNumber(1));
-        holder->RunRound();
+    const auto acknowledge = [&] {
         for (const size_t end = next + 8 * HANDOFF_MOST;
              next < std::min(end, holder->history.size()); next++)
             holder->Acknowledge(holder->history[next]);
+    };
+
+    for (size_t round = 0; round < 10; round++) {
+        holder->Keep({busy, OrderKey(round)}, VersionNumber(1));
+        acknowledge();
+        holder->RunRound();
+        acknowledge();
     }
     t.Concerns(hint.second);
     t.Expect(StoredHint(holder->node.Stored(), hint.first, hint.second).empty(),

@@ -3,6 +3,7 @@
 #include "judge/api/contract_checks.h"
 #include "judge/api/placement_model.h"
 #include "judge/support/actor_text.h"
+#include "lab4-failure/peers_fixture.h"
 #include "simulator/set_text.h"
 #include "trace/reader.h"
 
@@ -142,14 +143,11 @@ void HintHolder::Keep(const Hint &hint, const std::string &set)
         MessageOf(MESSAGE_HINT, ++operation_, hint.second, set);
     const stores::SetRef merged = Merged(Stored(hint), Decode(set));
     const bool crashes = crashes_;
-    bool replied = false;
 
     message.owner = hint.first;
     const SentMessages sent = Tell(kHintSender, message);
-    for (const auto &[to, reply] : sent)
-        replied |= to == kHintSender && reply.kind == MESSAGE_HINTED &&
-                   reply.operation == operation_ &&
-                   Hint(reply.owner, reply.key) == hint;
+    const auto reply = FindReply(sent, kHintSender, message);
+    const bool replied = reply && reply->owner == hint.first;
     t_.Expect(replied || crashes,
               "the node replies to \"hint\" with a \"hinted\" that has the "
               "same operation, key and owner",
@@ -225,12 +223,15 @@ void HintHolder::Put(const Hint &hint)
 
 void HintHolder::RunRound()
 {
+    // A request that is sent later may not time out before the next round.
+    const std::set<node_id> timed_out = asked_;
+
+    unanswered_.clear(); // the hints that got no reply are lost
     Observe(node.Wait(setup.handoff_ms - 1));
-    suspected_ = asked_;
+    suspected_ = timed_out;
     for (const node_id owner : owners)
         if (down.count(owner) == 0)
             (void)Tell(owner, MessageOf(MESSAGE_PONG));
-    unanswered_.clear();
     sent_count_.clear();
     reply_count_ = 0;
     Observe(node.Wait(1));
@@ -345,7 +346,7 @@ void HintHolder::Observe(const SentMessages &sent)
 {
     CheckStore();
     for (const auto &[to, message] : sent) {
-        if (message.kind != MESSAGE_MERGE || message.operation >> 63 == 0)
+        if (message.kind != MESSAGE_MERGE || !IsBackground(message))
             continue;
         if (suspected_.count(to) > 0)
             t_.Fail("node " + std::to_string(to) +

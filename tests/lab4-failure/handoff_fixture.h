@@ -67,7 +67,7 @@ class HintHolder
     Entries hints_;
     uint64_t generation_;
     std::map<Hint, stores::SetRef> acknowledged_;
-    std::deque<Handoff> unanswered_;       // sent in this round
+    std::deque<Handoff> unanswered_; // sent since RunRound was last called
     std::map<node_id, size_t> sent_count_; // in this round
     size_t reply_count_ = 0;               // in this round
     std::set<node_id> asked_, suspected_;

@@ -3,6 +3,7 @@
 #include "lab4-failure/antientropy_fixture.h"
 #include "lab4-failure/detector_model.h"
 #include "lab4-failure/gossip_fixture.h"
+#include "lab4-failure/peers_fixture.h"
 #include "simulator/set_text.h"
 #include "simulator/student_program.h"
 
@@ -75,6 +76,7 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
     SetModel all = own;
     StudentProgram node(t, NodeOf(setup, self));
     SentMessages sent;
+    std::optional<OwnedMessage> reply;
 
     all.Merge(more);
     t.ExpectCode(DYN_OK, node.Open(), "open");
@@ -87,6 +89,7 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
         FailEachAllocation(
             t, [&] { sent = node.Deliver(owner, message).sent; },
             [&] {
+                reply = FindReply(sent, owner, message);
                 t.Guards(Harm::Unsafe);
                 check();
                 t.Guards(Harm::None);
@@ -96,14 +99,14 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
 
     ExpectSet(t, hint(), own.Bytes(), "the stored hint");
     deliver(HintOf(owner, more), [&] {
-        if (!sent.empty() || hint() != own.Bytes())
+        if (reply || hint() != own.Bytes())
             ExpectSet(t, hint(), all.Bytes(),
                       "unless the node ignores a second \"hint\", its stored "
                       "hint");
     });
     deliver(MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, "x"), [&] {
-        for (const auto &[to, reply] : sent)
-            ExpectSet(t, reply.versions, all.Bytes(),
+        if (reply)
+            ExpectSet(t, reply->versions, all.Bytes(),
                       "unless the node ignores \"versions?\", the set in its "
                       "reply");
     });
@@ -113,10 +116,9 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
     put.value = "new";
     deliver(put, [&] {
         const bool is_sent =
-            std::any_of(sent.begin(), sent.end(), [](const auto &one) {
-                return one.second.kind == MESSAGE_FORWARDED
-                           ? one.second.code == DYN_OK
-                           : one.second.operation >> 63 == 0;
+            (reply && reply->code == DYN_OK) ||
+            std::any_of(sent.begin(), sent.end(), [&](const auto &one) {
+                return HasValue(one.second.versions, put.value);
             });
         const std::vector<DottedValue> versions = VersionsOf(t, hint());
 
@@ -259,13 +261,15 @@ GRADED_TEST(MerkleMemory, SurvivesAFailedSplit,
 
 // ---- Part E ----
 
-// Returns the set in a node's reply to "versions?", if it has replied.
-std::optional<std::string> ReportedSet(const SentMessages &sent)
+const OwnedMessage kQuery =
+    MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, "a");
+
+// Returns the set in a node's reply to kQuery, if it has replied.
+std::optional<std::string> ReportedSet(const SentMessages &sent, node_id to)
 {
-    for (const auto &[to, reply] : sent)
-        if (reply.kind == MESSAGE_VERSIONS)
-            return reply.versions;
-    return std::nullopt;
+    const std::optional<OwnedMessage> reply = FindReply(sent, to, kQuery);
+
+    return reply ? std::optional(reply->versions) : std::nullopt;
 }
 
 // Runs anti-entropy between node 2 and a node 1 that starts with `set` for the
@@ -274,8 +278,6 @@ void ExpectConvergesWithPeer(Trial &t, const Setup &setup, StudentProgram *node,
                              const std::string &set)
 {
     constexpr int kMaxRoundTrips = 20;
-    const OwnedMessage query =
-        MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, "a");
     const auto describe = [](const std::optional<std::string> &held) {
         return held ? "holds " + SetText(Slice(*held))
                     : "does not reply to \"versions?\"";
@@ -300,8 +302,9 @@ void ExpectConvergesWithPeer(Trial &t, const Setup &setup, StudentProgram *node,
                          node->Deliver(/*from=*/1, message).sent)
                         to_peer.push_back(reply);
         }
-        ours = ReportedSet(node->Deliver(kTestSender, query).sent);
-        theirs = ReportedSet(peer.Tell(kTestSender, query));
+        ours =
+            ReportedSet(node->Deliver(kTestSender, kQuery).sent, kTestSender);
+        theirs = ReportedSet(peer.Tell(kTestSender, kQuery), kTestSender);
         if (ours && describe(ours) == describe(theirs))
             return peer.Close();
     }
@@ -327,13 +330,11 @@ GRADED_TEST(AntiEntropy, HandlesAllocationFailure,
     // If `storing` fails, the node must not acknowledge the write.
     const auto expect_stored = [&](bool acknowledged,
                                    const std::string &value) {
-        const SentMessages sent =
-            node.Deliver(/*from=*/1,
-                         MessageOf(MESSAGE_ASK_VERSIONS, /*operation=*/1, "a"))
-                .sent;
-        const std::string set = ReportedSet(sent).value_or("");
+        const std::optional<std::string> reported =
+            ReportedSet(node.Deliver(/*from=*/1, kQuery).sent, /*to=*/1);
+        const std::string set = reported.value_or("");
 
-        t.Expect(!acknowledged || ReportedSet(sent),
+        t.Expect(!acknowledged || reported,
                  "a replica replies to \"versions?\"", "no reply");
         t.Guards(Harm::Unsafe);
         t.Expect(!acknowledged || HasValue(set, value),
@@ -351,12 +352,14 @@ GRADED_TEST(AntiEntropy, HandlesAllocationFailure,
         const Entries original = node.Stored();
         const OwnedMessage merge =
             MessageOf(MESSAGE_MERGE, /*operation=*/1, "a", SetNumber(number));
-        bool replied = false;
+        SentMessages sent;
 
         FailEachAllocation(
-            t, [&] { replied = !node.Deliver(/*from=*/1, merge).sent.empty(); },
+            t, [&] { sent = node.Deliver(/*from=*/1, merge).sent; },
             [&] {
-                expect_stored(replied, ValueName(number));
+                expect_stored(
+                    FindReply(sent, /*requester=*/1, merge).has_value(),
+                    ValueName(number));
                 check();
                 node.Reopen(original);
             });
@@ -515,13 +518,16 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
             const bool changed = served.replied ? served.replied == DYN_OK
                                                 : stored != before.Bytes();
             const ViewModel &expected = changed ? after : before;
-            const SentMessages sent = node.Deliver(/*from=*/2, ask).sent;
+            SentMessages sent = node.Deliver(/*from=*/2, ask).sent;
 
+            if (!GossipNode::ViewSentTo(/*to=*/2, sent))
+                sent = node.AwaitReply().sent; // the next round may reply
             t.Expect(stored == expected.Bytes(),
                      "the stored view is " + Show(expected.All()),
                      ShowView(stored));
             for (const auto &[to, reply] : served.sent)
-                t.Expect(reply.kind != MESSAGE_VIEW || reply.view == stored,
+                t.Expect(reply.kind != MESSAGE_VIEW || reply.view == stored ||
+                             reply.view == before.Bytes(),
                          "the node sends only a view that it has stored",
                          "the stored view is " + ShowView(stored) +
                              ", and the reply has " + ShowView(reply.view));

@@ -65,6 +65,13 @@ std::vector<DottedValue> VersionsOf(Trial &t, const std::string &set)
     return *versions;
 }
 
+bool IsEmptySet(const std::string &set)
+{
+    const auto versions = ReadSet(set);
+
+    return versions && versions->empty();
+}
+
 bool HasValue(const std::string &set, const std::string &value)
 {
     const std::vector<std::string> values = SetValues(set);

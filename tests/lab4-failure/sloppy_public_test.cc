@@ -1,10 +1,12 @@
 // sloppy_public_test.cc: public graded tests for sloppy quorums.
 #include "judge/api/contract_checks.h"
+#include "lab4-failure/peers_fixture.h"
 #include "lab4-failure/sloppy_model.h"
 #include "lab4-failure/store_fixture.h"
 #include "simulator/single_node.h"
 
 #include <set>
+#include <utility>
 
 extern "C" {
 #include "wire/wire.h"
@@ -126,21 +128,17 @@ GRADED_WORLD(FallbackNode, CountsItsOwnWrite, /*cases=*/1, /*explored=*/0,
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x"),
                                 others = OthersThan(setup, owners);
     SingleNode node(t, NodeOf(setup, IdOf(others[0])));
-    std::optional<int> code;
-    OwnedMessage stand_in;
+    const node_id sender = IdOf(others[1]);
+    OwnedMessage stand_in = MessageOf(MESSAGE_STAND_IN, /*operation=*/1, "x");
 
-    stand_in.kind = MESSAGE_STAND_IN;
-    stand_in.operation = 1;
-    stand_in.key = "x";
     stand_in.value = "a";
     stand_in.owner = IdOf(owners[0]);
-    for (const auto &[to, message] : node.Tell(IdOf(others[1]), stand_in))
-        if (message.kind == MESSAGE_FORWARDED)
-            code = message.code;
-    t.Expect(code == DYN_OK,
+    const auto reply = FindReply(node.Tell(sender, stand_in), sender, stand_in);
+    t.Expect(reply && reply->code == DYN_OK,
              "with W = 1, the node replies DYN_OK to \"stand in\" "
              "immediately, because its own copy counts towards W",
-             code ? CodeName(*code) : "the node did not send \"forwarded\"");
+             reply ? CodeName(reply->code)
+                   : "the node did not send \"forwarded\"");
     node.Close();
 }
 
@@ -156,38 +154,25 @@ GRADED_WORLD(
     const node_id gone = list[t.Choose(3)], stand_in = list[3];
     const std::string set = SetOf({{list[4], 1, "a"}});
     SingleNode lone(t, NodeOf(setup, list[5]));
-    // Simulates the replies of the other nodes. `gone` never replies, the
-    // fallback node has no versions, and every other node has the set. The
-    // coordinator need not contact all of them at once.
-    std::set<node_id> asked;
+    ScriptedPeers peers(&lone);
     SentMessages repairs;
-    const auto answer = [&](SentMessages sent) {
-        for (size_t i = 0; i < sent.size(); i++) {
-            const auto [to, message] = sent[i];
-            OwnedMessage versions = message;
+    bool is_contacted = false;
 
-            if (to == stand_in &&
-                (message.kind == MESSAGE_MERGE || message.kind == MESSAGE_HINT))
-                repairs.push_back({to, message});
-            if (message.kind != MESSAGE_ASK_VERSIONS)
-                continue;
-            asked.insert(to);
-            if (to == gone)
-                continue;
-            versions.kind = MESSAGE_VERSIONS;
-            versions.versions = to == stand_in ? "" : set;
-            const SentMessages more = lone.Tell(to, versions);
-            sent.insert(sent.end(), more.begin(), more.end());
-        }
-    };
-
+    // Only the fallback node has no versions.
+    for (const node_id node : list)
+        peers.sets["x"][node] = node == stand_in ? "" : set;
+    peers.silent = {gone};
     // The time until a node is suspected depends on the student's detector.
     for (int tries = 0; tries < 10 && repairs.empty(); tries++) {
-        answer(lone.Get("x"));
-        for (int waits = 0; waits < 4; waits++)
-            answer(lone.Wait(setup.retry_ms));
+        peers.Answer(lone.Get("x"));
+        peers.Run(4 * setup.retry_ms);
+        for (const auto &[to, message] : std::exchange(peers.history, {})) {
+            is_contacted |= to == stand_in && IsQuery(message.kind);
+            if (to == stand_in && IsWrite(message))
+                repairs.push_back({to, message});
+        }
     }
-    t.Expect(asked.count(stand_in) > 0,
+    t.Expect(is_contacted,
              "node " + std::to_string(stand_in) +
                  " is contacted as the fallback node for node " +
                  std::to_string(gone) + ", which does not reply",

@@ -179,7 +179,7 @@ RepairFinding ReplicasAgree(const World &world, const Setup &setup,
         for (const uint32_t other : setup.gossip_ms > 0
                                         ? OthersThan(setup, owners)
                                         : std::vector<uint32_t>())
-            if (!held[other][i].empty())
+            if (!IsEmptySet(held[other][i]))
                 return {Broken("a node that no longer owns a key transfers its "
                                "versions to the key's owners",
                                NodeName(IdOf(other)) + " still holds " +

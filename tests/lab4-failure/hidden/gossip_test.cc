@@ -33,13 +33,11 @@ GRADED_WORLD(Gossip, HandlesFuzzedViews, /*cases=*/20, /*explored=*/0,
         else
             bytes[at] = static_cast<char>(t.Choose(256));
         const std::optional<ViewModel> read = ViewModel::Read(bytes);
-        const SentMessages sent = subject.SendView(/*from=*/2, bytes);
-        if (read) {
-            subject.view.Merge(*read);
-            if (subject.view.Bytes() != bytes)
-                subject.ExpectView(sent, /*to=*/2,
+        if (read)
+            (void)subject.Exchange(/*from=*/2, *read,
                                    "in reply to a view that lacks a change");
-        }
+        else
+            (void)subject.SendView(/*from=*/2, bytes);
         subject.ExpectReportsView("after receiving a possibly invalid view");
     }
     subject.ExpectStored("after receiving possibly invalid views");
@@ -59,10 +57,10 @@ GRADED_WORLD(Gossip, ExchangesLargeViews, /*cases=*/1, /*explored=*/0,
     }
     const ViewModel theirs = ViewModel::Read(ViewBytesOf(changes)).value();
     subject.Joins(/*who=*/6);
-    subject.view.Merge(theirs);
-    subject.ExpectView(subject.SendView(/*from=*/1, theirs.Bytes()), /*to=*/1,
-                       "in reply to a view that has 3,004 changes but lacks "
-                       "the node's own change");
+    (void)subject.Exchange(
+        /*from=*/1, theirs,
+        "in reply to a view that has 3,004 changes but lacks "
+        "the node's own change");
     subject.ExpectStored("after receiving a view with 3,004 changes");
     subject.node.CrashAndRestart();
     subject.ExpectReportsView("after a crash");

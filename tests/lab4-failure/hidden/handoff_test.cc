@@ -2,11 +2,10 @@
 #include "judge/support/edition_rules.h"
 #include "lab4-failure/final_reads_fixture.h"
 #include "lab4-failure/handoff_fixture.h"
+#include "lab4-failure/peers_fixture.h"
 #include "lab4-failure/store_fixture.h"
 #include "simulator/ageing.h"
 #include "simulator/single_node.h"
-
-#include <set>
 
 namespace judge
 {
@@ -107,16 +106,9 @@ void ExpectNoHintAfterAllAcks(Trial &t)
     const Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
     SingleNode node(t, NodeOf(setup, IdOf(owners[0])));
+    ScriptedPeers peers(&node);
 
-    for (const auto &[to, message] : node.Put("x", "a")) {
-        OwnedMessage merged;
-
-        merged.kind = MESSAGE_MERGED;
-        merged.operation = message.operation;
-        merged.key = message.key;
-        if (message.kind == MESSAGE_MERGE && to != IdOf(owners[0]))
-            (void)node.Tell(to, merged);
-    }
+    peers.Answer(node.Put("x", "a"));
     (void)node.Wait(10 * setup.retry_ms);
     t.Expect(CountHints(node.Stored()) == 0,
              "the coordinator keeps no hint for a put that all owners "
@@ -139,28 +131,9 @@ GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, /*cases=*/2,
     const std::vector<node_id> list = FullPreferenceList(setup, "x");
     const node_id gone = list[1 + t.Choose(2)]; // never replies
     SingleNode lone(t, NodeOf(setup, list[3])); // the first fallback node
-    std::set<node_id> acknowledged;
-    const auto deliver = [&](SentMessages sent) {
-        for (size_t i = 0; i < sent.size(); i++) {
-            const auto [to, message] = sent[i];
-            OwnedMessage answer = message;
+    ScriptedPeers peers(&lone);
 
-            if (to == gone || to == list[4])
-                continue;
-            if (message.kind == MESSAGE_PING)
-                answer.kind = MESSAGE_PONG;
-            else if (message.kind == MESSAGE_MERGE)
-                answer.kind = MESSAGE_MERGED;
-            else
-                continue;
-            if (answer.kind == MESSAGE_MERGED)
-                acknowledged.insert(to);
-            answer.versions.clear();
-            const auto more = lone.Tell(to, answer);
-            sent.insert(sent.end(), more.begin(), more.end());
-        }
-    };
-
+    peers.silent = {gone, list[4]};
     // `gone` is suspected by the time of the second put.
     for (uint64_t put = 1; put <= 2; put++) {
         OwnedMessage message;
@@ -170,16 +143,13 @@ GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, /*cases=*/2,
         message.key = "x";
         message.value = ValueName(put);
         message.owner = list[0];
-        acknowledged.clear();
-        const Entries before = lone.Stored();
-        deliver(lone.Tell(list[4], message));
-        for (uint64_t ms = 0; ms < setup.give_up_ms + 1000; ms += 10)
-            deliver(lone.Wait(/*ms=*/10));
+        peers.Answer(lone.Tell(list[4], message));
+        peers.Run(setup.give_up_ms + 1000);
         for (size_t i = 0; i < setup.n; i++)
             t.Expect(
-                acknowledged.count(list[i]) > 0 ||
-                    StoredHint(lone.Stored(), list[i], "x") !=
-                        StoredHint(before, list[i], "x"),
+                HasValue(peers.sets["x"][list[i]], message.value) ||
+                    HasValue(StoredHint(lone.Stored(), list[i], "x"),
+                             message.value),
                 "node " + std::to_string(list[i]) +
                     ", an owner of \"x\", has either acknowledged put " +
                     std::to_string(put) +
