@@ -289,7 +289,7 @@ void ExpectConvergesWithPeer(Trial &t, const Setup &setup, StudentProgram *node,
         (void)peer.Tell(kTestSender,
                         MessageOf(MESSAGE_MERGE, /*operation=*/1, "a", set));
     for (uint64_t ms = 0; ms < ConvergenceMs(setup); ms += setup.sync_ms) {
-        SentMessages to_peer = node->AwaitReply().sent,
+        SentMessages to_peer = node->AwaitReply(/*peers_reply=*/false).sent,
                      to_node = peer.Wait(setup.sync_ms);
 
         for (int trip = 0; trip < kMaxRoundTrips; trip++) {

@@ -340,7 +340,7 @@ StudentProgram::Serve(const std::string &key,
     return served;
 }
 
-StudentProgram::Served StudentProgram::AwaitReply()
+StudentProgram::Served StudentProgram::AwaitReply(bool peers_reply)
 {
     constexpr int kLimit = 10 * 1000; // guards against infinite loops
     // A node may check its deadlines only when it retries.
@@ -352,7 +352,7 @@ StudentProgram::Served StudentProgram::AwaitReply()
 
         if (!FireTimer(until_ms, &served, &sent))
             break;
-        DeliverAll(std::move(sent), true, &served);
+        DeliverAll(std::move(sent), peers_reply, &served);
     }
     return served;
 }

@@ -49,8 +49,9 @@ class StudentProgram
     Served Serve(const std::string &key,
                  const std::optional<std::string> &value);
     // Fires timers and delivers the resulting messages until the node replies
-    // to a client, for at most give_up_ms.
-    Served AwaitReply();
+    // to a client, for at most give_up_ms. Clear `peers_reply` if the test
+    // relays the messages to real peers.
+    Served AwaitReply(bool peers_reply = true);
 
     // Starts `count` gets for the same key and leaves the node's requests to
     // its peers unanswered. Returns the (recipient, operation number) pair of
