@@ -17,8 +17,11 @@ added_files :=
 ifeq ($(filter install uninstall,$(MAKECMDGOALS)),)
 -include $(B)/labs.mk
 endif
-$(B)/labs.mk: $(wildcard labs/*/lab.toml) $(F)/scripts/lab-variables.awk
-	@mkdir -p $(@D) && awk -f $(F)/scripts/lab-variables.awk $(filter %.toml,$^) >$@.$$$$ && mv $@.$$$$ $@
+# make restarts after it has updated an included file. Ignore the timestamps after a restart,
+# because a lab.toml from the future would otherwise restart make forever.
+lab_tomls := $(wildcard labs/*/lab.toml)
+$(B)/labs.mk: $(if $(MAKE_RESTARTS),,$(lab_tomls) $(F)/scripts/lab-variables.awk)
+	@mkdir -p $(@D) && awk -f $(F)/scripts/lab-variables.awk $(lab_tomls) >$@.$$$$ && mv $@.$$$$ $@
 ifneq ($(wildcard labs/packed),)
 include $(F)/make/current-lab.mk
 endif

@@ -107,6 +107,7 @@ def test_a_folder_that_is_not_writable_gets_one_message(tmp_path):
 
 def test_make_expires_products_from_the_future(tmp_path):
     products = ["hosts/starter/lab2/host", "hosts/starter/lab2-direct", "judge/a.o"]
+    products.append("dynamo-node")
     write_files(tmp_path, dict.fromkeys([*products, "kit/stamp", "grades/a"], b""))
     start = time.time()
     for name in (*products, "grades/a"):
@@ -114,6 +115,18 @@ def test_make_expires_products_from_the_future(tmp_path):
     make(ROOT, f"B={tmp_path}", "version")
     old = [p for p in tmp_path.rglob("*") if p.stat().st_mtime < start - 600]
     assert set(old) == {tmp_path / name for name in products}
+
+
+def test_make_finishes_if_its_sources_are_from_the_future(tmp_path):
+    shutil.copy(ROOT / "Makefile", tmp_path)
+    shutil.copytree(ROOT / "labs", tmp_path / "labs")
+    lab, later = tmp_path / "labs/lab1-ring/lab.toml", time.time() + 3600
+    for name in ("first.c", "second.c"):  # without and with an earlier build
+        lab.write_text(f'id = "lab1"\nfiles = ["{name}"]\n')
+        os.utime(lab, (later, later))
+        command = ("timeout", "60", "make", "version")
+        assert "dynamo-labs" in run(*command, cwd=tmp_path, env=minimal_environment())
+        assert name in (tmp_path / "build/labs.mk").read_text()
 
 
 def test_the_container_names_include_folders_that_a_clone_has():
