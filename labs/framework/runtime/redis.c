@@ -163,21 +163,21 @@ static bool read_number(struct slice text, uint32_t *number)
     return value <= UINT32_MAX;
 }
 
-/* A standalone node accepts the names in its cluster file too. */
+/* A standalone node accepts the names in its cluster file too. A name may be a
+ * number, and then takes precedence over the node with that ID. */
 static bool read_node(struct slice word, const struct cluster_file *file,
                       uint32_t *node)
 {
-    if (read_number(word, node) &&
-        (file == NULL || (*node >= 1 && *node <= file->node_count)))
-        return true;
-    for (*node = 1; file != NULL && *node <= file->node_count; ++*node) {
+    if (file == NULL)
+        return read_number(word, node);
+    for (*node = 1; *node <= file->node_count; ++*node) {
         const char *const name = file->nodes[*node - 1].name;
 
         if (strlen(name) == word.size &&
             memcmp(name, word.data, word.size) == 0)
             return true;
     }
-    return false;
+    return read_number(word, node) && *node >= 1 && *node <= file->node_count;
 }
 
 /* Builds the request for DYN.JOIN or DYN.LEAVE. */

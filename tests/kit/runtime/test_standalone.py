@@ -191,6 +191,18 @@ def test_a_spare_node_joins_by_name(cluster: Cluster) -> None:
     wait_until(lambda: b"members: 1 2 3" in client.execute_command("DYN.STATUS"))
 
 
+def test_a_name_wins_over_the_id_of_another_node(cluster: Cluster) -> None:
+    text = cluster.text.replace("register", "dynamo\nn 1\nfirst 1")
+    cluster.text = text.replace("node b", "node 3").replace("node c", "node 2")
+    cluster.start("a")
+    client = cluster.client("a")
+    client.execute_command("DYN.JOIN", "2")
+    wait_until(lambda: b"members: 1 3\n" in client.execute_command("DYN.STATUS"))
+    with pytest.raises(redis.ResponseError, match="^NOENT"):
+        client.execute_command("DYN.LEAVE", "3")
+    client.execute_command("DYN.LEAVE", "1")  # no node has this name
+
+
 def test_vector_clocks_are_stamped_with_the_wall_clock(cluster: Cluster) -> None:
     cluster.text = cluster.text.replace("register", "vclock\nr 1\nw 1")
     cluster.start("a")
