@@ -286,21 +286,21 @@ static enum progress parse_line(struct command_reader *reader, const char **why)
 {
     const struct slice unread = rest(reader);
     const uint8_t *end = memchr(unread.data, '\n', unread.size);
+    const size_t size = end != NULL ? (size_t)(end - unread.data) : unread.size;
     enum progress progress;
 
-    if (end == NULL && unread.size <= COMMAND_SIZE_MAX)
+    if (end == NULL && size <= COMMAND_SIZE_MAX)
         return PARSE_NEED_INPUT;
     progress = begin(reader);
     if (progress != PARSE_CONTINUE)
         return progress;
-    if (end == NULL) {
+    if (size > COMMAND_SIZE_MAX) {
         begin_word(reader, SIZE_MAX); /* marks the command as too long */
         reader->state = IN_LONG_LINE;
         return PARSE_CONTINUE;
     }
-    reader->consumed += (size_t)(end - unread.data) + 1;
-    progress =
-        split(reader, (struct slice){unread.data, end - unread.data}, why);
+    reader->consumed += size + 1;
+    progress = split(reader, (struct slice){unread.data, size}, why);
     if (progress != PARSE_DONE || !is_http(reader->command))
         return progress;
     *why = "Protocol error: this port speaks the Redis protocol, not HTTP";

@@ -64,6 +64,12 @@ def test_oversized_words_keep_their_size(reader: Path) -> None:
     assert read(reader, too_large + b"\nPING\n").endswith(b") \n[PING] \n")
 
 
+@pytest.mark.parametrize("chunk_size", [LIMIT + 1, 2 * LIMIT])
+def test_an_inline_command_has_an_exact_limit(reader: Path, chunk_size: int) -> None:
+    assert read(reader, b"PING".ljust(LIMIT) + b"\n", chunk_size) == b"[PING] \n"
+    assert read(reader, b"PING".ljust(LIMIT + 1) + b"\n", chunk_size).startswith(b"(")
+
+
 def test_mangled_commands_do_no_harm(reader: Path) -> None:
     rng = random.Random(1)
     for _ in range(20):
