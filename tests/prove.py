@@ -213,7 +213,8 @@ def steps(jobs: int, thorough: bool = False) -> list[Step]:
         Step(
             "fuzz",
             "tests/kit/fuzz",
-            [PYTHON, "tests/kit/fuzz/run.py", "--programs=build/fuzz"],
+            [PYTHON, "tests/kit/fuzz/run.py", "--programs=build/fuzz"]
+            + ["--replay=redis,wal"],
         ),
         Step(
             "soak",

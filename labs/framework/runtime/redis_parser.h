@@ -12,9 +12,13 @@
 
 enum {
     COMMAND_WORDS_MAX = 32, /* further words are parsed and discarded */
+#ifdef FUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION
+    COMMAND_SIZE_MAX = 100, /* small enough for a fuzzer's inputs to exceed */
+#else
     /* Maximum bytes stored per command: enough for a key, a hexadecimal context
      * and a value, plus some slack. */
     COMMAND_SIZE_MAX = (3 << 20) + (64 << 10),
+#endif
 };
 
 struct command {

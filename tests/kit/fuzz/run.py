@@ -17,16 +17,15 @@ from pathlib import Path
 
 # The fraction of `--runs` that each fuzzer gets. Simulating a cluster is about a
 # thousand times slower than decoding a message.
-SHARES = {"message": 1.0, "effects": 1.0, "world": 0.01}
+SHARES = {"message": 1.0, "effects": 1.0, "world": 0.01, "redis": 0.1, "wal": 0.1}
 
 
 def corpus(programs: Path, name: str) -> Path:
-    """Returns a fuzzer's corpus folder, creating and seeding it if necessary."""
+    """Returns a fuzzer's corpus folder, after writing the current seeds to it."""
     folder = programs / "corpus" / name
-    if not folder.exists():
-        folder.mkdir(parents=True)
-        if name != "world":
-            subprocess.run([programs / "seeds", name, folder], check=True)
+    folder.mkdir(parents=True, exist_ok=True)
+    if name != "world":
+        subprocess.run([programs / "seeds", name, folder], check=True)
     return folder
 
 
@@ -36,7 +35,8 @@ def fuzz(programs: Path, name: str, runs: int, seed: int) -> bool:
     command = [str(programs / name), f"-runs={runs}", f"-seed={seed}"]
     command += [f"-max_len={max_length}", "-timeout=60", "-rss_limit_mb=4096"]
     command += [f"-artifact_prefix={programs}/{name}-", "-print_final_stats=1"]
-    print(f"  {name}: {runs} inputs from seed {seed} ...", flush=True)
+    inputs = f"{runs} inputs from seed {seed}" if runs else "replaying the corpus"
+    print(f"  {name}: {inputs} ...", flush=True)
     done = subprocess.run(
         command + [str(corpus(programs, name))],
         capture_output=True,
@@ -62,10 +62,13 @@ def main() -> int:
         default=",".join(SHARES),
         help="comma-separated list of fuzzers to run",
     )
+    parser.add_argument(
+        "--replay", default="", help="fuzzers that only replay their corpus"
+    )
     parser.add_argument("--runs", type=int, default=100_000)
     parser.add_argument("--seed", type=int, default=1)
     options = parser.parse_args()
-    names = options.only.split(",")
+    names, replayed = options.only.split(","), options.replay.split(",")
     for name in names:
         if name not in SHARES:
             parser.error(f"unknown fuzzer {name}; choose from {', '.join(SHARES)}")
@@ -73,7 +76,7 @@ def main() -> int:
         fuzz(
             options.programs,
             name,
-            max(1, int(options.runs * SHARES[name])),
+            0 if name in replayed else max(1, int(options.runs * SHARES[name])),
             options.seed,
         )
         for name in names

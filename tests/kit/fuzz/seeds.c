@@ -3,11 +3,16 @@
  *
  *     seeds message FOLDER    messages of every kind, requests and replies
  *     seeds effects FOLDER    effects of every kind, singly and as one list
+ *     seeds redis FOLDER      valid, invalid and oversized commands
+ *     seeds wal FOLDER        a log with every kind of damage to each record
  *
  * Writes the files FOLDER/0, FOLDER/1 and so on. The folder must exist. */
 #include "dynamo/err.h"
 #include "env/effects_codec.h"
+#include "runtime/redis_parser.h"
 #include "store/store.h"
+#include "store/wal_format.h"
+#include "wal_fuzz.h"
 #include "wire/wire.h"
 
 #include <stdio.h>
@@ -115,20 +120,74 @@ static void write_effects(struct seeds *seeds)
         store->engine->close(store);
 }
 
+static void write_commands(struct seeds *seeds)
+{
+    static const char *const streams[] = {
+        "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$2\r\n\r\n\r\n*0\r\n*-1\r\nPING\r\n",
+        "\r\nset 'a\\' b'\t\"\\x41\\n\" c\"d\"\n*1\r\n$0\r\n\r\n",
+        "GET \"unclosed\n",
+        "POST / HTTP/1.1\r\n",
+        "*1\r\n$1\r\ntoo long\r\n",
+        "*1\r\n$-1\r\n",
+        "*1048577\r\n",
+    };
+    char text[2 * COMMAND_SIZE_MAX];
+
+    for (size_t i = 0; i < sizeof streams / sizeof *streams; i++)
+        write_seed(seeds, (const uint8_t *)streams[i], strlen(streams[i]));
+    for (int size = COMMAND_SIZE_MAX - 1; size <= COMMAND_SIZE_MAX + 1;
+         size++) {
+        snprintf(text, sizeof text, "GET %0*d\nPING\n", size - 4, 0);
+        write_seed(seeds, (const uint8_t *)text, strlen(text));
+        snprintf(text, sizeof text, "*2\r\n$3\r\nGET\r\n$%d\r\n%0*d\r\nPING\n",
+                 size - 3, size - 3, 0);
+        write_seed(seeds, (const uint8_t *)text, strlen(text));
+    }
+}
+
+static void write_logs(struct seeds *seeds)
+{
+    /* Three records of one sector each: a put, a put with a delete, and a put
+     * of an empty value. */
+    static const char records[] = "\3"
+                                  "\1\1k\2vv"
+                                  "\2\1l\1w\1k\7ignored"
+                                  "\1\1m\0";
+    enum { SIZE = sizeof records - 1 };
+    uint8_t input[SIZE + 4];
+
+    memcpy(input, records, SIZE);
+    write_seed(seeds, input, SIZE);
+    for (int kind = 0; kind < DAMAGE_KINDS; kind++)
+        for (size_t record = 0; record < 3; record++) {
+            /* This is the offset of the record's first key. */
+            const size_t at = record * WAL_ALIGNMENT + WAL_HEADER_SIZE +
+                              WAL_WRITE_HEADER_SIZE;
+            const uint8_t damage[] = {kind, at >> 8, at & 0xff, 2};
+
+            memcpy(input + SIZE, damage, sizeof damage);
+            write_seed(seeds, input, sizeof input);
+        }
+}
+
 int main(int argc, char **argv)
 {
-    struct seeds seeds = {.written = 0};
+    static const struct {
+        const char *name;
+        void (*write)(struct seeds *seeds);
+    } targets[] = {{"message", write_messages},
+                   {"effects", write_effects},
+                   {"redis", write_commands},
+                   {"wal", write_logs}};
+    struct seeds seeds = {.folder = argc == 3 ? argv[2] : NULL};
 
-    if (argc != 3 ||
-        (strcmp(argv[1], "message") != 0 && strcmp(argv[1], "effects") != 0)) {
-        fprintf(stderr, "usage: seeds message|effects FOLDER\n");
+    for (size_t i = 0; argc == 3 && i < sizeof targets / sizeof *targets; i++)
+        if (strcmp(argv[1], targets[i].name) == 0)
+            targets[i].write(&seeds);
+    if (seeds.written == 0 && !seeds.failed) {
+        fprintf(stderr, "usage: seeds message|effects|redis|wal FOLDER\n");
         return 2;
     }
-    seeds.folder = argv[2];
-    if (strcmp(argv[1], "message") == 0)
-        write_messages(&seeds);
-    else
-        write_effects(&seeds);
     if (seeds.failed) {
         fprintf(stderr,
                 "seeds: cannot write to %s; check that the folder exists\n",
