@@ -4,8 +4,10 @@
 #include "dynamo/err.h"
 
 #include <assert.h>
+#include <stdbool.h>
 #include <stdlib.h>
 #include <uthash.h>
+#include <utlist.h>
 
 struct timer {
     uv_timer_t handle; /* must be first: the handle is cast to the timer */
@@ -15,10 +17,12 @@ struct timer {
     int kind;
     uint64_t arg;
     struct timer *next_spare;
+    struct timer *prev, *next; /* in `deferred`; otherwise prev is NULL */
     UT_hash_handle hh;
 };
 
 struct timers {
+    uv_idle_t idle; /* starts the deferred timers; must be first */
     uv_loop_t *loop;
     timers_fired fired;
     void *owner;
@@ -26,6 +30,11 @@ struct timers {
     uint64_t stepped_ms;
     struct timer *all;   /* pending timers, by ID */
     struct timer *spare; /* free list of stopped timers */
+    /* If a timer callback starts a 0 ms timer, older versions of libuv run it
+     * in the same loop iteration, so a chain of them would block all I/O. Such
+     * timers wait here until the callbacks have finished. */
+    struct timer *deferred;
+    bool in_callback;
 };
 
 enum { NS_IN_MS = 1000000 };
@@ -36,6 +45,7 @@ struct timers *timers_open(uv_loop_t *loop, uint64_t stepped_ms,
     struct timers *timers = calloc(1, sizeof *timers);
 
     if (timers != NULL) {
+        uv_idle_init(loop, &timers->idle);
         timers->loop = loop;
         timers->stepped_ms = stepped_ms;
         timers->fired = fired;
@@ -56,7 +66,14 @@ uint64_t timers_now_ms(const struct timers *timers)
 
 static void free_handle(uv_handle_t *handle)
 {
-    free(handle); /* the handle is the timer's first member */
+    free(handle); /* the handle is its owner's first member */
+}
+
+static void undefer(struct timer *timer)
+{
+    if (timer->prev != NULL)
+        DL_DELETE(timer->timers->deferred, timer);
+    timer->prev = NULL;
 }
 
 static void release(struct timer *timer)
@@ -64,6 +81,7 @@ static void release(struct timer *timer)
     struct timers *timers = timer->timers;
 
     HASH_DEL(timers->all, timer);
+    undefer(timer);
     uv_timer_stop(&timer->handle);
     timer->next_spare = timers->spare;
     timers->spare = timer;
@@ -104,7 +122,20 @@ static void fire(uv_timer_t *handle)
         return;
     }
     release(timer);
+    timers->in_callback = true;
     timers->fired(timers->owner, id, kind, arg);
+    timers->in_callback = false;
+}
+
+static void start_deferred(uv_idle_t *idle)
+{
+    struct timers *timers = (struct timers *)idle;
+
+    while (timers->deferred != NULL) {
+        uv_timer_start(&timers->deferred->handle, fire, 0, 0);
+        undefer(timers->deferred);
+    }
+    uv_idle_stop(idle);
 }
 
 int timers_set(struct timers *timers, timer_id id, uint64_t after_ms, int kind,
@@ -121,8 +152,12 @@ int timers_set(struct timers *timers, timer_id id, uint64_t after_ms, int kind,
                         : UINT64_MAX;
     timer->kind = kind;
     timer->arg = arg;
-    if (timers->stepped_ms == 0 || after_ms == 0)
+    if (after_ms == 0 && timers->in_callback) {
+        DL_APPEND(timers->deferred, timer);
+        uv_idle_start(&timers->idle, start_deferred);
+    } else if (timers->stepped_ms == 0 || after_ms == 0) {
         uv_timer_start(&timer->handle, fire, after_ms, 0);
+    }
     HASH_ADD(hh, timers->all, id, sizeof timer->id, timer);
     return DYN_OK;
 }
@@ -180,5 +215,5 @@ void timers_close(struct timers *timers)
         next = timers->spare->next_spare;
         uv_close((uv_handle_t *)&timers->spare->handle, free_handle);
     }
-    free(timers);
+    uv_close((uv_handle_t *)&timers->idle, free_handle);
 }

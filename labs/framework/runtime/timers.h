@@ -34,7 +34,8 @@ void timers_advance(struct timers *timers, uint64_t now_ms);
  * UINT64_MAX if there is no such timer. */
 uint64_t timers_next_ms(const struct timers *timers);
 
-/* Starts a timer. Returns DYN_OK or DYN_ENOMEM. */
+/* Starts a timer. If `fired` calls this, the event loop polls for I/O before
+ * the new timer fires, even with a delay of 0. Returns DYN_OK or DYN_ENOMEM. */
 int timers_set(struct timers *timers, timer_id timer, uint64_t after_ms,
                int kind, uint64_t arg);
 
