@@ -75,7 +75,7 @@ def test_a_heavy_node_owns_its_share(tmp_path: Path, strategy: int) -> None:
         ("weights 0,1,1,1,1", "a number from 1 to 1024"),
         ("partitions 8", "strategy 1 has no partitions"),
         ("strategy 3 tokens 8", "strategy 3 has no tokens"),
-        ("strategy 3 weights 99,1,1,1,1", "PARTITIONS must be at least 103"),
+        ("strategy 3 weights 99,1,1,1,1", "partitions must be at least 103"),
         ("tokens 60000", "more than 65536 tokens"),
         ("program dynamo first 4 weights 2,1,1,1,1", "requires a fixed membership"),
         ("strategy 2 ring 1,8,0,1", "omit STRATEGY"),
@@ -84,6 +84,11 @@ def test_a_heavy_node_owns_its_share(tmp_path: Path, strategy: int) -> None:
 def test_bad_settings_are_refused(tmp_path: Path, settings: str, words: str) -> None:
     status, output = run(tmp_path, f"cluster {settings}\n")
     assert status == 1 and output.count("\n") == 1 and words in output, output
+
+
+def test_unsafe_masking_quorums_are_explained(tmp_path: Path) -> None:
+    status, output = run(tmp_path, "cluster program masking f 1\n")
+    assert status == 1 and "but n is 3, r is 2, w is 2 and f is 1" in output, output
 
 
 @BOTH
