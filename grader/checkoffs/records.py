@@ -65,7 +65,7 @@ def _owners(rows: Sequence[Row]) -> dict[str, str]:
 def _load(path: Path) -> Record:
     try:
         return Record(**json.loads(path.read_bytes()))
-    except (OSError, ValueError, TypeError):
+    except (OSError, ValueError, TypeError, RecursionError):
         raise StoreError(
             f"cannot read {path}; restore it, or delete it to draw the sheet again"
         ) from None

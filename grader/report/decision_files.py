@@ -45,14 +45,8 @@ def _flattened(table: dict[str, Any], prefix: Key = ()) -> Iterator[tuple[Key, A
 
 def _lines(path: Path) -> Iterator[tuple[Key, Any]]:
     """Parses each table of a file on its own, which allows repeated tables."""
-    text, first_line = "", 1
-    for piece in re.split(r"(?m)^(?=[ \t]*\[)", typed_toml.read_text(path)):
-        # An invalid text may end in the middle of a string of several lines.
-        if typed_toml.is_valid(text):
-            yield from _flattened(typed_toml.parse(path, text))
-            text, first_line = "", first_line + text.count("\n")
-        text += piece
-    yield from _flattened(typed_toml.parse(path, text, first_line))
+    for first_line, text in typed_toml.split_tables(typed_toml.read_text(path)):
+        yield from _flattened(typed_toml.parse(path, text, first_line))
 
 
 def _paths(out: Path) -> list[Path]:

@@ -13,7 +13,10 @@ from grader.results.result import write_shared
 def read(path: Path) -> list[Any]:
     """Returns an empty list for a missing file. Raises ValueError for a damaged one."""
     lines = path.read_bytes().splitlines() if path.is_file() else []
-    return list(json.loads(b"[" + b",".join(filter(None, lines)) + b"]"))
+    try:
+        return list(json.loads(b"[" + b",".join(filter(None, lines)) + b"]"))
+    except RecursionError:
+        raise ValueError("nested too deeply") from None
 
 
 def write(path: Path, values: Iterable[object]) -> None:

@@ -31,7 +31,7 @@ UNMEASURED = "Run <code>make measure-lab5</code>, which adds your Table 2 to thi
 def _routing(build: Path) -> Any:
     try:
         results = json.loads((build / "measure/lab5/measurements.json").read_bytes())
-    except (OSError, ValueError):
+    except (OSError, ValueError, RecursionError):
         return None
     return results.get("routing")
 

@@ -531,7 +531,7 @@ def add_table_2(routing: dict[str, Any], folder: Path) -> None:
     try:
         raw = json.loads((folder / "figures.json").read_bytes())
         raw["ending"]["routing"] = routing
-    except (OSError, ValueError, KeyError):
+    except (OSError, ValueError, KeyError, RecursionError):
         return
     FIGURES.draw(Data(raw), ["bought"], folder)
 

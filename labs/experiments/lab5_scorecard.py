@@ -302,7 +302,7 @@ def load(path: Path) -> Scorecard | None:
     """Returns None if the file is missing, damaged or in another format."""
     try:
         card = json.loads(path.read_bytes())
-    except (OSError, ValueError):
+    except (OSError, ValueError, RecursionError):
         return None
     return card if isinstance(card, dict) and card.get("scorecard") == FORMAT else None
 

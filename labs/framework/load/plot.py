@@ -68,7 +68,7 @@ def from_histogram(name: str, text: str) -> Run:
 
 def read(path: Path) -> Run:
     try:
-        text = path.read_text("utf-8")
+        text = path.read_text("utf-8-sig", "replace")
     except OSError as error:
         raise PlotError(f"cannot read {path}: {error.strerror}") from None
     try:
@@ -76,7 +76,7 @@ def read(path: Path) -> Run:
             run = from_json(path.stem, json.loads(text))
         else:
             run = from_histogram(path.stem, text)
-    except (ValueError, KeyError, TypeError):
+    except (ValueError, KeyError, TypeError, RecursionError):
         raise PlotError(
             f"{path} was not written by dynamo-load --json or --histogram"
         ) from None

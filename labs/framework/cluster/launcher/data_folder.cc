@@ -239,7 +239,10 @@ void DataFolder::Load()
     nlohmann::json found;
 
     try {
-        found = nlohmann::json::parse(std::ifstream(settings_file_));
+        // Deep nesting would overflow the stack, so such values are dropped.
+        found = nlohmann::json::parse(
+            std::ifstream(settings_file_),
+            [](int depth, auto, auto &) { return depth < 10; });
         if (program_is_dynamo(found.at("program").get<std::string>().c_str()))
             found["program"] = "dynamo";
         disks_ = found.value("disks", disks_);
