@@ -4,6 +4,7 @@
 #include "cluster/process_tree.h"
 #include "cluster/workspace.h"
 #include "judge/support/child_reaper.h"
+#include "judge/support/json_text.h"
 #include "judge/support/violation.h"
 
 #include <cerrno>
@@ -74,10 +75,7 @@ void ReportFailureAndWait(const NodeFailure &failure)
 
     if (const auto &where = violation.unimplemented)
         report[4] = {where->function, where->file, where->program};
-    const std::string line =
-        report.dump(-1, ' ', false,
-                    nlohmann::ordered_json::error_handler_t::replace) +
-        "\n";
+    const std::string line = JsonText(report) + "\n";
     char ignored[256];
 
     fcntl(kControlFd, F_SETFL, 0); // switch to blocking mode

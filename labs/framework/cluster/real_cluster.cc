@@ -4,6 +4,7 @@
 #include "cluster/hosted_node.h"
 #include "cluster/process_tree.h"
 #include "cluster/trace_merge.h"
+#include "judge/support/json_text.h"
 #include "judge/support/violation.h"
 
 #include <algorithm>
@@ -244,7 +245,7 @@ void RealCluster::State::ExchangeAddresses(node_id node)
 void RealCluster::State::RecordEvent(const nlohmann::ordered_json &event)
 {
     if (setup.traced)
-        trace.harness.push_back({MonotonicUs(), event.dump()});
+        trace.harness.push_back({MonotonicUs(), JsonText(event)});
 }
 
 // ---- Lifecycle ----
@@ -551,22 +552,25 @@ void RealCluster::AdvanceClock(uint32_t ms)
 
 // The nodes and the proxy handle all received messages before they report
 // their counters. Therefore, if a message is in flight, at least one counter
-// changes between two rounds.
+// changes between two rounds. A chain of 0 ms timers changes no counter, but
+// always has a timer that is due.
 bool RealCluster::AwaitIdle(int rounds)
 {
     std::optional<uint64_t> previous;
 
     for (int round = 0; round < rounds; round++) {
         uint64_t activity = state_->RequireProxy().Activity();
+        bool timer_due = false;
 
         for (const node_id node : state_->nodes) {
             auto info = Info(node);
 
+            timer_due = timer_due || info["next_timer_ms"] == "0";
             for (const char *name :
                  {"requests", "replies", "messages_sent", "messages_received"})
                 activity += std::stoull("0" + info[name]);
         }
-        if (activity == previous)
+        if (activity == previous && !timer_due)
             return true;
         previous = activity;
     }
@@ -653,7 +657,7 @@ std::string RealCluster::Trace(const std::string &head)
     if (!setup.traced)
         throw InfraError("tracing is not enabled for this cluster");
     TraceParts &parts = state_->trace;
-    parts.header = header.dump();
+    parts.header = JsonText(header);
     parts.header.insert(parts.header.size() - 1, head);
     parts.nodes.clear();
     for (const auto &[node, member] : state_->members)

@@ -1,6 +1,7 @@
 #include "cluster/trace_merge.h"
 
 #include "judge/support/bytes.h"
+#include "judge/support/printable.h"
 #include "judge/support/violation.h"
 #include "simulator/requests.h"
 #include "simulator/trace_message.h"
@@ -57,7 +58,7 @@ void AddNode(const std::string &text, std::vector<TimedEvent> *events)
         if (event.is_discarded() || !event.is_object())
             throw InfraError(
                 "a node's trace contains a line that is not a JSON object: " +
-                text.substr(at, std::min<size_t>(end - at, 200)));
+                Printable(Utf8Prefix(text.substr(at, end - at), 200)));
         if (event.contains("trace"))
             continue;
         if (!event.contains("t") || !event["t"].is_number_unsigned())

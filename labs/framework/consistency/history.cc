@@ -63,7 +63,7 @@ std::string Quoted(const std::string &bytes)
 {
     std::string text = "\"";
 
-    for (const char c : Printable(bytes.substr(0, kQuotedBytesMax)))
+    for (const char c : Printable(Utf8Prefix(bytes, kQuotedBytesMax)))
         text += c == '\n' ? "\\x0a" : c == '\t' ? "\\x09" : std::string(1, c);
     if (bytes.size() > kQuotedBytesMax)
         text += "...(" + std::to_string(bytes.size()) + " bytes)";

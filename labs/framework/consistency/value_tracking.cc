@@ -1,6 +1,7 @@
 #include "consistency/value_tracking.h"
 
 #include "consistency/history.h"
+#include "judge/support/printable.h"
 
 #include <map>
 #include <optional>
@@ -43,7 +44,7 @@ std::string Short(const std::string &holds)
     constexpr size_t kMaxLength = 240;
 
     return holds.size() <= kMaxLength ? holds
-                                      : holds.substr(0, kMaxLength) + "...";
+                                      : Utf8Prefix(holds, kMaxLength) + "...";
 }
 
 // Replays the writes to one node's store. Each program chooses its own key

@@ -3,6 +3,7 @@
 
 #include "runtime/address.h"
 #include "runtime/frame.h"
+#include "runtime/utf8.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -54,7 +55,8 @@ void cluster_file_resolve(const struct cluster_file *file, const char *path,
 
     if (snprintf(resolved, capacity, "%.*s%s", prefix, file->path, path) >=
         (int)capacity)
-        cluster_file_fail(file, 0, "the path '%.40s...' is too long", resolved);
+        cluster_file_fail(file, 0, "the path '%.*s...' is too long",
+                          utf8_prefix(resolved, QUOTED_MAX), resolved);
 }
 
 void cluster_file_check_host(const struct cluster_file *file, const char *host)
@@ -89,10 +91,10 @@ static const char *read_host(const struct cluster_file *file,
         return ADDRESS_LOOPBACK;
     if (!address_parse(&address, host, 0) && !is_host_name(host))
         cluster_file_fail(file, line->number,
-                          "'%.80s' is not a host name or an IP address; "
+                          "'%.*s' is not a host name or an IP address; "
                           "expected " NODE_SYNTAX
                           ", as in 'node a 192.0.2.1 7001'",
-                          host);
+                          utf8_prefix(host, QUOTED_MAX), host);
     if (host[strspn(host, "0.:")] == '\0')
         cluster_file_fail(file, line->number,
                           "other nodes cannot connect to %s; use the machine's "
@@ -117,9 +119,9 @@ static uint16_t read_port(const struct cluster_file *file,
     }
     port = strtol(line->words[at], &end, 10);
     if (*end != '\0' || port < 1 || port > UINT16_MAX)
-        cluster_file_fail(file, line->number,
-                          "a port must be 1 to 65535, not '%.80s'",
-                          line->words[at]);
+        cluster_file_fail(
+            file, line->number, "a port must be 1 to 65535, not '%.*s'",
+            utf8_prefix(line->words[at], QUOTED_MAX), line->words[at]);
     return (uint16_t)port;
 }
 
@@ -218,7 +220,8 @@ static void read_setting(struct cluster_file *file, const struct line *line)
     }
     for (size_t i = 0; i < file->setting_count; i++)
         if (strcmp(file->settings[i].name, name) == 0)
-            cluster_file_fail(file, line->number, "%.80s is set twice", name);
+            cluster_file_fail(file, line->number, "%.*s is set twice",
+                              utf8_prefix(name, QUOTED_MAX), name);
     if (file->setting_count == CLUSTER_SETTINGS_MAX)
         cluster_file_fail(file, line->number, "there are too many settings");
     file->settings[file->setting_count++] =

@@ -9,6 +9,7 @@
 #include "runtime/options.h"
 #include "runtime/runtime.h"
 #include "runtime/turn.h"
+#include "runtime/utf8.h"
 #include "store/errors.h"
 
 #include <signal.h>
@@ -86,8 +87,8 @@ static bool prepare_standalone(struct node_options *options,
     if (lookup(options->program) == NULL)
         cluster_file_fail(
             &options->file, 0,
-            "this node has no program '%.80s'; see --help for the programs",
-            options->program);
+            "this node has no program '%.*s'; see --help for the programs",
+            utf8_prefix(options->program, QUOTED_MAX), options->program);
     /* libuv runs name lookups on at most half of its threads. One slow lookup
      * must not delay those of other peers. */
     snprintf(threads, sizeof threads, "%zu", 2 * options->file.node_count);

@@ -1,5 +1,7 @@
 #include "runtime/number_option.h"
 
+#include "runtime/utf8.h"
+
 #include <errno.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -38,8 +40,9 @@ uint64_t number_option(struct argp_state *state, const char *name,
     value = strtoull(text, &end, 0);
     if (errno != 0 || end == text || *end != '\0' || *text == '-' ||
         value < min || value > max)
-        option_error(
-            state, "--%s takes a whole number from %llu to %llu, not '%s'",
-            name, (unsigned long long)min, (unsigned long long)max, text);
+        option_error(state,
+                     "--%s takes a whole number from %llu to %llu, not '%.*s'",
+                     name, (unsigned long long)min, (unsigned long long)max,
+                     utf8_prefix(text, QUOTED_MAX), text);
     return value;
 }

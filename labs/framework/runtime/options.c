@@ -5,6 +5,7 @@
 #include "runtime/frame.h"
 #include "runtime/number_option.h"
 #include "runtime/programs.h"
+#include "runtime/utf8.h"
 #include "store/wal.h"
 
 #include <argp.h>
@@ -450,9 +451,9 @@ static void read_setting(struct argp_state *state,
     if (!is_cluster_option(option) || option->key == KEY_MEMBERS)
         cluster_file_fail(
             &parse_state->options->file, setting->line,
-            "unknown setting '%.80s'; expected node, secret-file, or a cluster "
+            "unknown setting '%.*s'; expected node, secret-file, or a cluster "
             "option from --help such as n",
-            setting->name);
+            utf8_prefix(setting->name, QUOTED_MAX), setting->name);
     if (option->key >= KEY_VALUES)
         parse_state->values[option->key - KEY_VALUES].line = setting->line;
     set_location(state, setting->line);

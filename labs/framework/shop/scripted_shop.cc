@@ -23,7 +23,7 @@ std::string DescribeCarts(const std::vector<std::string> &carts)
 
     for (const std::string &cart : carts)
         text += "{" + cart + "}";
-    return carts.empty() ? "nothing" : Printable(text.substr(0, kShownBytes));
+    return carts.empty() ? "nothing" : Printable(Utf8Prefix(text, kShownBytes));
 }
 
 const Placement &ScriptedPlacement()

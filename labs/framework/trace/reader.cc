@@ -1,4 +1,5 @@
 #include "trace/reader.h"
+#include "judge/support/printable.h"
 
 #include <cstdio>
 #include <map>
@@ -254,7 +255,7 @@ json ParseObject(size_t line, const std::string &text)
 
     if (object.is_discarded())
         RejectLine(line, "is not valid JSON: '" +
-                             PlainText(text.substr(0, 40)) +
+                             PlainText(Utf8Prefix(text, 40)) +
                              (text.size() > 40 ? "...'" : "'"));
     if (!object.is_object())
         RejectLine(line, "is not a JSON object");

@@ -1,5 +1,6 @@
 #include "trace/violation_event.h"
 
+#include "judge/support/json_text.h"
 #include "trace/causality.h"
 
 #include <nlohmann/json.hpp>
@@ -28,9 +29,7 @@ std::string WithViolation(const std::string &trace,
         event["at"] = *violation.at;
     else if (violation.in_last_handler && BeginsHandler(last))
         event["at"] = last.number;
-    return trace +
-           event.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace) +
-           "\n";
+    return trace + JsonText(event, JsonCharset::Ascii) + "\n";
 }
 
 std::string WithWhere(const std::string &trace, const std::string &where)
@@ -39,9 +38,8 @@ std::string WithWhere(const std::string &trace, const std::string &where)
 
     if (where.empty() || end == std::string::npos)
         return trace;
-    return trace.substr(0, end) + ",\"where\":" +
-           nlohmann::json(where).dump(
-               -1, ' ', true, nlohmann::json::error_handler_t::replace) +
+    return trace.substr(0, end) +
+           ",\"where\":" + JsonText(nlohmann::json(where), JsonCharset::Ascii) +
            trace.substr(end);
 }
 

@@ -1,13 +1,14 @@
 """Tests that an invalid cluster file or option gets one clear message."""
 
 import subprocess
+from contextlib import ExitStack
 from pathlib import Path
 
 import pytest
 
 from tests.kit.real_store import NODE
-from tests.kit.runtime.standalone import PASSWORD, SECRET, write_cluster
-from tests.support import TIMEOUT_S
+from tests.kit.runtime.standalone import PASSWORD, SECRET, reserve_port, write_cluster
+from tests.support import TIMEOUT_S, run
 
 VALID = "cluster test\nprogram dvv\nnode a 127.0.0.1\n"
 
@@ -35,6 +36,9 @@ def error_of(file: Path, *flags: str) -> str:
         ("trace file", ":4: unknown setting"),
         ("program ring", ":4: program is set twice"),
         ("weights 1,2", "conf: weights needs one number per member"),
+        pytest.param("語" * 40 + " 1", f"setting '{'語' * 26}';", id="long-name"),
+        pytest.param("n " + "語" * 400, f"not '{'語' * 26}'", id="long-number"),
+        pytest.param("node b " + "語" * 40, f"'{'語' * 26}' is not", id="long-host"),
         ("node b", ":4: expected 'node NAME HOST"),
         ("node b localhost 1 2 3", ":4: expected 'node NAME HOST"),
         ("node a localhost 7002", "node a is listed twice"),
@@ -96,6 +100,27 @@ def test_a_required_line(old: str, new: str, message: str, tmp_path: Path) -> No
 )
 def test_invalid_options(flags: str, message: str, tmp_path: Path) -> None:
     assert message in error_of(write_cluster(tmp_path, VALID, None), *flags.split())
+
+
+@pytest.mark.parametrize(
+    "settings, message",
+    [
+        ("dvv\ntokens 32769\nweights 2,1", "reduce tokens or weights"),
+        ("ring\nstrategy 3\npartitions 2\nweights 2,1", "must be at least 3"),
+        ("masking\nf 1", "but n is 2, r is 2, w is 2 and f is 1"),
+        ("dynamo\nretry-ms 180001", "retry_ms must be at most 180000"),
+    ],
+)
+def test_settings_that_the_program_rejects(
+    settings: str, message: str, tmp_path: Path
+) -> None:
+    with ExitStack() as stack:
+        text = f"cluster test\nprogram {settings}\n" + "".join(
+            f"node {name} 127.0.0.1 {reserve_port(stack)} {reserve_port(stack)}\n"
+            for name in "ab"
+        )
+        file = write_cluster(tmp_path, text, None)
+        assert message in run(NODE, "--cluster", file, "--name=a", status=70)
 
 
 def test_an_unsafe_secret_is_refused(tmp_path: Path) -> None:

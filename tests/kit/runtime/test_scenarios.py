@@ -359,3 +359,19 @@ def test_only_a_failing_run_gets_an_unlimited_page(tmp_path):
             "EVENTS" not in run(tmp_path, text + ending, False, f"--events={limit}")[1]
         )
         assert "finale" in (tmp_path / "s.html").read_text()
+
+
+@BOTH
+def test_the_page_keeps_text_outside_ascii(tmp_path, real):
+    text = REGISTER.encode() + "get x\nexpect 日本語の長い単語です...(\n".encode()
+    status, output = run(tmp_path, text, real)
+    assert status == 1 and "1 expectation failed" in output, output
+    page = (tmp_path / "s.html").read_text("utf-8")
+    assert "日本語の長い単語...(" in page and "\ufffd" not in page
+
+
+@pytest.mark.parametrize("faults", ["pause 1", "crash 2\ncrash 3"])
+def test_a_client_stops_waiting_if_the_nodes_never_time_out(tmp_path, faults):
+    text = REGISTER.replace("200", "4294967295") + f"{faults}\nput k v at 1\n"
+    status, output = run(tmp_path, text)
+    assert status == 0 and "\nno answer" in output, output

@@ -105,7 +105,7 @@ int Launch(int argc, char **argv)
     } catch (const Violation &violation) {
         std::fputs(DescribeFailure(violation).c_str(), stderr);
         return 1;
-    } catch (const std::runtime_error &error) {
+    } catch (const std::exception &error) {
         std::fprintf(stderr, "%s: %s.\n",
                      options.command == "start" ? "cluster"
                                                 : options.command.c_str(),

@@ -1,6 +1,7 @@
 #include "cluster/launcher/line_editor.h"
 
 #include "cluster/launcher/console.h"
+#include "judge/support/printable.h"
 
 #include <clocale>
 #include <cstdio>
@@ -174,7 +175,7 @@ void LineEditor::Complete()
 
     for (const std::string &match : matches) {
         while (match.compare(0, common.size(), common) != 0)
-            common.pop_back();
+            common = Utf8Prefix(common, common.size() - 1);
         list += match + " ";
     }
     if (common.size() > typed.size())

@@ -6,6 +6,7 @@
 #include "cluster/stage/replicas.h"
 #include "cluster/stage/simulated_stage.h"
 #include "judge/calls/session.h"
+#include "judge/support/json_text.h"
 #include "judge/support/lab_file.h"
 #include "scenario/interpreter/interpreter.h"
 #include "shop/shop_instance.h"
@@ -32,7 +33,7 @@ int PrintOutcome(const std::function<json()> &query)
     } catch (const Violation &violation) {
         outcome = {{"failure", DescribeFailure(violation)}};
     }
-    Print(outcome.dump(-1, ' ', true, json::error_handler_t::replace) + "\n");
+    Print(JsonText(outcome, JsonCharset::Ascii) + "\n");
     return 0;
 }
 

@@ -7,6 +7,7 @@
 #include "cluster/stage/replicas.h"
 #include "cluster/stage/simulated_stage.h"
 #include "judge/output/failure_files.h"
+#include "judge/support/json_text.h"
 #include "scenario/interpreter/interpreter.h"
 #include "simulator/call_recorder.h"
 
@@ -72,7 +73,8 @@ int RunScenario(const LaunchOptions &options)
     const Nemesis script = ReadNemesis(ScenarioPath(options.Text("scenario")));
     const bool real = options.Text("real", "0") != "0";
     const std::string name = std::filesystem::path(script.file).stem();
-    const std::string head = ",\"test\":" + JsonString(name);
+    const std::string head =
+        ",\"test\":" + JsonText(nlohmann::json(name), JsonCharset::Ascii);
     const ScenarioCluster cluster(options, script);
     const uint64_t seed = cluster.seed, page_events = options.PageEvents();
     RealSetup setup = cluster.real;

@@ -3,6 +3,7 @@
 #include "cluster/launcher/commands.h"
 #include "cluster/launcher/console.h"
 #include "cluster/launcher/session_state.h"
+#include "judge/support/json_text.h"
 #include "scenario/commands.h"
 
 #include <iostream>
@@ -192,7 +193,7 @@ int RunSession(const LaunchOptions &options)
     while (StopSignal() == 0 && std::getline(std::cin, line)) {
         const json reply = session.Answer(line);
 
-        Print(reply.dump(-1, ' ', true, json::error_handler_t::replace) + "\n");
+        Print(JsonText(reply, JsonCharset::Ascii) + "\n");
     }
     ThrowIfInterrupted();
     return 0;

@@ -2,6 +2,7 @@
 
 #include "cluster/stage/replicas.h"
 #include "consistency/value_tracking.h"
+#include "judge/support/json_text.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
 #include "simulator/monitors/node_copy.h"
@@ -282,7 +283,7 @@ void RealTest::Break(const std::string &rule, const std::string &text,
         event["at"] = *at;
         event["symptom"] = true;
     }
-    Cluster().TraceEvent(event.dump());
+    Cluster().TraceEvent(JsonText(event));
     throw t_.ViolationOf(rule, text);
 }
 

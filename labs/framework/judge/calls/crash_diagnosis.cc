@@ -270,7 +270,7 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
     const auto excerpt = [&](const char *text, const char *pattern) {
         const size_t i = FindLine(lines, at, text);
         const auto match =
-            Match(i < lines.size() ? lines[i].substr(0, 300) : "", pattern);
+            Match(i < lines.size() ? Utf8Prefix(lines[i], 300) : "", pattern);
 
         return match.empty() ? "" : Printable(match[0]);
     };
@@ -281,7 +281,7 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
     const std::string where = excerpt(" is located ", "located[^[]*[^[ ]");
     ViolationKind kind = ViolationKind::Sanitizer;
     std::string cause = "memory error",
-                meaning = Printable(lines[at].substr(0, 300)) + "\n";
+                meaning = Printable(Utf8Prefix(lines[at], 300)) + "\n";
     std::string details = ExplainFillPattern(access + " " + lines[at]);
 
     for (const auto &error : kSanitizerErrors)
@@ -350,7 +350,7 @@ std::optional<Violation> DiagnoseTrap(const std::string &err,
 
 Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
 {
-    std::string text = lines[at].substr(0, 400);
+    std::string text = Utf8Prefix(lines[at], 400);
     const size_t colon = text.find(".c:");
     const size_t slash =
         colon == std::string::npos ? colon : text.rfind('/', colon);
@@ -433,8 +433,9 @@ Violation DiagnoseAbort(const std::string &out, const std::string &err)
         std::min(err.rfind("\n" HOST_MARKER_STACK), err.size());
     std::string printed = err.substr(0, stack), assertion;
     const std::vector<std::string> lines = Lines(printed);
-    const auto match = Match(lines.empty() ? "" : lines.back().substr(0, 1000),
-                             "[^/ ]+:[0-9]+: \\w+: Assertion .* failed[.]$");
+    const auto match =
+        Match(lines.empty() ? "" : Utf8Prefix(lines.back(), 1000),
+              "[^/ ]+:[0-9]+: \\w+: Assertion .* failed[.]$");
 
     if (!match.empty())
         assertion = Printable(match[0]) + "\n";
@@ -645,8 +646,9 @@ Violation DiagnoseExit(int status, const std::string &out,
             if (line.rfind(no_memory, 0) == 0)
                 violation.seen +=
                     "before the error, " +
-                    Printable(line.substr(sizeof HOST_MARKER - 1, 200)) + "\n" +
-                    ExplainFillPattern(line);
+                    Printable(
+                        Utf8Prefix(line.substr(sizeof HOST_MARKER - 1), 200)) +
+                    "\n" + ExplainFillPattern(line);
         violation.seen += FormatOutput(out, "");
         return violation;
     }

@@ -5,6 +5,7 @@
 #include "judge/output/source_lines.h"
 #include "judge/support/bytes.h"
 #include "judge/support/columns.h"
+#include "judge/support/json_text.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
@@ -88,13 +89,13 @@ std::string Indented(const std::string &text)
 // continuation lines.
 std::string FormatStepText(const std::string &words)
 {
-    constexpr size_t kMaxLength = 400; // characters per line
+    constexpr size_t kMaxLength = 400; // bytes per line
     std::istringstream in(Printable(words));
     std::string text;
 
     for (std::string line; std::getline(in, line);) {
         if (line.size() > kMaxLength)
-            line = line.substr(0, kMaxLength - 3) + "...";
+            line = Utf8Prefix(line, kMaxLength - 3) + "...";
         text += (text.empty() ? "" : "\n" + std::string(13, ' ')) + line;
     }
     return text;
@@ -318,7 +319,7 @@ std::string FailureReport::TraceHead(uint64_t number) const
     // debug.sh relies on the order of the fields. ordered_json would keep it
     // too, but adds several seconds to the first build.
     const auto field = [](const std::string &key, const nlohmann::json &value) {
-        return ",\"" + key + "\":" + value.dump();
+        return ",\"" + key + "\":" + JsonText(value);
     };
 
     return field("test", name_) + field("rule", info_.rule) +

@@ -1,5 +1,8 @@
 #include "judge/output/report_fields.h"
 
+#include "judge/support/json_text.h"
+#include "judge/support/printable.h"
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
@@ -18,14 +21,13 @@ std::string ReportFieldsJson(const ReportFields &fields)
                                      {"again", &fields.again},
                                      {"setting", &fields.setting}})
         if (!text->empty())
-            object[name] = text->substr(0, kMaxBytes);
+            object[name] = Utf8Prefix(*text, kMaxBytes);
     for (const auto &[name, list] :
          {std::pair{"calls", &fields.calls}, {"story", &fields.story}})
         for (size_t i = list->size() - std::min(list->size(), kMaxItems);
              i < list->size(); i++)
-            object[name].push_back((*list)[i].substr(0, kMaxBytes));
-    return object.dump(-1, ' ', false,
-                       nlohmann::json::error_handler_t::replace);
+            object[name].push_back(Utf8Prefix((*list)[i], kMaxBytes));
+    return JsonText(object);
 }
 
 } // namespace judge

@@ -1,5 +1,6 @@
 #include "judge/output/results_file.h"
 
+#include "judge/support/json_text.h"
 #include "judge/support/options.h"
 
 #include <cinttypes>
@@ -62,9 +63,7 @@ bool WriteResult(const Verdict &v)
                  {"unit", m.unit},
                  {"value", m.value},
                  {"best", m.best == Metric::kLeast ? "least" : "most"}});
-    const std::string text =
-        line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) +
-        "\n";
+    const std::string text = JsonText(line) + "\n";
 
     if (std::fwrite(text.data(), 1, text.size(), results) != text.size() ||
         std::fflush(results) != 0) {

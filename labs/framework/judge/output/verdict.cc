@@ -1,5 +1,7 @@
 #include "judge/output/verdict.h"
 
+#include "judge/support/json_text.h"
+
 #include <nlohmann/json.hpp>
 
 namespace judge
@@ -39,9 +41,7 @@ std::string SerializeVerdict(const Verdict &v)
         fields["stub"] = {v.unimplemented->function, v.unimplemented->file};
     for (const Metric &m : v.measures)
         fields["measures"].push_back({m.name, m.unit, m.value, m.best});
-    return fields.dump(-1, ' ', false,
-                       nlohmann::json::error_handler_t::replace) +
-           "\n";
+    return JsonText(fields) + "\n";
 }
 
 Verdict DeserializeVerdict(const std::string &line)

@@ -4,6 +4,7 @@
 #include "judge/support/bytes.h"
 
 #include "judge/support/encoding_text.h"
+#include "judge/support/printable.h"
 
 #include <algorithm>
 #include <cctype>
@@ -22,7 +23,7 @@ std::string ShowBytes(const std::string &bytes)
     if (!text)
         return ShowHex(bytes);
     return std::to_string(bytes.size()) +
-           " bytes: " + text->substr(0, kMaxLength) +
+           " bytes: " + Utf8Prefix(*text, kMaxLength) +
            (text->size() > kMaxLength ? " ..." : "");
 }
 

@@ -1,6 +1,7 @@
 #include "shop/program/scorecard_json.h"
 
 #include "judge/support/bytes.h"
+#include "judge/support/json_text.h"
 #include "shop/program/request_trace.h"
 
 #include <algorithm>
@@ -234,7 +235,7 @@ std::string ScorecardJson(const DayRecord &record, const Scorecard &card,
     json["figures"] = FiguresJson(record, card);
     json["slowest"] = SlowestJson(record, replayed);
     json["timeline"] = TimelineJson(record);
-    return json.dump(-1, ' ', true, Json::error_handler_t::replace) + "\n";
+    return JsonText(json, JsonCharset::Ascii) + "\n";
 }
 
 } // namespace judge
