@@ -498,7 +498,17 @@ class StoreMonitor : public Monitor
 
         if (!is_query && !IsWrite(sent.raw.kind))
             return;
-        if (is_query && new_put_ != nullptr && !new_put_->queried) {
+        // The handler of a new operation may also retry earlier operations.
+        const bool is_retry =
+            is_query &&
+            std::any_of(state_.rounds.begin(), state_.rounds.end(),
+                        [&](const Round &round) {
+                            return is_related(round) && !round.code &&
+                                   round.handler != state_.handler &&
+                                   round.HasNumber(sent.raw.operation);
+                        });
+        if (is_query && !is_retry && new_put_ != nullptr &&
+            !new_put_->queried) {
             new_put_->queried = true;
             StartRound(Round::Seek, new_put_->op, sent.node, sent.key,
                        new_put_);
@@ -513,7 +523,7 @@ class StoreMonitor : public Monitor
                                Covers(*sent.set, round.put->version)) {
                 if (sent.peer != sent.node)
                     round.contacted.Add(sent.peer);
-                if (round.handler == state_.handler &&
+                if (round.handler == state_.handler && !is_retry &&
                     !round.HasNumber(sent.raw.operation))
                     round.numbers.push_back(sent.raw.operation);
             }
