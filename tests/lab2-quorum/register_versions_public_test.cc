@@ -9,8 +9,8 @@ namespace
 
 // ---- Part B ----
 
-// Runs a put while every replica holds `held`. Checks that the put gets a higher
-// version, and returns that version.
+// Runs a put while every replica holds `held`. Checks that the put gets a
+// higher version, and returns that version.
 version ExpectPutSupersedes(Trial &t, SingleNode *node, const Copy &held,
                             const std::string &value, uint64_t timeout_ms)
 {

@@ -87,8 +87,8 @@ OwnedMessage ForwardOf(uint64_t operation, const std::string &key,
 // Returns the messages of one kind, except those that were sent to `self`.
 SentMessages OfKind(const SentMessages &sent, message_kind kind,
                     std::optional<node_id> self = std::nullopt);
-// Returns the "merge" or "forward" messages that carry a value. A node may still
-// be sending those of earlier puts, and may repair a replica at any time.
+// Returns the "merge" or "forward" messages that carry a value. A node may
+// still be sending those of earlier puts, and may repair a replica at any time.
 SentMessages Carrying(const SentMessages &sent, message_kind kind,
                       const std::string &value);
 // Returns the replies of a replica that holds `set`, one to each distinct query

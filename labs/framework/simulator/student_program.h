@@ -59,8 +59,8 @@ class StudentProgram
     using Questions = std::set<std::pair<node_id, uint64_t>>;
     Questions BeginGets(const std::string &key, int count);
     // Runs a get in a store with R = N. Each replica in turn replies with the
-    // encoded set that `next_set` returns. Fails the test if the node replies to
-    // the client before the last replica has replied.
+    // encoded set that `next_set` returns. Fails the test if the node replies
+    // to the client before the last replica has replied.
     Served GetFromAllReplicas(const std::string &key,
                               const std::function<std::string()> &next_set);
     // Delivers a message. Returns the code of the node's reply to a client, if
