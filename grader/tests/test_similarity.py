@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from grader.report.similarity import documents, pairs
+from grader.report.similarity import documents, pairs, sim
 from grader.report.similarity.documents import Document
 from grader.tests.conftest import Course, call
 from grader.tests.disguises import DISGUISES, alternative, renamed, written_into
@@ -60,7 +60,7 @@ def test_copies_rank_above_honest_pairs(
 ) -> None:
     lab = chosen(lab_of(lab_id), Syllabus(track))
     class_ = [*made_up_class(lab), *documents.reference(lab)]
-    ranked = pairs.rank(lab, class_, tmp_path / "cache")
+    ranked, _ = pairs.rank(lab, class_, tmp_path / "cache")
 
     def origin(document: Document) -> str:
         return document.name.partition(":")[0] if document.key else "reference"
@@ -125,6 +125,38 @@ def test_the_page_and_earlier_terms(course: Course, capsys: Any) -> None:
     assert "grade that term's download" in capsys.readouterr().err
     assert call(course, "similar", "--no-earlier") == 0
     assert "0 pairs to review" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    "row", ["{0}, {0},", "-{0}, 1.{0},", "#define A{0} 1", "f(a{0});", "a.", "@ {0};;"]
+)
+def test_a_table_neither_stalls_the_comparison_nor_hides_a_copy(
+    row: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(sim, "TIMEOUT_S", 5)
+    code = alternative("lab1-naive", "ring.c")
+    table = "\n".join(map(row.format, range(20_000)))
+    class_ = [
+        Document(name, {"ring.c": text.encode()}, key=name, team=name)
+        for name, text in (("ada", code), ("bob", f"{table}\n{code}"))
+    ]
+    (pair,), _ = pairs.rank(lab_of("lab1"), class_, tmp_path / "cache")
+    assert pair.share > 0.9
+
+
+def test_every_output_says_what_was_not_compared(
+    course: Course, capsys: Any, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    course.lab.path.write_text(course.lab.path.read_text().replace("kb = 8", "kb = 99"))
+    code = alternative("lab1-naive", "ring.c")
+    submit(course, ada=code, bob=f"{code} ", cyd=f"{code}  ", dee=code * 3)
+    assert "similarity check" not in text_of(course.out / "overview.html")
+    monkeypatch.setattr(pairs, "MAX_CANDIDATES", 1)
+    monkeypatch.setattr(documents, "MAX_KB", 2 * len(code) // 1024)
+    assert call(course, "similar") == 0
+    pages = [text_of(course.out / f"{name}.html") for name in ("similar", "overview")]
+    for text in (capsys.readouterr().err, *pages):
+        assert "skipped ring.c from dee" in text and "number of pairs" in text
 
 
 def test_the_export_for_other_tools(course: Course) -> None:

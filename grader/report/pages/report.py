@@ -111,6 +111,9 @@ def write_all(
             )
             print(f"Warning: {problems[-1]}", file=sys.stderr)
     for each in similar:
+        for warning in each.warnings:
+            problems.append(warning)
+            print(f"Warning: {warning}", file=sys.stderr)
         if each.to_review:
             pairs = counted(len(each.to_review), "pair")
             name = page_name(out / each.link)

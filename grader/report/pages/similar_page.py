@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from grader.common.text import format_names, one_line
 from grader.report.entries import LabResults, Row
 from grader.report.pages.templating import render
 from grader.report.similarity import documents, pairs
@@ -31,6 +32,7 @@ class Similar:
     lab: Lab
     link: str  # the page's path, relative to the overview
     to_review: list[Pair]
+    warnings: list[str]  # what the comparison omitted
 
 
 @dataclass(frozen=True)
@@ -69,11 +71,23 @@ def write(
         return []
     terms = [(folder / term).resolve() for term in settings.load(folder).earlier_terms]
     earlier = [each for term in terms for each in documents.of_earlier_term(lab, term)]
-    ranked = pairs.rank(
-        lab, [*own, *earlier, *documents.reference(lab)], folder / CACHE
-    )
+    limited = [documents.within_limit(lab, each) for each in (*own, *earlier)]
+    compared = [document for document, _ in limited] + documents.reference(lab)
+    ranked, is_complete = pairs.rank(lab, compared, folder / CACHE)
     flagged = [pair for pair in ranked if pair.needs_review]
     shown = ranked[: len(flagged) + MIN_PAIRS]
+    warnings = [
+        f"The similarity check of {lab.id} skipped {format_names(names)} from "
+        f"{one_line(document.name)}, whose code exceeds {documents.MAX_KB} KB."
+        for document, names in limited
+        if names
+    ]
+    if not is_complete:
+        warnings.append(
+            f"The similarity check of {lab.id} reached its limit on the number of "
+            "pairs, so there may be more to review. For all of them, run 'export "
+            "similarity' and use JPlag, MOSS or Dolos."
+        )
     page = render(
         NAME,
         lab=lab,
@@ -81,9 +95,9 @@ def write(
         earlier=len(earlier),
         missing=missing,
         review_share=pairs.REVIEW_SHARE,
-        truncated=len(flagged) >= pairs.MAX_CANDIDATES,
+        warnings=warnings,
         pairs=shown,
         listings=[(pair, _passages(pair)) for pair in shown[:MAX_LISTINGS]],
     )
     write_shared(folder / NAME, page.encode("utf-8"))
-    return [Similar(lab, os.path.relpath(folder / NAME, out), flagged)]
+    return [Similar(lab, os.path.relpath(folder / NAME, out), flagged, warnings)]

@@ -1,7 +1,8 @@
 """Finds submissions that resemble each other, an earlier term or the reference.
 
-sim        runs sim_c from Debian's similarity-tester package
-documents  collects the code to compare and removes the code that the course provides
-pairs      ranks the most similar pairs
-export     writes the files for JPlag, MOSS and Dolos
+sim         runs sim_c from Debian's similarity-tester package
+documents   collects the code to compare and removes the code that the course provides
+repetition  removes tables and other repetitive code, which would stall sim_c
+pairs       ranks the most similar pairs
+export      writes the files for JPlag, MOSS and Dolos
 """

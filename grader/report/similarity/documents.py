@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
-from functools import cached_property
+from dataclasses import dataclass, replace
+from functools import cache, cached_property
 from pathlib import Path
 
 from grader.common.errors import GraderError
@@ -17,6 +17,7 @@ from grader.legacy import old_starters
 from grader.report import class_results, stored_roster
 from grader.report.entries import LabResults, Row
 from grader.report.similarity import sim
+from grader.report.similarity.repetition import without_repetition
 from grader.intake.split_files import parent_file
 from grader.results import file_store
 from grader.results.reader import everything
@@ -27,6 +28,7 @@ from labs.course.merged_source import whole
 from labs.course.starter import provided_files, starter_of
 
 REFERENCE = "the reference solution"
+MAX_KB = 512  # the most code of one submission that is compared
 
 
 @dataclass(frozen=True, eq=False)
@@ -53,8 +55,8 @@ class Document:
     def code(self) -> list[str]:
         """The same lines, reduced to the ASCII code that sim_c needs to see."""
         text = b"\n".join(map(without_comments, self.files.values()))
-        text = re.sub(rb"(?m)^[ \t]*#[ \t]*include.*", b"", text)
         text = re.sub(rb"[^ -~\n]", b" ", re.sub(rb"(\w{40})\w+", rb"\1", text))
+        text = re.sub(rb"(?m)^ *# *include.*", b"", text)
         return text.decode("ascii").split("\n")
 
 
@@ -94,6 +96,19 @@ def of_class(
         files = _own_files(lab, out, result)
         documents.append(Document(name, files, members[0].student.file, team))
     return documents, missing
+
+
+def within_limit(lab: Lab, document: Document) -> tuple[Document, list[str]]:
+    """Returns a document with at most MAX_KB of code, and the names of the files that
+    were omitted from it. The lab's own files take precedence, followed by small ones.
+    """
+    files, size, omitted = document.files, 0, []
+    for name in sorted(files, key=lambda n: (n not in lab.files, len(files[n]))):
+        size += len(files[name])
+        if size > MAX_KB * 1024:
+            omitted.append(name)
+    kept = {name: data for name, data in files.items() if name not in omitted}
+    return replace(document, files=kept), omitted
 
 
 def of_earlier_term(lab: Lab, folder: Path) -> list[Document]:
@@ -140,8 +155,11 @@ def own_code(lab: Lab, documents: Sequence[Document]) -> list[list[str]]:
     """Returns each document's code, with the provided lines blanked."""
     given = [starter(lab), *([starter(load_lab(lab.origin))] if lab.origin else [])]
     everything = [*documents, *given]
-    code = [list(document.code) for document in documents]
-    with sim.texts(["\n".join(each.code) + "\n" for each in everything]) as texts:
+    sources = [without_repetition("\n".join(each.code)) for each in documents]
+    code = [source.split("\n") for source in sources]
+    sources += ["\n".join(each.code) for each in given]
+    shape = cache(_shape)  # a long line can have many runs
+    with sim.texts([source + "\n" for source in sources]) as texts:
         count = len(documents)
         found = texts.between(range(count), range(count, len(everything)))
     for run in found.runs:
@@ -150,7 +168,7 @@ def own_code(lab: Lab, documents: Sequence[Document]) -> list[list[str]]:
         theirs = everything[run.other_text].code
         own = code[run.text]
         for end in (0, -1):
-            if _shape(own[run.lines[end]]) == _shape(theirs[run.other_lines[end]]):
+            if shape(own[run.lines[end]]) == shape(theirs[run.other_lines[end]]):
                 own[run.lines[end]] = ""
         for line in run.lines[1:-1]:
             own[line] = ""

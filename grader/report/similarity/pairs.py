@@ -80,7 +80,7 @@ def _compare(texts: sim.Texts, a: int, b: int) -> Ranked:
     return min(1, tokens / max(found.sizes[a], MIN_TOKENS)), a, b, runs
 
 
-def _rank(lab: Lab, documents: Sequence[Document]) -> list[Ranked]:
+def _rank(lab: Lab, documents: Sequence[Document]) -> tuple[list[Ranked], bool]:
     """Compares each candidate pair in both directions, so that padding a copy does not
     hide it."""
     if len(documents) > PROGRESS_FROM:
@@ -91,7 +91,8 @@ def _rank(lab: Lab, documents: Sequence[Document]) -> list[Ranked]:
     compared: dict[tuple[int, int], Ranked] = {}
     with sim.texts(code) as texts:
 
-        def compare(candidates: Iterable[tuple[int, int]]) -> None:
+        def compare(candidates: Iterable[tuple[int, int]]) -> bool:
+            """Returns whether it compared all of the candidates."""
             new = (
                 (a, b)
                 for a, b in candidates
@@ -99,19 +100,26 @@ def _rank(lab: Lab, documents: Sequence[Document]) -> list[Ranked]:
             )
             for a, b in islice(new, MAX_CANDIDATES):
                 compared[a, b] = max(_compare(texts, a, b), _compare(texts, b, a))
+            return next(new, None) is None
 
-        compare(_best_matches(texts, range(len(documents))))
+        is_complete = compare(_best_matches(texts, range(len(documents))))
+        # The best matches came first, so the rest are probably harmless if the last
+        # one is.
+        is_complete = is_complete or [*compared.values()][-1][0] < REVIEW_SHARE
         links: dict[int, set[int]] = {}
         for share, a, b, _ in compared.values():
             if share >= REVIEW_SHARE:
                 links.setdefault(a, set()).add(b)
                 links.setdefault(b, set()).add(a)
         clusters = sorted(components(links), key=len)
-        compare(pair for cluster in clusters for pair in combinations(cluster, 2))
-    return sorted((p for p in compared.values() if p[0]), key=lambda pair: -pair[0])
+        is_complete &= compare(p for each in clusters for p in combinations(each, 2))
+    ranked = sorted((p for p in compared.values() if p[0]), key=lambda pair: -pair[0])
+    return ranked, is_complete
 
 
-def _cached_rank(lab: Lab, documents: Sequence[Document], cache: Path) -> list[Ranked]:
+def _cached_rank(
+    lab: Lab, documents: Sequence[Document], cache: Path
+) -> tuple[list[Ranked], bool]:
     digest = hashlib.sha256(__version__.encode())
     for each in (starter(lab), *documents):
         digest.update(ascii((bool(each.key), each.team, each.files)).encode())
@@ -119,21 +127,27 @@ def _cached_rank(lab: Lab, documents: Sequence[Document], cache: Path) -> list[R
         stored = read_json(cache) or {}
     except GraderError:
         stored = {}
-    if stored.get("input") != digest.hexdigest():
-        stored = {"input": digest.hexdigest(), "pairs": _rank(lab, documents)}
+    if stored.get("input") != digest.hexdigest() or "complete" not in stored:
+        ranked, is_complete = _rank(lab, documents)
+        stored = {"input": digest.hexdigest(), "pairs": ranked, "complete": is_complete}
         write_shared(cache, json.dumps(stored).encode())
-    return list(stored["pairs"])
+    return list(stored["pairs"]), bool(stored["complete"])
 
 
-def rank(lab: Lab, documents: Sequence[Document], cache: Path) -> list[Pair]:
+def rank(
+    lab: Lab, documents: Sequence[Document], cache: Path
+) -> tuple[list[Pair], bool]:
     """Returns the most similar pairs that involve this class, most similar first. The
+    second value is false if MAX_CANDIDATES may have excluded pairs that need review. The
     ranking is saved in the file `cache`, and reused until the documents change."""
-    return [
+    ranked, is_complete = _cached_rank(lab, documents, cache)
+    pairs = [
         Pair(
             documents[a],
             documents[b],
             share,
             [sim.Run(a, range(*r[:2]), b, range(*r[2:4]), r[4]) for r in runs],
         )
-        for share, a, b, runs in _cached_rank(lab, documents, cache)
+        for share, a, b, runs in ranked
     ]
+    return pairs, is_complete

@@ -19,7 +19,7 @@ from grader.common.errors import GraderError
 PROGRAM = "sim_c"
 # sim_c's default is 24 tokens. Shorter runs survive statements inserted as padding.
 MIN_RUN = 20
-TIMEOUT_S = 1800
+TIMEOUT_S = 120  # a class of 300 takes a few seconds
 NOBODY = 65534
 
 _RUN = re.compile(r"(\d+): line (\d+)-(\d+) *\|(\d+): line (\d+)-(\d+) *\[(\d+)\]")
