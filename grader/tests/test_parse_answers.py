@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import textwrap
+import time
 from collections.abc import Callable
 from dataclasses import replace
 from random import Random
@@ -203,3 +204,14 @@ def test_a_question_that_names_a_part_by_its_letter_is_recognized() -> None:
     text = filled(THREE, lab).replace("PART=outages", "PART=H")
     assert "PART=H" in text
     assert list(parse_answers(lab, text).by_question.values()) == THREE
+
+
+@pytest.mark.parametrize(
+    "piece", ["~", "`", " ", "#", "*", "answer", "## Question 1\n"]
+)
+def test_a_long_repetition_is_parsed_quickly(piece: str) -> None:
+    text = piece * (200_000 // len(piece)) + "` end"
+    started = time.process_time()
+    found = parse_answers(lab_of("lab1"), text)
+    assert time.process_time() - started < 3
+    assert "".join([found.unassigned, *found.by_question.values()]).endswith("end")

@@ -123,7 +123,16 @@ def test_any_text_can_be_ranked(words: list[str]) -> None:
 
 
 @pytest.mark.parametrize(
-    "body", ["{\n" * 40_000 + "}\n" * 40_000, "x++;" * 50_000, "if (x)\n" * 30_000]
+    "body",
+    [
+        "{\n" * 40_000 + "}\n" * 40_000,
+        "x++;" * 50_000,
+        "if (x)\n" * 30_000,
+        "{" * 300 + "x++;" * 60_000 + "}" * 300,
+        "while (" + "a + " * 30_000 + "a) {" + "x++;" * 10_000 + "}",
+        "} f() { case " * 19_000,
+    ],
+    ids=["blocks", "statements", "conditions", "nesting", "loop", "labels"],
 )
 def test_pathological_code_is_ranked_quickly(body: str) -> None:
     started = time.process_time()

@@ -222,7 +222,7 @@ LABEL = re.compile(
     re.I,
 )
 ANSWER = re.compile(r"[\s>#*_]*(?:my )?answer[*_]*(?::[*_]*\s*|\s*$)", re.I)
-FENCE = re.compile(r" {0,3}(`{3,}|~{3,})[^`]*")
+FENCE = re.compile(r" {0,3}(`{3,}|~{3,}(?!~))[^`]*")
 RULE = re.compile(r"\s*(?:[-=_*]{3,}\s*)?")  # a blank line, a rule or an underline
 
 

@@ -21,6 +21,7 @@ from labs.framework.checkoff_questions.statements import (
 
 ATTEMPTS = 8  # the number of candidates that a search tries
 TOKENS_MAX, SEMICOLONS_MAX = 60, 3  # limit the size of a removed statement
+LOOP_TOKENS_MAX = 200  # a longer loop header is not analyzed
 
 # Words that suggest memory management, error handling or debugging.
 _CHORES = re.compile(
@@ -114,6 +115,8 @@ def _advances_loop(statement: Statement) -> bool:
     loop, tokens = statement.loop, statement.tokens
     if loop is None or (loop[:1] == ("for",) and loop[-2] != ";"):
         return False
+    if len(loop) > LOOP_TOKENS_MAX:
+        return True
     names = {token for token in loop[1:] if token.isidentifier()} - {"true"}
     if not names:
         return "break" in tokens or "return" in tokens or tokens[0] != "if"

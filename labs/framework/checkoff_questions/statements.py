@@ -18,6 +18,7 @@ _TOKEN = re.compile(QUOTED + rb"|\w+|->|\+\+|--|&&|\|\||<<=?|>>=?|[-+*/%&|^<>=!]
 _DIRECTIVE = re.compile(rb"\s*#\s*(\w*)(.*)")
 _CLOSERS = {"(": ")", "[": "]", "{": "}"}
 _JUMPS = ("return", "goto", "break", "continue")
+_DEPTH_MAX = 20  # every enclosing statement has its own copy of a statement's tokens
 
 Tokens = tuple[str, ...]
 
@@ -84,6 +85,7 @@ class _Parser:
         self.closer: dict[int, int] = {}  # the index of each bracket's counterpart
         self.unset: set[str] = set()  # uninitialized variables that are not used yet
         self.last_initializer = -1  # the start of the last statement that used one
+        self.end = 0  # the index of the current function's closing brace
         stack: list[int] = []
         for index, token in enumerate(self.tokens):
             if token in _CLOSERS:
@@ -104,6 +106,7 @@ class _Parser:
                     tuple(self.tokens[after : end + 1]),
                 )
                 self.unset.clear()
+                self.end = end
                 self._start_line(start, 0)
                 with suppress(LookupError, RecursionError):  # not ordinary C
                     self._block(after, None, 0)
@@ -112,6 +115,12 @@ class _Parser:
                 start = after
             index = after
         return found
+
+    def _token(self, index: int) -> str:
+        """Returns a token of the current function, so that no scan runs past its end."""
+        if index > self.end:
+            raise IndexError
+        return self.tokens[index]
 
     def _start_line(self, index: int, depth: int) -> None:
         self.function.layout[self.offsets[index]] = depth
@@ -130,6 +139,8 @@ class _Parser:
         return end + 1
 
     def _line(self, start: int, loop: Tokens | None, depth: int) -> int:
+        if depth > _DEPTH_MAX:
+            raise RecursionError
         self._start_line(start, depth)
         end = self._statement(start, loop, depth)
         self._record(start, end, loop)
@@ -144,13 +155,13 @@ class _Parser:
 
     def _labels(self, index: int) -> int:
         while self.tokens[index] == "case" or self.tokens[index + 1] == ":":
-            while self.tokens[index] != ":":
+            while self._token(index) != ":":
                 index += 1
             index += 1
         return index
 
     def _statement(self, index: int, loop: Tokens | None, depth: int) -> int:
-        word = self.tokens[index]
+        word = self._token(index)
         if word == "{":
             return self._block(index, loop, depth)
         if word == "do":
@@ -170,7 +181,7 @@ class _Parser:
         return self._simple(index)
 
     def _simple(self, index: int) -> int:
-        while self.tokens[index] not in (";", "}"):
+        while self._token(index) not in (";", "}"):
             index = self.closer.get(index, index) + 1
         return index + 1
 
