@@ -23,14 +23,19 @@ from grader.intake.file_names import (
     is_renamed_answers,
     strip_canvas_suffix,
 )
-from grader.intake.folder_reader import FileRef, LoadedFile, Refusal, quoted
+from grader.intake.folder_reader import (
+    FileRef,
+    LoadedFile,
+    Refusal,
+    is_linked,
+    quoted,
+    size_text,
+)
 from grader.intake.select_files import Folder, is_kit_file, lab_of_path
 from grader.intake.source_text import decode_source
-from grader.intake.unpack_main import ATTACHMENT_MAX, WRITTEN_MAX
-from labs.course.lab import Lab
+from labs.course.lab import ATTACHMENT_KB, ATTACHMENTS_KB, ATTACHMENTS_MAX, Lab
 from labs.course.questions import FILE_NAME, FILE_TITLE, is_blank
 
-FILES_MAX = 20  # attachments per submission
 NOT_KEPT = b""  # the contents of an attachment of which only the name is recorded
 NOT_KEPT_HASH = sha256(NOT_KEPT).hexdigest()
 
@@ -58,7 +63,7 @@ def is_from_package(parts: Folder) -> bool:
 
 def may_be_written(parts: Folder) -> bool:
     """Returns whether a path may hold written work."""
-    return (
+    return is_linked(parts) or (
         unpack_main.is_written(os.fsencode("/".join(parts)))
         and not is_c_file(parts[-1])
         and not is_kit_file(parts)
@@ -77,9 +82,9 @@ def _priority(file: FileRef | LoadedFile) -> tuple[bool, bool, bool, int]:
 
 def read(refs: Iterable[FileRef]) -> Iterator[LoadedFile]:
     """Reads the files of one upload that may hold written work."""
-    remaining = 2 * WRITTEN_MAX  # some of these files will not be selected
+    remaining = 2 * ATTACHMENTS_KB * 1024  # some of these files will not be selected
     for ref in sorted((r for r in refs if may_be_written(r.parts)), key=_priority):
-        limit = min(ATTACHMENT_MAX, remaining)
+        limit = min(ATTACHMENT_KB * 1024, remaining)
         try:
             data = ref.read(limit + 1)
             if len(data) > limit:
@@ -121,9 +126,9 @@ def attach(
     if lost := [quoted(name) for name, data in attachments.items() if not data]:
         remarks.append(
             f"Not kept for the marker: {format_names(lost)}. Attachments must be "
-            f"readable, and are limited to {FILES_MAX} files, {ATTACHMENT_MAX >> 20} "
-            f"MB each and {WRITTEN_MAX >> 20} MB in total. This does not affect the "
-            "tests."
+            f"readable, and are limited to {ATTACHMENTS_MAX} files, "
+            f"{size_text(ATTACHMENT_KB)} each and {size_text(ATTACHMENTS_KB)} in "
+            "total. This does not affect the tests."
         )
     if missing := _missing_images(answers or b"", uploads):
         remarks.append(
@@ -201,11 +206,13 @@ def _attachments(
             text = _text(loaded, lab)
             if loaded.parts in replaced or loaded.data == b"":
                 continue
-            if is_answered and _answered_lab(text) not in ("", lab.id):
+            if is_linked(loaded.parts):
+                wanted = True
+            elif is_answered and _answered_lab(text) not in ("", lab.id):
                 # A folder that is shared by all labs also contains the other labs'
                 # answers.
                 continue
-            if text is None:
+            elif text is None:
                 wanted = loaded.name in mentions and "handouts" not in loaded.folder
             elif has_answers(text):
                 wanted = bool(_FIRST_QUESTION.search(text))  # answers in a README
@@ -231,7 +238,7 @@ def _within_limits(files: Iterable[LoadedFile]) -> dict[str, bytes]:
         while name in found:
             name = f"{len(found) + 1}-{name}"
         data = loaded.data if isinstance(loaded.data, bytes) else NOT_KEPT
-        if count == FILES_MAX or size + len(data) > WRITTEN_MAX:
+        if count == ATTACHMENTS_MAX or size + len(data) > ATTACHMENTS_KB * 1024:
             data = NOT_KEPT
         found[name] = data
         count, size = count + bool(data), size + len(data)
@@ -249,4 +256,4 @@ def _missing_images(
     present = {key(loaded.name) for upload in uploads for loaded in upload}
     targets = _IMAGE.findall(answers.decode())
     names = {re.split(r"[/\\]", unquote(target))[-1] for target in targets}
-    return sorted(visible(n) for n in names if key(n) not in present)[:FILES_MAX]
+    return sorted(visible(n) for n in names if key(n) not in present)[:ATTACHMENTS_MAX]

@@ -20,6 +20,7 @@ from typing import Any, Optional
 
 from grader.common import toolchain
 from grader.intake import unpack_main
+from grader.intake.file_names import is_c_file
 from grader.intake.folder_reader import (
     ONLY_SOURCES,
     BrokenLink,
@@ -28,13 +29,14 @@ from grader.intake.folder_reader import (
     Refusal,
     quoted,
     read_regular,
+    size_text,
     source_too_large,
     split_path,
 )
 from grader.sandbox.command_prefix import BUILD_LIMITS
 from grader.sandbox.process import NO_ENVIRONMENT
 from grader.sandbox.slot import Slot, SlotConfig
-from labs.course.lab import Limits
+from labs.course.lab import ATTACHMENT_KB, ATTACHMENTS_KB, CODE_KB, Limits
 
 PROGRAM = Path(unpack_main.__file__)
 NOBODY = 65534
@@ -82,13 +84,15 @@ def archive_stem(name: str) -> str | None:
 
 def member_path(name: str) -> tuple[str, ...]:
     """Splits the path of an archive member into components. Raises Refusal if the path
-    points outside the archive."""
+    of a C file points outside the archive. Other files lose that part of their path."""
+    parts = split_path(name)
+    if not (parts and is_c_file(parts[-1])):
+        return tuple(part for part in parts if part != "..")
     if name.startswith("/") or name[1:3] == ":/":
         raise Refusal(
             f"The path {quoted(name)} is absolute. Create the archive from inside "
             "your folder, using relative paths."
         )
-    parts = split_path(name)
     if ".." in parts:
         raise Refusal(
             f"The path {quoted(name)} uses '..' to point outside the archive. Create "
@@ -98,7 +102,8 @@ def member_path(name: str) -> tuple[str, ...]:
 
 
 def too_large(limits: Limits) -> Refusal:
-    return Refusal(f"The archive is larger than {limits.archive_kb} KB. {ONLY_SOURCES}")
+    limit = size_text(limits.archive_kb)
+    return Refusal(f"The archive is larger than {limit}. {ONLY_SOURCES}")
 
 
 def unpack_all(
@@ -107,11 +112,11 @@ def unpack_all(
     """Unpacks the archives and returns one result for each, in the same order."""
     if not archives:
         return []
-    args = [
-        *map(str, (limits.entries, limits.unpacked_kb * 1024)),
-        *map(str, (MAX_CHAR_BYTES * limits.source_kb * 1024, limits.archive_kb * 1024)),
-        *(f"={archive.name}" for archive in archives),
-    ]
+    source_kb = MAX_CHAR_BYTES * limits.source_kb
+    sizes_kb = [limits.unpacked_kb, source_kb, limits.archive_kb]
+    sizes_kb += [CODE_KB, ATTACHMENT_KB, ATTACHMENTS_KB]
+    budget = [limits.entries, *(1024 * each for each in sizes_kb)]
+    args = [",".join(map(str, budget)), *(f"={each.name}" for each in archives)]
     files = {str(number): each.data for number, each in enumerate(archives)}
     if slot_config is None:
         records, fault = _run_unsandboxed(files, args)
@@ -242,13 +247,16 @@ def _parse_output(
 ) -> list[Unpacked]:
     done: list[Unpacked] = []
     current = Unpacked([])
+    is_nested = False  # whether only archives inside the current one remain
     for kind, depth, name, data in _records(records):
         if len(done) == len(archives):
             break
         if kind == unpack_main.END:
             done.append(current)
-            current = Unpacked([])
-        elif kind != unpack_main.READY and current.refusal is None:
+            current, is_nested = Unpacked([]), False
+        elif kind == unpack_main.READY:
+            is_nested = depth > 0
+        elif current.refusal is None:
             try:
                 _add_record(
                     current.loaded_files,
@@ -264,6 +272,9 @@ def _parse_output(
                     if depth
                     else replace(current, refusal=refusal)
                 )
+    if is_nested and fault:
+        done.append(replace(current, inner=current.inner or fault))
+        current = Unpacked([])
     while len(done) < len(archives):
         done.append(
             replace(current, refusal=current.refusal or fault or Refusal(DAMAGED))
@@ -310,7 +321,7 @@ def _refusal_for(kind: int, name: str, limits: Limits) -> Refusal:
             f"The archive contains more than {limits.entries} files. " f"{ONLY_SOURCES}"
         ),
         unpack_main.TOO_BIG: (
-            f"The archive unpacks to more than {limits.unpacked_kb} KB. "
+            f"The archive unpacks to more than {size_text(limits.unpacked_kb)}. "
             f"{ONLY_SOURCES}"
         ),
         unpack_main.PASSWORD: "The archive is encrypted. Create it without a password.",

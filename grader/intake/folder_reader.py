@@ -21,6 +21,8 @@ from grader.intake import unpack_main
 from labs.course.lab import Limits
 
 NAME_MAX, DEPTH_MAX = unpack_main.NAME_MAX, 30
+# File systems allow no longer names, and some patterns for names take quadratic time.
+COMPONENT_MAX = 255
 # Control characters and bidirectional overrides. Undecodable bytes are allowed, because
 # they are harmless and common in zip files created on Windows.
 _CONTROL_CHARS = re.compile("[\x00-\x1f\x7f\u202a-\u202e\u2066-\u2069]")
@@ -67,6 +69,10 @@ def quoted(name: str) -> str:
     return f"'{one_line(raw, 80)}'"
 
 
+def size_text(kb: int) -> str:
+    return f"{kb} KB" if kb % 1024 else f"{kb // 1024} MB"
+
+
 def source_too_large(name: str, limits: Limits) -> Refusal:
     return Refusal(
         f"{quoted(name)} is larger than {limits.source_kb} KB. Remove unused code and "
@@ -75,17 +81,17 @@ def source_too_large(name: str, limits: Limits) -> Refusal:
 
 
 def split_path(name: str) -> tuple[str, ...]:
-    """Validates a path and splits it into components."""
+    """Validates a path and splits it into components. Replaces control characters, and
+    truncates each component from the left, which preserves its extension."""
     if len(name) > NAME_MAX:
         raise Refusal(
             f"The path {quoted(name)} is too long. Use shorter file and folder names."
         )
-    if _CONTROL_CHARS.search(name):
-        raise Refusal(
-            f"The path {quoted(name)} contains control characters. Rename or remove "
-            "the file."
-        )
-    parts = tuple(p for p in name.split("/") if p not in ("", "."))
+    parts = tuple(
+        part[-COMPONENT_MAX:]
+        for part in _CONTROL_CHARS.sub("\ufffd", name).split("/")
+        if part not in ("", ".")
+    )
     if len(parts) > DEPTH_MAX:
         raise Refusal(
             f"The path {quoted(name)} is more than {DEPTH_MAX} folders deep. "
@@ -122,6 +128,11 @@ def read_regular(path: Path, limit: int) -> bytes:
         return file.read(limit)
 
 
+def is_linked(parts: tuple[str, ...]) -> bool:
+    """Returns whether `make handin` included a file because answers.md links to it."""
+    return unpack_main.is_linked(os.fsencode("/".join(parts)))
+
+
 def is_source(name: str) -> bool:
     """Returns whether the file extension is one that a C source file may have."""
     return os.fsencode(name).lower().endswith(unpack_main.SOURCES)
@@ -140,8 +151,8 @@ class FileRef:
         return self.parts[-1]
 
 
-def file_ref(path: Path, *folders: str) -> FileRef:
-    return FileRef((*folders, path.name), partial(read_regular, path))
+def file_ref(path: Path) -> FileRef:
+    return FileRef((path.name,), partial(read_regular, path))
 
 
 def files(folder: Path, limits: Limits) -> Iterator[FileRef]:
@@ -165,4 +176,4 @@ def files(folder: Path, limits: Limits) -> Iterator[FileRef]:
             if item.is_dir(follow_symlinks=False):
                 todo.append((Path(item.path), inside))
             else:  # the file type is checked when the file is read
-                yield file_ref(Path(item.path), *parts)
+                yield FileRef(inside, partial(read_regular, Path(item.path)))

@@ -25,7 +25,7 @@ from grader.intake import (
     submission_contents,
 )
 from grader.intake.archives import archive_stem
-from grader.intake.folder_reader import FileRef, LoadedFile, Refusal, quoted
+from grader.intake.folder_reader import FileRef, LoadedFile, Refusal, is_linked, quoted
 from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
 from grader.results import file_store
@@ -72,7 +72,10 @@ def read_submission(
     submission = read_one(source)
     for rival in source.same_name_sources:
         other = read_one(rival)
-        if _comparison_key(other) != _comparison_key(submission):
+        if submission.absent and not other.absent:
+            submission, other = other, submission
+        # A file without code, such as quinn.pdf next to quinn.zip, is written work.
+        if not other.absent and _comparison_key(other) != _comparison_key(submission):
             names = ", ".join(
                 quoted(s.path.name) for s in (source, *source.same_name_sources)
             )
@@ -106,7 +109,10 @@ def assemble(
     submission = _from_choice(choice, lab, reference, only_file)
     folders = {each.loaded.folder for each in choice.files.values()}
     submission = puzzle_answers.attach(submission, found, folders, lab)
-    written = [[f for f in each if not puzzle_answers.is_scenario(f)] for each in found]
+    written = [
+        [f for f in each if is_linked(f.parts) or not puzzle_answers.is_scenario(f)]
+        for each in found
+    ]
     return answers_file.attach(submission, written, folders, lab)
 
 

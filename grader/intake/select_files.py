@@ -21,11 +21,17 @@ from grader.intake.file_names import lab_file_names, match_lab_file
 from grader.intake.folder_reader import (
     LoadedFile,
     Refusal,
+    is_linked,
     is_source,
     quoted,
     source_too_large,
 )
-from grader.intake.source_text import definitions, canonical_form, decode_source
+from grader.intake.source_text import (
+    canonical_form,
+    decode_source,
+    definitions,
+    functions,
+)
 from labs.course.lab import ROOT, Lab, load_lab
 from labs.course.starter import PROVIDED, starter_of
 from labs.course.syllabus import core
@@ -195,6 +201,8 @@ def choose(loaded_files: Iterable[LoadedFile], lab: Lab) -> Choice:
     for loaded in loaded_files:
         if _is_provided(loaded):
             continue  # grading uses its own copies
+        if is_linked(loaded.parts):
+            continue
         names.add(loaded.name)
         if split_files.parent_file(loaded.name, files) is not None:
             parts.setdefault(loaded.folder, []).append(loaded)
@@ -281,26 +289,28 @@ def _distinct(found: list[Candidate]) -> list[Candidate]:
 def _versions(found: list[Candidate]) -> list[Candidate]:
     """Removes helper files, keeping only the versions of the lab file."""
     file = found[0].file
-    parts = [
-        c for c in found if split_files.parent_file(c.loaded.name, [file]) is not None
-    ]
+    parts: list[Candidate] = []
+    main: list[Candidate] = []
+    for each in found:
+        is_part = split_files.parent_file(each.loaded.name, [file]) is not None
+        (parts if is_part else main).append(each)
     # If the lab file itself is unusable, report that instead of grading a helper or a
     # backup in its place.
     if any(c.exact and c.canonical is None for c in found):
-        return [c for c in found if c not in parts]
-    main_texts = [c.text for c in found if c not in parts and isinstance(c.text, bytes)]
+        return main
+    # A file that defines one of the starter's functions again is not a helper.
+    texts = [c.text for c in main if parts and isinstance(c.text, bytes)]
+    defined = split_files.starter_functions(file) & set().union(*map(functions, texts))
     versions = [
-        c
-        for c in parts
-        if not isinstance(c.text, bytes)
-        or split_files.is_version(c.text, file, main_texts)
+        c for c in parts if not isinstance(c.text, bytes) or functions(c.text) & defined
     ]
     # One of the files that look like helpers must be the renamed lab file.
-    if len(parts) == len(found):
+    if not main:
         versions = [
             c for c in parts if split_files.defines_lab_function(c.text, file)
         ] or parts
-    return [c for c in found if c not in parts or c in versions]
+    kept = set(map(id, main + versions))
+    return [c for c in found if id(c) in kept]
 
 
 def _choose_in_folder(found: list[Candidate]) -> Candidate:

@@ -12,6 +12,7 @@ from grader.intake import platforms, repositories
 from grader.intake.archives import archive_stem
 from grader.intake.file_names import is_c_file, lab_file_names, student_name
 from grader.intake.items import Item, top_folder
+from grader.intake.unpack_main import LINKED
 
 # Names of archives and folders that identify no student. The lookahead prevents
 # exponential backtracking in a long number.
@@ -34,7 +35,8 @@ def _is_own_work(folder: Item) -> bool:
         is_wrapper = _GENERIC.fullmatch(inner.name) or _is_working_folder(inner)
         return bool(is_wrapper) and _is_own_work(inner)
     has_students = any(
-        (each.is_folder or archive_stem(each.name)) and each.name != "puzzles"
+        (each.is_folder or archive_stem(each.name))
+        and each.name not in ("puzzles", LINKED)
         for each in items
     )
     has_code = any(each.name in lab_file_names() for each in items)

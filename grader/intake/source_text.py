@@ -162,7 +162,7 @@ def required_headers(data: bytes) -> Iterator[str]:
             yield header.decode("utf-8", "replace")
 
 
-_INCLUDE = re.compile(rb'#include["<][^">]*[">]')  # the canonical form has no spaces
+_INCLUDE = re.compile(rb'#include["<][^"<>]*[">]')  # the canonical form has no spaces
 _DELIMITER = re.compile(rb"[{};]")
 _DEPTHS = {b"{": 1, b"}": -1, b";": 0}
 

@@ -61,7 +61,8 @@ def by_build_name(loaded_files: Iterable[LoadedFile]) -> dict[str, LoadedFile]:
         if name in found or len({each.data for each in copies}) > 1:
             continue  # the name is taken, or the copies are ambiguous
         if name.endswith(".c"):  # a header may be included under either name
-            found = {key: each for key, each in found.items() if each not in copies}
+            for each in copies:
+                found.pop(each.name, None)
         found[name] = copies[0]
     return {name: each for name, each in found.items() if _is_file_name(name)}
 
@@ -76,14 +77,6 @@ def starter_functions(file: str) -> frozenset[bytes]:
 def defines_lab_function(text: object, file: str) -> bool:
     """Returns whether `text` defines any function of the starter for `file`."""
     return isinstance(text, bytes) and bool(functions(text) & starter_functions(file))
-
-
-def is_version(text: bytes, file: str, others: Iterable[bytes]) -> bool:
-    """Returns whether `text` is another version of the lab's `file` rather than a
-    helper. This is the case if `text` and one of `others` define the same starter
-    function."""
-    own = functions(text) & starter_functions(file)
-    return any(own & functions(other) for other in others)
 
 
 def missing_header(

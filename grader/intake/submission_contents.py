@@ -8,6 +8,7 @@ is taken from both.
 from __future__ import annotations
 
 import os
+import re
 from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 
@@ -32,9 +33,10 @@ from grader.intake.folder_reader import (
 from grader.intake.select_files import Choice, Folder, choose
 from grader.intake.split_files import parent_file
 from grader.sandbox.slot import SlotConfig
-from labs.course.lab import Lab
+from labs.course.lab import CODE_KB, Lab
 
 IGNORED_MAX = 5  # the maximum number of remarks about broken links
+_HANDIN = re.compile(r"(^|/)build/handin-[^/]*[.]tar[.]gz(/|$)")
 
 
 def _select_from_upload(
@@ -54,8 +56,14 @@ def _select_from_upload(
         return choice
     rest = [ref for ref in refs if not _may_be_lab_file(ref.name, wanted)]
     unpacked, failed = _unpack(rest, len(refs) == 1, lab, slot_config)
+    with suppress(Refusal):  # large text files must not cause a refusal
+        loaded_files += list(_read([ref for ref in rest if is_source(ref.name)], lab))
+    # A project folder may contain outdated archives from `make handin`.
+    current = [each for each in unpacked if not _HANDIN.search("/".join(each.folder))]
+    if len(current) < len(unpacked):
+        if _choose(loaded_files + current, lab).complete(lab):
+            unpacked = current
     loaded_files += unpacked
-    loaded_files += _read([ref for ref in rest if is_source(ref.name)], lab)
     choice = _choose(loaded_files, lab)
     choice.adjacent = misnamed_helpers.adjacent(loaded_files, choice, lab)
     choice.packed_answers = _written_work(unpacked, failed)
@@ -73,19 +81,21 @@ def _unpack(
     remaining_bytes = lab.limits.archive_kb * 1024  # shared by all archives
     failed: dict[Folder, Refusal] = {}
     for ref in refs:
-        name = os.fsencode(ref.name)
+        name = os.fsencode("/".join(ref.parts))
         try:
             if unpack_main.is_archive(name, ref.read(unpack_main.MAGIC_MAX)):
-                data = ref.read(lab.limits.archive_kb * 1024 + 1)
-                remaining_bytes -= len(data)
-                if remaining_bytes < 0:
+                data = ref.read(remaining_bytes + 1)
+                if len(data) > remaining_bytes:
                     raise too_large(lab.limits)
+                remaining_bytes -= len(data)
                 packed.append(Packed(ref.name, data, () if alone else ref.parts))
         except Refusal as refusal:  # for example, a link
             if unpack_main.is_archive(name, b""):
                 failed[ref.parts] = refusal
     unpacked: list[LoadedFile] = []
     for archive, found in zip(packed, unpack_all(packed, lab.limits, slot_config)):
+        if found.refusal is not None and answers_file.may_be_written((archive.name,)):
+            continue  # a document can resemble an archive
         if found.refusal is not None and alone:
             raise found.refusal
         unpacked += found.loaded_files
@@ -157,7 +167,7 @@ def _may_be_lab_file(name: str, files: Collection[str]) -> bool:
 def _read(refs: Iterable[FileRef], lab: Lab) -> Iterable[LoadedFile]:
     limit, remaining = (
         MAX_CHAR_BYTES * lab.limits.source_kb * 1024 + 1,
-        unpack_main.OUTPUT_MAX,
+        CODE_KB * 1024,
     )
     for ref in refs:
         data: bytes | Refusal

@@ -1,11 +1,11 @@
 """Unpacks archives for the grader. Intended to run in a sandbox.
 
-    python3 -I -S unpack_main.py FOLDER OUT ENTRIES UNPACKED FILE ARCHIVE =NAME...
+    python3 -I -S unpack_main.py FOLDER OUT LIMIT,LIMIT,... =NAME...
 
 Opens the files 0, 1, ... in FOLDER with libarchive, including nested archives, and
 writes records to OUT/found. Each record is a header (HEAD) followed by a name and data.
-The numeric arguments are limits (see Budget), and the NAMEs are the original names of
-the archives. A path from an archive is never used to create a file, and the grader
+The LIMITs are the arguments of Budget, and the NAMEs are the original names of the
+archives. A path from an archive is never used to create a file, and the grader
 validates all output (see archives.py).
 
 This file must not import other grader modules, because they are not available in the
@@ -33,7 +33,8 @@ if TYPE_CHECKING:
     Record = tuple[int, bytes, bytes]  # kind, path, data
 
 HEAD = struct.Struct(">BBII")  # kind, nesting depth, name length, data length
-# Record kinds. A kind of REFUSED or above gives the reason for rejecting an archive.
+# Record kinds. READY precedes the entries of an archive. A kind of REFUSED or above
+# gives the reason for rejecting an archive.
 READY, LISTED, FILE, LARGE, ENCRYPTED, BROKEN, LINK, END = range(8)
 REFUSED = 10
 DAMAGED, TOO_MANY, TOO_BIG, PASSWORD, TOO_DEEP, BAD_NAME = range(REFUSED, REFUSED + 6)
@@ -41,11 +42,7 @@ DAMAGED, TOO_MANY, TOO_BIG, PASSWORD, TOO_DEEP, BAD_NAME = range(REFUSED, REFUSE
 DEPTH_MAX = 3  # maximum nesting depth of archives
 CHAIN_MAX = 8  # maximum length of a chain of symbolic links or compression layers
 HEADERS_MAX = 32 << 20  # bytes of tar headers that do not count as unpacked data
-OUTPUT_MAX = 32 << 20  # maximum total bytes of file contents in the output
-# The same limit applies separately to copies of answers.md and to attachments.
-WRITTEN_MAX = 20 << 20
-ATTACHMENT_MAX = 10 << 20  # maximum size of one file of written work
-RECORDS_MAX = 2 * (OUTPUT_MAX + WRITTEN_MAX)  # maximum size of the output file
+RECORDS_MAX = 128 << 20  # maximum size of the output file; exceeds Budget's quotas
 NAME_MAX = 1_000  # longer names are truncated here and refused by the grader
 MEMORY_MAX = 1 << 30  # address space limit in bytes
 
@@ -58,12 +55,14 @@ TOOL_METADATA = frozenset(
     b".AppleDouble $RECYCLE.BIN Thumbs.db desktop.ini Icon\r".split(b" ")
 )
 SOURCES = (b".c", b".txt", b".text")
+C_FILES = (b".c", b".h", b".c.txt", b".h.txt")
 HEADER = (b".h",)  # students' own headers, such as ring_walk.h
 TEXTS = (b".md", b".markdown", b".txt", b".text")  # extensions of answers.md
 PICTURES = tuple(b".png .jpg .jpeg .gif .webp .svg .bmp .tif .tiff .heic .avif".split())
 OFFICE = tuple(b".docx .xlsx .pptx .odt .ods .odp .pages .epub".split())
 REPORTS = tuple(b".pdf .doc .rtf .html .htm .tex .typ .rst .org .ipynb .csv".split())
 SCENARIO = (b".scenario",)
+LINKED = "for-markers"  # where `make handin` puts the files that answers.md links to
 NOT_WRITTEN = (b".c", b".h", b".o", b".in", b".swp", b"~", b":zone.identifier")
 ARCHIVES = (
     *(b".zip", b".tar", b".tgz", b".tbz", b".tbz2", b".txz", b".tlz", b".tzst"),
@@ -102,8 +101,16 @@ def is_tool_metadata(parts: list[bytes]) -> bool:
     )
 
 
+def is_linked(path: bytes) -> bool:
+    """Returns whether a file is in the folder LINKED. Such a file is an attachment,
+    whatever its name or contents."""
+    return LINKED.encode() in path.split(b"/")[:-1]
+
+
 def is_archive(name: bytes, start: bytes) -> bool:
     """Returns whether a file looks like an archive, given its name and first bytes."""
+    if is_linked(name):
+        return False
     if any(start[at : at + len(magic)] == magic for at, magic in MAGIC):
         return not name.lower().endswith(DOCUMENTS)
     return name.lower().endswith(ARCHIVES)
@@ -119,6 +126,8 @@ def is_written(path: bytes) -> bool:
     """Returns whether a file may hold written work. Of the build output, only pictures
     qualify, because an answer may refer to a plot."""
     *folders, name = path.lower().split(b"/")
+    if is_linked(path):
+        return True
     if b"answer" in name:
         return not name.endswith(ARCHIVES + NOT_WRITTEN)
     if b"build" in folders:
@@ -132,7 +141,7 @@ def is_wanted(path: bytes) -> bool:
 
 
 def is_code(path: bytes) -> bool:
-    if is_answers(path):
+    if is_answers(path) or is_linked(path):
         return False
     return path.lower().endswith(SOURCES + HEADER if b"_" in path else SOURCES)
 
@@ -148,25 +157,49 @@ class Refused(Exception):
 
 
 class Budget:
-    """The limits that all archives of a submission share."""
+    """The limits that all archives of a submission share. Sizes are in bytes."""
 
-    def __init__(self, entries: int, unpacked: int, file: int, archive: int) -> None:
-        self.entries, self.bytes, self.output = entries, unpacked, OUTPUT_MAX
-        self.answers = self.attachments = WRITTEN_MAX
-        # size limits for one file and for one nested archive
-        self.file, self.archive = file, archive
+    def __init__(
+        self,
+        entries: int,
+        unpacked: int,
+        source: int,
+        archive: int,
+        code: int,
+        attachment: int,
+        attachments: int,
+    ) -> None:
+        self.entries, self.bytes = entries, unpacked
+        # size limits for one source file, one nested archive and one attachment
+        self.source, self.archive, self.attachment = source, archive, attachment
+        # Entries are read in the archive's order. Each kind of file has its own quota,
+        # so that photos cannot displace code, and handouts cannot displace photos.
+        self.quotas = dict.fromkeys(("answers", "text", "kit", "other"), attachments)
+        self.quotas["code"] = code
 
     def unpack(self, size: int) -> None:
         self.bytes -= size
         if self.bytes < 0:
             raise Refused(TOO_BIG)
 
-    def limit(self, path: bytes) -> int:
-        """Returns the size up to which a wanted file is unpacked."""
-        if is_code(path):
-            return self.file
-        remaining = self.answers if is_answers(path) else self.attachments
-        return min(ATTACHMENT_MAX, remaining)
+    def quota_of(self, path: bytes, size: int) -> str:
+        """Returns the name of the quota that a wanted file counts toward."""
+        if is_code(path) and path.lower().endswith(C_FILES):
+            return "code"
+        if size <= self.source and not is_linked(path):
+            if is_answers(path):
+                return "answers"
+            if is_code(path):  # either notes or a renamed C file
+                return "text"
+        return "kit" if {b"build", b"handouts"} & set(path.split(b"/")) else "other"
+
+    def limit(self, path: bytes, size: int) -> int:
+        """Returns the size up to which a wanted file is unpacked, given the size that
+        it declares."""
+        quota = self.quota_of(path, size)
+        if quota == "code":
+            return self.source
+        return min(self.attachment, self.quotas[quota])
 
 
 class Library:
@@ -401,11 +434,15 @@ def unpack(
             if kind == LISTED and inner:
                 if depth + 1 >= DEPTH_MAX:
                     raise Refused(TOO_DEEP)
+                write(READY, depth + 1, prefix + path)
                 unpack(library, inner, prefix + path, depth + 1, budget, write)
         # Record the refusal and continue. An unreadable nested archive matters only if
         # the lab's files are not found elsewhere.
         except Refused as refused:
-            write(refused.kind, depth + 1, prefix + path, refused.name)
+            if not is_written(path):  # a document can resemble an archive
+                write(refused.kind, depth + 1, prefix + path, refused.name)
+        except MemoryError:
+            write(TOO_BIG, depth + 1, prefix + path)
 
 
 def _entries(
@@ -439,9 +476,9 @@ def _file(archive: Archive, paths: list[bytes], budget: Budget) -> Iterator[Reco
         yield from ((ENCRYPTED, path, b"") for path in wanted)
         yield from ((LISTED, path, b"") for path in others)
         return
-    limit = max(map(budget.limit, wanted), default=-1)
+    limit = max((budget.limit(path, archive.size) for path in wanted), default=-1)
     if archive.size > limit:  # do not decompress a file only to discard it
-        limit = budget.file if any(map(is_code, paths)) else -1
+        limit = budget.source if any(map(is_code, paths)) else -1
     try:
         start = archive.read(max(limit + 1, MAGIC_MAX))
         packed = [p for p in paths if is_archive(p, start) and not is_answers(p)]
@@ -454,24 +491,18 @@ def _file(archive: Archive, paths: list[bytes], budget: Budget) -> Iterator[Reco
         return
     budget.unpack(max(archive.skipped, len(start)))
     if packed:
-        yield from ((LISTED, path, b"") for path in paths if path != packed[0])
         yield LISTED, packed[0], start if len(start) <= budget.archive else b""
-        return
+        wanted = [path for path in wanted if not is_code(path)]
     yield from ((LISTED, path, b"") for path in others)
     for path in wanted:
-        if path.lower().endswith(HEADER) and len(start) > budget.output:
+        quota = budget.quota_of(path, archive.size)
+        if path.lower().endswith(HEADER) and len(start) > budget.quotas[quota]:
             yield LISTED, path, b""
-        elif len(start) > min(limit, budget.limit(path)):
+        elif len(start) > min(limit, budget.limit(path, archive.size)):
             yield LARGE, path, b""
-        elif is_answers(path):
-            budget.answers -= len(start)
-            yield FILE, path, start
-        elif not is_code(path):
-            budget.attachments -= len(start)
-            yield FILE, path, start
         else:
-            budget.output -= len(start)
-            if budget.output < 0:
+            budget.quotas[quota] -= len(start)
+            if budget.quotas[quota] < 0:
                 raise Refused(TOO_BIG)
             yield FILE, path, start
 
@@ -501,18 +532,18 @@ def set_resource_limits() -> None:
         resource.setrlimit(rlimit, (maximum, hard))
 
 
-def main(folder: str, out: str, *args: str) -> None:
+def main(folder: str, out: str, limits: str, *names: str) -> None:
     set_resource_limits()
     # libarchive converts names to the encoding of the locale.
     locale.setlocale(locale.LC_CTYPE, "C.UTF-8")
     # Python runs with -S, so it has not added the folders of installed packages.
     sys.path += site.getsitepackages([os.path.dirname(os.path.dirname(sys.executable))])
     library = Library()
-    budget = Budget(*map(int, args[:4]))
+    budget = Budget(*map(int, limits.split(",")))
     with open(f"{out}/found", "wb", buffering=0) as file:
         write = records(file)
         write(READY, 0)
-        for number, name in enumerate(args[4:]):
+        for number, name in enumerate(names):
             with open(f"{folder}/{number}", "rb") as archive:
                 data = archive.read()
             try:

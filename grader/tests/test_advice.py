@@ -45,7 +45,6 @@ FOLLOW = {
     "Submit only the files that your code needs": (
         f"rm starter/ring_try*.c && {EVERYTHING}"
     ),
-    "Rename or remove the file": f"rm a?b && {EVERYTHING}",
 }
 MISTAKES = {
     "too many files": f"seq 100 | xargs touch && {EVERYTHING}",
@@ -68,7 +67,6 @@ MISTAKES = {
     + EVERYTHING,
     "large file": f"seq 9000 >>starter/ring.c && {EVERYTHING}",
     "many helpers": f"seq -f starter/ring_try%g.c 60 | xargs touch && {EVERYTHING}",
-    "odd name": f"touch \"$(printf 'a\\tb')\" && {EVERYTHING}",
 }
 
 

@@ -1,7 +1,9 @@
 """Tests that answers.md is collected and stored, and never affects the tests' grade."""
 
+import re
 import shutil
 import tarfile
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -9,16 +11,24 @@ import pytest
 from grader.common.errors import StoreError
 from grader.common.students import Source, person
 from grader.common.submission import Submission
-from grader.intake.answers_file import FILES_MAX, NOT_KEPT
+from grader.intake.answers_file import NOT_KEPT
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
-from grader.intake.unpack_main import ATTACHMENT_MAX
+from grader.intake.unpack_main import DEPTH_MAX
 from grader.report.stored_answers import answers_of, attachments_of
 from grader.tests.conftest import Course, call
-from grader.tests.packing import tarred, zip_of
+from grader.tests.packing import packed, tarred, zip_of, zipped
 from grader.tests.test_platforms import GOOD, both_forms
 from grader.tests.test_stored_files import change_the_tests, grade
-from labs.course.lab import lab_of
+from labs.course.lab import (
+    ATTACHMENT_KB,
+    ATTACHMENTS_KB,
+    ATTACHMENTS_MAX,
+    CODE_KB,
+    ROOT,
+    Limits,
+    lab_of,
+)
 from labs.course.questions import blank_file
 from tests.support import write_files
 
@@ -27,6 +37,7 @@ FILLED = BLANK + "Café – because.\n".encode()
 OTHER = BLANK + b"\nLike this.\n"
 NEXT_LAB = blank_file(lab_of("lab2")).encode() + b"Like this.\n"
 PDF, PNG = b"%PDF-1.4\n\0", b"\x89PNG\r\n\x1a\n\0"
+ATTACHMENT_MAX = ATTACHMENT_KB * 1024
 HASH = Submission({"ring.c": GOOD}).hash
 
 
@@ -101,7 +112,9 @@ labs/packages.txt labs/starter/answers.md.in build/trace.html build/plot.png""".
         ({"p.png": PNG, "a/p.png": PDF}, {"p.png": PNG, "2-p.png": PDF}),
         ({"README.md": b"## Question 1\nYes"}, {"README.md": b"## Question 1\nYes"}),
         ({f"dynamo-lab1/{name}": name.encode() for name in PACKAGE}, {}),
+        ({"report.doc": b"PK\3\4"}, {"report.doc": b"PK\3\4"}),
         ({"lab2/answers.pdf": PDF, "ring.c.txt": GOOD}, {}),
+        ({"\u2068shot\u2069.png": PNG}, {"\ufffdshot\ufffd.png": PNG}),
         ({"answers.md": b"![](build/p.png)", "build/p.png": PNG}, {"p.png": PNG}),
         ({"answers.md": b"![](a%20b.png)", "a_b-1.png": PNG}, {"a_b-1.png": PNG}),
         ({"answers.md": b"![](a/p.png) ![](https://x/y.png)"}, {"p.png": NOT_KEPT}),
@@ -118,7 +131,7 @@ def test_attachments_are_selected_and_reported(
 
 @pytest.mark.parametrize(
     "count, size, kept",
-    [(14, ATTACHMENT_MAX + 1, 0), (3, ATTACHMENT_MAX, 2), (25, 10, FILES_MAX)],
+    [(14, ATTACHMENT_MAX + 1, 0), (3, ATTACHMENT_MAX, 2), (25, 10, ATTACHMENTS_MAX)],
 )
 def test_attachments_over_the_limits_are_reported(
     course: Course, count: int, size: int, kept: int
@@ -130,6 +143,84 @@ def test_attachments_over_the_limits_are_reported(
         assert submission.attachments.keys() == files.keys()
         assert sum(map(bool, submission.attachments.values())) == kept
         assert "Not kept" in submission.remarks[-1]
+
+
+def test_the_manual_states_the_limits() -> None:
+    manual = (ROOT / "grader/docs/grading.md").read_text("utf-8")
+    table = manual.partition("| Limit |")[2].partition("\n\n")[0]
+    stated = [
+        int(number.replace(",", "")) * (1024 if unit else 1)
+        for number, unit in re.findall(r"(\d[\d,]*)( MB)?", table)
+    ]
+    limits = Limits()
+    assert stated == [
+        *(limits.entries, CODE_KB, limits.archive_kb, DEPTH_MAX, limits.unpacked_kb),
+        *(limits.handin_kb, limits.source_kb),
+        *(ATTACHMENTS_MAX, ATTACHMENT_KB, ATTACHMENTS_KB),
+    ]
+
+
+def test_linked_files_are_kept_on_every_route(course: Course) -> None:
+    linked = {
+        "run.log": b"ok",
+        "README.md": b"Read me.",
+        "lab2-plot.png": PNG,
+        "ring.c.txt": b"int old;",
+        "old.zip": zip_of({"ring.c": b"int older;"}),
+        "race.scenario": b"get x",
+    }
+    files = {f"lab1/for-markers/{name}": data for name, data in linked.items()}
+    files |= {"lab1/ring.c": GOOD, "lab1/answers.md": FILLED}
+    archive, name = packed(files, "gnutar", "gzip"), "handin-lab1.tar.gz"
+    export = "assignment_9_export"
+    downloads = [
+        {f"ada_501_9001_{name}": archive},
+        {f"Ada L_17_assignsubmission_file/{name}": archive},
+        {"Ada L_17_assignsubmission_file/lab1.zip": zip_of({name: archive})},
+        {f"{export}/submission_1/{path}": data for path, data in files.items()}
+        | {f"{export}/submission_metadata.yml": b"submission_1: {}"},
+    ]
+    places = [zipped(course.root / f"{n}.zip", d) for n, d in enumerate(downloads)]
+    sources = [find_submissions(place).sources for place in places]
+    unpacked = write_files(course.root / "unpacked", files) / "lab1"
+    for (source,) in (*sources, find_submissions(unpacked, author="ada").sources):
+        submission = read_submission(source, course.lab)
+        assert (submission.hash, submission.attachments) == (HASH, linked)
+
+
+def test_other_files_do_not_displace_the_code_or_a_photo(course: Course) -> None:
+    files = {f"handouts/{n}.pdf": bytes([n]) * ATTACHMENT_MAX for n in range(2)}
+    files |= {f"build/answer{n}.txt": bytes(ATTACHMENT_MAX) for n in range(2)}
+    files |= {f"tests/{n}.txt": bytes(1 << 20) for n in range(CODE_KB // 1024 + 1)}
+    files |= {"ring.c": GOOD, "answers.md": FILLED, "photo.png": PNG}
+    lab = replace(course.lab, limits=Limits())
+    source = Source(person("ada"), zipped(course.root / "a.zip", files))
+    submission = read_submission(source, lab)
+    assert (submission.hash, submission.answers) == (HASH, FILLED)
+    assert submission.attachments["photo.png"] == PNG
+
+
+def test_a_picture_outside_the_archives_folder_is_kept(course: Course) -> None:
+    files = {"ring.c": GOOD, "../plot.png": PNG, "/home/ada/report.pdf": PDF}
+    submission = read(course, zipped(course.root / "a.zip", files))
+    assert submission.attachments == {"plot.png": PNG, "report.pdf": PDF}
+
+
+def test_an_oversized_archive_of_scans_does_not_block_the_code(course: Course) -> None:
+    course.lab = replace(course.lab, limits=Limits(archive_kb=1))
+    files = {"a.zip": bytes(2_000), "b.zip": zip_of({"ring.c": GOOD})}
+    submission = read(course, write_files(course.root / "ada", files))
+    assert submission.attachments == {"a.zip": NOT_KEPT}
+
+
+@pytest.mark.parametrize("name", ["ada.pdf", "ada.zip"])
+def test_a_document_may_be_named_after_the_student(course: Course, name: str) -> None:
+    data = zip_of({"ada.pdf": PDF}) if name.endswith(".zip") else PDF
+    write_files(course.submissions, {name: data})
+    tarred(course.submissions / "ada.tar.gz", ("ring.c", GOOD))
+    (source,) = find_submissions(course.submissions).sources
+    submission = read_submission(source, course.lab)
+    assert (submission.hash, submission.attachments) == (HASH, {"ada.pdf": PDF})
 
 
 def test_a_damaged_archive_next_to_the_code_is_reported(course: Course) -> None:

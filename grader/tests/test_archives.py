@@ -153,7 +153,7 @@ def test_unpacker_output_is_validated() -> None:
         return only
 
     end = record(unpack_main.END, b"")
-    for name in (b"../ring.c", b"/ring.c", b"a\nring.c", b"d/" * 40 + b"ring.c"):
+    for name in (b"../ring.c", b"/ring.c", b"d/" * 40 + b"ring.c"):
         assert parse(record(unpack_main.FILE, name, GOOD) + end).refusal
     assert parse(record(unpack_main.FILE, b"ring.c", GOOD, 1 << 31)).refusal
     assert (
@@ -161,6 +161,16 @@ def test_unpacker_output_is_validated() -> None:
     )
     assert parse(record(200, b"ring.c") + end).refusal
     assert parse(b"\1").refusal
+
+
+def test_a_failure_in_a_nested_archive_keeps_the_other_files() -> None:
+    head, fault = unpack_main.HEAD.pack, Refusal("It takes too much time.")
+    outer = head(unpack_main.FILE, 0, 6, len(GOOD)) + b"ring.c" + GOOD
+    nested = outer + head(unpack_main.READY, 1, 0, 0)
+    for records, expected in ((outer, (fault, None)), (nested, (None, fault))):
+        (found,) = archives._parse_output(records, fault, [Packed("a", b"")], LIMITS)
+        assert (found.refusal, found.inner) == expected
+        assert [each.data for each in found.loaded_files] == [GOOD]
 
 
 NAMES = [

@@ -20,8 +20,8 @@ from grader.intake.find_submissions import find_submissions
 from grader.intake.gradescope_export import METADATA
 from grader.intake.read_submission import read_submission
 from grader.tests.conftest import Course
-from grader.tests.packing import tarred, zipped
-from labs.course.lab import ROOT
+from grader.tests.packing import packed, tarred, zipped
+from labs.course.lab import ROOT, Limits
 
 GOOD = b"int ring;\n"
 
@@ -76,9 +76,6 @@ def test_the_files_of_the_lab_are_found(course: Course, names: list[str]) -> Non
         ("a/../../ring.c", "'..'"),
         ("/tmp/ring.c", "absolute"),
         ("C:/ring.c", "absolute"),
-        ("a\nb.c", "characters"),
-        ("a\x1b[2J.c", "characters"),
-        ("\u202ec.gnir", "characters"),
         ("d/" * 40 + "x", "folders deep"),
         ("n" * 2000, "too long"),
     ],
@@ -87,6 +84,48 @@ def test_unsafe_paths_are_refused(course: Course, name: str, word: str) -> None:
     data = {"ring.c": GOOD, name: b"x"}
     refused(read(course, zipped(course.root / "a.zip", data)), word)
     refused(read(course, tarred(course.root / "a.tar.gz", *data.items())), word)
+
+
+def test_control_characters_in_names_are_replaced(course: Course) -> None:
+    names = ["a\nb.c", "ring_\x1b[2J.h", "\u202ec.gnir"]
+    members = dict.fromkeys(["ring.c", *names], GOOD)
+    submission = read(course, zipped(course.root / "a.zip", members))
+    assert submission.files.keys() == {"ring.c", "ring_\ufffd[2J.h"}
+
+
+@pytest.mark.parametrize("top", ["dynamo-lab1", "project"])
+def test_a_project_folder_wins_over_its_handin_archive(
+    course: Course, top: str
+) -> None:
+    old = packed({"lab1/ring.c": b"int old;"}, "ustar", "gzip")
+    members = {f"{top}/build/handin-lab1.tar.gz": old}
+    path = course.root / "a.zip"
+    assert read(course, zipped(path, members)).files == {"ring.c": b"int old;"}
+    members[f"{top}/starter/ring.c"] = GOOD
+    assert read(course, zipped(path, members)).files == {"ring.c": GOOD}
+
+
+UUID = "-11111111-1111-1111-1111-111111111111"
+
+
+@pytest.mark.parametrize(
+    "members",
+    [
+        {"ring.c": b"#include<" * 28_000},
+        {f"ring_a{UUID * 26}x.c": GOOD},
+        {f"ring_{i}.c": b"%d" % i for i in range(Limits.entries - 1)},
+        {"ring.c": b"int a(){}" * 28_000, **{f"ring_{i}.c": GOOD for i in range(400)}},
+    ],
+    ids=["includes", "name", "many helpers", "large file with helpers"],
+)
+def test_pathological_files_are_read_quickly(
+    course: Course, members: dict[str, bytes]
+) -> None:
+    lab = replace(course.lab, limits=Limits(split_files=Limits.entries))
+    path = zipped(course.root / "a.zip", {"ring.c": GOOD, **members})
+    started = time.process_time()
+    assert "ring.c" in read_submission(Source(person("ada"), path), lab).files
+    assert time.process_time() - started < 4
 
 
 def test_backslashes_are_path_separators(course: Course) -> None:
@@ -210,10 +249,13 @@ def test_size_limits(course: Course) -> None:
     )
     (course.add_submission("ada") / "ring.c").write_bytes(b" " * 8193)
     refused(read(course, course.submissions / "ada"), "8 KB")
-    many = {f"f{i}": b"" for i in range(3_000)}
-    refused(read(course, zipped(course.root / "m.zip", many)), "2000 files")
-    (course.root / "r.zip").write_bytes(bytes(34_000_000))
-    refused(read(course, course.root / "r.zip"), "32768 KB")
+    many = {f"f{i}": b"" for i in range(Limits.entries + 1)}
+    refused(
+        read(course, zipped(course.root / "m.zip", many)), f"{Limits.entries} files"
+    )
+    with (course.root / "r.zip").open("wb") as file:
+        file.truncate(Limits.archive_kb * 1024 + 1)
+    refused(read(course, course.root / "r.zip"), f"{Limits.archive_kb // 1024} MB")
     assert time.process_time() - started < 60
 
 

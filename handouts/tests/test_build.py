@@ -212,7 +212,7 @@ def test_hidden_tests_are_reduced_to_their_points(lab: Lab, tmp_path: Path) -> N
             "hidden_points": 3,
         }
     ]
-    assert data["limits"] == {"hang_s": 20, "heap_mb": 512, "output_kb": 64}
+    assert data["limits"].items() >= {("hang_s", 20), ("source_kb", 256)}
 
 
 def test_required_keys_are_written_even_if_empty(lab: Lab) -> None:

@@ -187,10 +187,10 @@ def test_handin_fails_if_the_grader_could_not_build_the_files(home: Path) -> Non
 
 
 @pytest.mark.parametrize("text", ["oops", "typedef int no_functions;"])
-def test_handin_names_the_parts_of_a_file_that_does_not_build(home: Path, text) -> None:
+def test_handin_says_what_a_broken_file_costs(home: Path, text: str) -> None:
     (home / "starter/vclock.c").write_text(text)
     output = make(home, "handin", "LAB=lab3", status=2)
-    assert "in place of vclock.c" in output and ": clocks, truncation." in output
+    assert "in place of vclock.c" in output and "other parts that use it" in output
 
 
 def test_a_summary_says_that_a_leak_can_hide_other_failures(home: Path) -> None:

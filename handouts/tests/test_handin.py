@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
 import subprocess
+import sys
+import zipfile
 from pathlib import Path
 
 import pytest
@@ -16,6 +19,7 @@ from handouts.tests.course_packages import (
     self_study_folder,
     solve,
 )
+from labs.course.lab import ATTACHMENT_KB, ATTACHMENTS_MAX, CODE_KB, Limits
 from tests.builds import cached_make, copy_objects
 from tests.support import ROOT, make, run, write_files
 
@@ -40,6 +44,79 @@ def test_changes_to_the_kit_are_not_available_to_the_archive(tmp_path: Path) -> 
     shutil.rmtree(home / "build/original")
     assert "could not be checked" in make(home, "handin", status=2)
     assert (home / "build/handin-lab1.tar.gz").exists()
+
+
+def attach(home: Path, files: dict[str, bytes], *links: str) -> None:
+    """Replaces the answers with links to the files, followed by further `links`."""
+    write_files(home / "starter", files)
+    lines = [*(f"![](<{name}>)" for name in files), *links]
+    (home / "starter/answers.md").write_bytes(os.fsencode("\n".join(lines)))
+
+
+def test_approved_archives_are_graded(tmp_path: Path) -> None:
+    home, download = class_folder(tmp_path / "labs", "lab1"), tmp_path / "class"
+    download.mkdir()
+    solve(home, "lab1")
+
+    def hand_in(student: str) -> str:
+        output = cached_make(home, "handin")
+        assert "Upload build/handin-lab1.tar.gz" in output
+        shutil.copy(home / "build/handin-lab1.tar.gz", download / f"{student}.tar.gz")
+        return output
+
+    # These photos have almost the largest total size that is approved.
+    size = ATTACHMENT_KB * 1024
+    photos = {f"{n}.jpg": bytes([n]) * size for n in range(4)}
+    rest = Limits().handin_kb * 1024 - 4 * size - 100_000
+    attach(home, photos | {"scan.pdf": bytes(rest)})
+    output = hand_in("large")
+    assert "not get scan.pdf" in output and "not get all of these files" in output
+    with zipfile.ZipFile(download / "zipped.zip", "w") as outer:
+        outer.write(download / "large.tar.gz", "handin-lab1.tar.gz")
+
+    names = ["a\tb.png", "..\\c.png", "-d (1).png", "$(e) 1:2.png", "._f.png", "g.mp4"]
+    names += ["lab2.png", "README.md", "ring.c.txt", "h.zip", "i" * 251 + ".png"]
+    write_files(home / "starter", {"caf\xe9 j.png": b"j", "k(1).png": b"k"})
+    links = ["![](caf%C3%A9%20j.png 'title')", "<img src='k(1).png'>"]
+    attach(home, {name: name.encode() for name in names}, *links)
+    assert "Warning" not in hand_in("odd")
+
+    attach(home, {"empty.png": b""}, "![](lost.png) [paper](https://example.org/a.pdf)")
+    assert re.findall(r"Warning: .* (\S+), ", hand_in("missing")) == [
+        "lost.png",
+        "empty.png",
+    ]
+
+    command = [sys.executable, "-m", "grader", "grade", download, "--lab=lab1"]
+    run(*command, "--track=core", "--jobs=1", f"--out={tmp_path / 'out'}", cwd=ROOT)
+    paths = tmp_path.glob("out/results/*.json")
+    results = {path.stem: json.loads(path.read_bytes()) for path in paths}
+    scores = {name: each["score"] / each["max"] for name, each in results.items()}
+    assert scores == dict.fromkeys(("large", "zipped", "odd", "missing"), 1)
+    remarks = {name: " ".join(each["remarks"]) for name, each in results.items()}
+    assert re.search("Not kept for the marker: .*'scan.pdf'", remarks["large"])
+    assert "not found in this submission: 'lost.png'" in remarks["missing"]
+    stored = {path.read_bytes() for path in tmp_path.glob("out/files/*")}
+    assert stored >= {b"j", b"k", *map(str.encode, names)}
+
+
+def test_files_beyond_the_limits_are_not_approved(tmp_path: Path) -> None:
+    home = class_folder(tmp_path / "labs", "lab1")
+    attach(home, {"film.mov": bytes(Limits().handin_kb * 1024)})
+    assert "\n  film.mov (" in make(home, "handin", status=2)
+    assert not (home / "build/handin-lab1.tar.gz").exists()
+
+    def check(name: str, files: dict[str, bytes], status: int) -> str:
+        folder = write_files(tmp_path / name, files)
+        script = "labs/framework/scripts/handin-limits.sh"
+        return run("sh", script, "lab1", folder, cwd=home, status=status)
+
+    assert "C files" in check("code", {"ring_a.h": bytes(CODE_KB * 1024 + 1)}, 1)
+    many = {f"for-markers/{n}.png": b"x" for n in range(Limits.entries)}
+    assert "fewer files" in check("entries", many, 1)
+    for extra in (0, 1):
+        some = dict.fromkeys(list(many)[: ATTACHMENTS_MAX + extra], b"x")
+        assert ("Warning" in check(f"attachments{extra}", some, 0)) == extra
 
 
 def test_an_optional_stub_causes_no_warning(tmp_path: Path) -> None:

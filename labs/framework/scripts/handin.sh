@@ -14,15 +14,19 @@ archive=build/handin-$lab.tar.gz
 stage=build/handin
 answers=$(answers_file "$folder" "$lab")
 
+# Copies the file $1 to the path $2 in the archive.
+add_as() {
+    copy=$stage/$lab/$2
+    if [ -e "$copy" ] && ! cmp -s -- "$1" "$copy"; then
+        printf 'Two different files are named %s. Rename %s.\n' "${2##*/}" "$1" >&2
+        exit 1
+    fi
+    install -D -m 644 -- "$1" "$copy" || exit
+}
+
 add() {
     for path in "$@"; do
-        [ -f "$path" ] || continue
-        copy=$stage/$lab/${path##*/}
-        if [ -e "$copy" ] && ! cmp -s -- "$path" "$copy"; then
-            echo "Two different files are named ${path##*/}. Rename $path." >&2
-            exit 1
-        fi
-        cp -L -- "$path" "$copy" || exit
+        [ ! -f "$path" ] || add_as "$path" "${path##*/}"
     done
 }
 
@@ -55,12 +59,25 @@ warn_about_stubs() {
     done
 }
 
-# Prints the local files in links such as [a](b.png), [a](<b (1).png>), [a]: b.png and
-# src="b.png".
+# Prints the local files in links such as [a](b.png), [a](<b (1).png>), [a]: b.png,
+# src="b.png" and ![[b.png]].
 linked_files() {
-    extension='\.[A-Za-z]{3,8}'
-    grep -aoP "\]\(<\K[^:>]+$extension(?=>)|(\]\(|\]: +|src=\")\K[^):\"<>]+?$extension(?=[)\s\"]|\$)" "$answers" |
-        sed 's/%20/ /g'
+    start='(\]\(<?|^ *\[[^]^]+\]: +<?|(src|href)=["'\'']|!\[\[)'
+    name='(?!<|https?:|//|www[.]|data:|mailto:)([^][()"<>]|\([^()]*\)){1,500}?'
+    extension='\.[A-Za-z][A-Za-z0-9]{1,7}(?=[])>"'\''#?|]|\s+["'\''=]|\s*$)'
+    LC_ALL=C grep -aoP "$start\K$name$extension" "$answers" | LC_ALL=C sort -u
+}
+
+# The grader passes any file in for-markers/ on to the markers, unless its name is hidden.
+add_linked() {
+    decoded=$(env printf %b "$(printf %s "$1" | LC_ALL=C sed -E 's/\\/\//g; s/%([0-9A-Fa-f]{2})/\\x\1/g')")
+    for path in "$folder/$1" "$folder/$decoded" "$1" "$decoded"; do
+        [ -f "$path" ] || continue
+        name=${path##*/}
+        cmp -s -- "$path" "$stage/$lab/$name" || add_as "$path" "for-markers/${name#.}"
+        return
+    done
+    printf 'Warning: %s links to %s, which does not exist.\n' "$answers" "$1"
 }
 
 # Also adds answers.pdf and the like, and the files that the answers link to.
@@ -69,12 +86,9 @@ add_answers() {
         add "${answers%.md}.$extension"
     done
     [ -f "$answers" ] || { echo "Warning: $answers is missing."; return; }
-    cp -L "$answers" "$stage/$lab/answers.md" || exit
+    add_as "$answers" answers.md
     awk -f "$scripts/blank-answers.awk" "$answers"
-    linked_files | while IFS= read -r link; do
-        if [ -f "$folder/$link" ]; then add "$folder/$link"; else add "$link"; fi
-        [ -f "$stage/$lab/${link##*/}" ] || echo "Warning: $answers links to $link, which does not exist."
-    done || exit
+    linked_files | while IFS= read -r link; do add_linked "$link"; done || exit
 }
 
 add_puzzles() {
@@ -104,18 +118,16 @@ builds() {
         { cat "$stage/log" >&2; return 1; }
 }
 
-# Names the parts that would lose their points because a file does not build. Since
-# edition 8, the grader replaces such a file with its starter.
-name_affected_parts() {
+# Since edition 8, the grader replaces a file that does not build with its starter.
+warn_about_starter() {
     set -- "labs/$lab"-*/lab.toml
     [ ! -e .self-study ] && [ -s "$host/culprits" ] && [ "$files" != "${files#* }" ] &&
         [ "$(sed -n 's/^edition = //p' "$1")" -ge 8 ] || return 0
     read -r culprit <"$host/culprits"
     for name in $files; do
         case $culprit in "$name" | "${name%.c}"_*) ;; *) continue ;; esac
-        parts=$(awk -v RS= "/^\\[\\[part\\]\\]/ && /\"$name\"/" "$1" |
-            sed -n 's/^name = "\(.*\)"/\1/p' | paste -sd ' ' | sed 's/ /, /g')
-        echo "The grader would use the starter in place of $name, so these parts would lose their points: $parts."
+        echo "The grader would use the starter in place of $name. Its own parts would lose" \
+            "their points, and other parts that use it would lose points too."
     done
 }
 
@@ -126,12 +138,13 @@ add_code
 add_puzzles
 set -- "labs/$lab"-*/answers.md.in
 [ ! -f "$1" ] || add_answers
+sh "$scripts/handin-limits.sh" "$lab" "$stage/$lab" || exit
 tar -czf "$stage/archive" -C "$stage" "$lab" && mv "$stage/archive" "$archive" || exit
 if ! builds; then
-    name_affected_parts >&2
+    warn_about_starter >&2
     echo "$archive was written, but its files do not build. Fix the errors above, and run make handin again." >&2
     exit 1
 fi
 [ -e .self-study ] && verb=Wrote || verb=Upload
 echo "$verb $archive. Its files build:"
-ls -m "$stage/$lab" | sed 's/^/  /'
+(cd "$stage/$lab" && find . -type f -printf '%P\0' | xargs -0 ls -m --) | sed 's/^/  /'
