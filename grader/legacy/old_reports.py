@@ -10,7 +10,7 @@ from grader.results.report_text import fields_of
 from grader.results.result import TestResult
 
 _SITE = re.compile(r"\bin (\w+ at [\w.-]+:\d+)")
-_HANDOUT_LINK = re.compile(r"\(\S+\.html#\S+\)")
+_HANDOUT_LINK = re.compile(r"\([^\s(#]+\.html#[^\s(]+\)")
 
 
 def completed(test: TestResult) -> TestResult:

@@ -87,6 +87,9 @@ def test_approved_archives_are_graded(tmp_path: Path) -> None:
         "empty.png",
     ]
 
+    append(home / "starter/ring.c", "/* \0 */")
+    assert "NUL bytes" in cached_make(home, "handin", status=2)
+
     command = [sys.executable, "-m", "grader", "grade", download, "--lab=lab1"]
     run(*command, "--track=core", "--jobs=1", f"--out={tmp_path / 'out'}", cwd=ROOT)
     paths = tmp_path.glob("out/results/*.json")

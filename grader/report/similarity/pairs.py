@@ -138,8 +138,8 @@ def rank(
     lab: Lab, documents: Sequence[Document], cache: Path
 ) -> tuple[list[Pair], bool]:
     """Returns the most similar pairs that involve this class, most similar first. The
-    second value is false if MAX_CANDIDATES may have excluded pairs that need review. The
-    ranking is saved in the file `cache`, and reused until the documents change."""
+    second value is false if MAX_CANDIDATES may have excluded pairs that need review.
+    The ranking is saved in the file `cache`, and reused until the documents change."""
     ranked, is_complete = _cached_rank(lab, documents, cache)
     pairs = [
         Pair(

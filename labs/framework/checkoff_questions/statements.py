@@ -117,7 +117,7 @@ class _Parser:
         return found
 
     def _token(self, index: int) -> str:
-        """Returns a token of the current function, so that no scan runs past its end."""
+        """Raises IndexError for a token beyond the end of the current function."""
         if index > self.end:
             raise IndexError
         return self.tokens[index]

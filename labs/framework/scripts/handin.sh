@@ -77,6 +77,7 @@ add_linked() {
         cmp -s -- "$path" "$stage/$lab/$name" || add_as "$path" "for-markers/${name#.}"
         return
     done
+    case $1 in *.??) return ;; esac # probably code, such as handlers[i](op.id)
     printf 'Warning: %s links to %s, which does not exist.\n' "$answers" "$1"
 }
 
@@ -139,10 +140,15 @@ add_puzzles
 set -- "labs/$lab"-*/answers.md.in
 [ ! -f "$1" ] || add_answers
 sh "$scripts/handin-limits.sh" "$lab" "$stage/$lab" || exit
-tar -czf "$stage/archive" -C "$stage" "$lab" && mv "$stage/archive" "$archive" || exit
+tar --sort=name -czf "$stage/archive" -C "$stage" "$lab" && mv "$stage/archive" "$archive" || exit
 if ! builds; then
     warn_about_starter >&2
     echo "$archive was written, but its files do not build. Fix the errors above, and run make handin again." >&2
+    exit 1
+fi
+# The compiler allows NUL bytes in comments, but the grader takes such a file for binary.
+if binary=$(cd "$stage/$lab" && LC_ALL=C grep -laP '\x00' -- *.[ch]); then
+    echo "$archive was written, but the grader cannot read files with NUL bytes. Remove those bytes from: $binary" >&2
     exit 1
 fi
 [ -e .self-study ] && verb=Wrote || verb=Upload
