@@ -75,17 +75,13 @@ def test_approved_archives_are_graded(tmp_path: Path) -> None:
         outer.write(download / "large.tar.gz", "handin-lab1.tar.gz")
 
     names = ["a\tb.png", "..\\c.png", "-d (1).png", "$(e) 1:2.png", "._f.png", "g.mp4"]
-    names += ["lab2.png", "README.md", "ring.c.txt", "h.zip", "i" * 251 + ".png"]
+    names += ["lab2[1].png", "README.md", "ring.c.txt", "h.zip", "i" * 251 + ".png"]
     write_files(home / "starter", {"caf\xe9 j.png": b"j", "k(1).png": b"k"})
     links = ["![](caf%C3%A9%20j.png 'title')", "<img src='k(1).png'>"]
-    attach(home, {name: name.encode() for name in names}, *links)
-    assert "Warning" not in hand_in("odd")
-
-    attach(home, {"empty.png": b""}, "![](lost.png) [paper](https://example.org/a.pdf)")
-    assert re.findall(r"Warning: .* (\S+), ", hand_in("missing")) == [
-        "lost.png",
-        "empty.png",
-    ]
+    links += ["![](lost.png) [paper](https://example.org/a.pdf)"]
+    attach(home, {name: name.encode() for name in names} | {"empty.png": b""}, *links)
+    warnings = re.findall(r"Warning: .* (\S+), ", hand_in("odd"))
+    assert warnings == ["lost.png", "empty.png"]
 
     append(home / "starter/ring.c", "/* \0 */")
     assert "NUL bytes" in cached_make(home, "handin", status=2)
@@ -95,10 +91,10 @@ def test_approved_archives_are_graded(tmp_path: Path) -> None:
     paths = tmp_path.glob("out/results/*.json")
     results = {path.stem: json.loads(path.read_bytes()) for path in paths}
     scores = {name: each["score"] / each["max"] for name, each in results.items()}
-    assert scores == dict.fromkeys(("large", "zipped", "odd", "missing"), 1)
+    assert scores == dict.fromkeys(("large", "zipped", "odd"), 1)
     remarks = {name: " ".join(each["remarks"]) for name, each in results.items()}
     assert re.search("Not kept for the marker: .*'scan.pdf'", remarks["large"])
-    assert "not found in this submission: 'lost.png'" in remarks["missing"]
+    assert "not found in this submission: 'lost.png'" in remarks["odd"]
     stored = {path.read_bytes() for path in tmp_path.glob("out/files/*")}
     assert stored >= {b"j", b"k", *map(str.encode, names)}
 

@@ -63,12 +63,12 @@ warn_about_stubs() {
 # src="b.png" and ![[b.png]].
 linked_files() {
     start='(\]\(<?|^ *\[[^]^]+\]: +<?|(src|href)=["'\'']|!\[\[)'
-    name='(?!<|https?:|//|www[.]|data:|mailto:)([^][()"<>]|\([^()]*\)){1,500}?'
+    name='(?!<|https?:|//|www[.]|data:|mailto:)([^][()"<>]|\([^()]*\)|\[[^][]*\]){1,300}?'
     extension='\.[A-Za-z][A-Za-z0-9]{1,7}(?=[])>"'\''#?|]|\s+["'\''=]|\s*$)'
     LC_ALL=C grep -aoP "$start\K$name$extension" "$answers" | LC_ALL=C sort -u
 }
 
-# The grader passes any file in for-markers/ on to the markers, unless its name is hidden.
+# The grader passes any file in for-markers/ on to the markers, except for hidden files.
 add_linked() {
     decoded=$(env printf %b "$(printf %s "$1" | LC_ALL=C sed -E 's/\\/\//g; s/%([0-9A-Fa-f]{2})/\\x\1/g')")
     for path in "$folder/$1" "$folder/$decoded" "$1" "$decoded"; do
