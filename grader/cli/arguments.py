@@ -74,8 +74,7 @@ def _titles_of_other_sections(setup: Setup, export: roster.Roster | None) -> lis
     titles, others = setup.options.column, sections.load(setup.out)
     if export is None:
         return titles if others else []
-    known = filter(None, (stored_roster.own(setup.out), *others))
-    if not sections.others(export, known):
+    if not sections.others(export, stored_roster.own_sections(setup.out)):
         return []
     find = partial(columns.find_named, export.header, setup.lab)
     return [title for title in titles if find(title) is None]
@@ -172,7 +171,7 @@ def remember(
             stale_marks.record_folder(args.course, setup.stored_lab, setup.out)
         if given is not None:
             setup.notices += stored_roster.save(
-                setup.lab, setup.out, given, args.new_teams
+                setup.lab, setup.out, given, args.new_teams, args.same_class
             )
         if args.new_teams:
             teams.replace_recorded(setup.lab, setup.out)
@@ -193,15 +192,20 @@ def stored(
     return out, read(args, [(setup.lab, setup.out) for setup in setups])
 
 
+def _read_lab(args: argparse.Namespace, lab: Lab, out: Path) -> LabResults:
+    found = class_results.read_lab(args.course, lab, out, args.zero_refused)
+    if args.command not in ("grade", "regrade") or found.roster is None:
+        return found
+    old = found.roster.added if args.roster else found.roster.students
+    return replace(found, old_rows=frozenset(old))
+
+
 def read(
     args: argparse.Namespace, targets: Sequence[tuple[Lab, Path]]
 ) -> Sequence[LabResults]:
     """Reads the results, links each new mark to the work that was marked, and reports
     any changed grades."""
-    found = class_results.CourseResults(
-        class_results.read_lab(args.course, lab, out, args.zero_refused)
-        for lab, out in targets
-    )
+    found = class_results.CourseResults(_read_lab(args, *each) for each in targets)
     confirmed = class_results.named(found.everybody, args.confirm_marks)
     for index, lab_results in enumerate(found):
         entries = [(row, row.entries[index]) for row in found.everybody]

@@ -13,12 +13,13 @@ from pathlib import Path
 from grader.cli import arguments, class_setup, output, stored_options
 from grader.common.errors import GraderError
 from grader.common.students import Platform
-from grader.common.text import counted
+from grader.common.text import counted, format_names
 from grader.report import (
     accounting,
     attention,
     checkoff_column,
     class_results,
+    freshness,
     gradebook,
     import_file,
     merge,
@@ -30,8 +31,9 @@ from grader.report import (
     stored_roster,
     written_cells,
 )
+from grader.report.directory import describe
 from grader.report.entries import LabResults
-from grader.report.freshness import GRADEBOOK, IMPORT_FILE, Freshness, recorded
+from grader.report.freshness import FEEDBACK_ZIP, GRADEBOOK, IMPORT_FILE, Freshness
 from grader.report.roster_formats import FORMATS
 from grader.results.settings import StoredOptions
 from labs.course.file_url import upload_name
@@ -61,6 +63,7 @@ def collect(args: argparse.Namespace) -> int:
     else:
         fresh = Freshness(course_results)
         _write_gradebook(args, out, fresh)
+        output.update_feedback(fresh)
     output.flag_outdated_files(fresh)
     return 0
 
@@ -176,6 +179,8 @@ def _write_import_file(
     for line in (*summary, *filled.notes):
         print(line, file=sys.stderr)
     output.warn(filled.warnings)
+    if export.platform == Platform.MOODLE:
+        _warn_about_missing_students(export, course_results[0])
     students = counted(len(export.students), "student")
     count = f"{counted(filled.written, 'grade')} for {students}"
     output.refresh(fresh, out, warnings)
@@ -190,11 +195,23 @@ def _write_import_file(
     if not args.to:
         _remove_superseded_import(course_results, out)
     if args.to != "-" and export.platform in FORMATS:
-        for line in _next_steps(export.platform, filled, target):
-            print(line)
-        for line in attention.feedback_instructions(course_results):
+        for line in _next_steps(export.platform, filled, target, course_results):
             print(line)
     return fresh
+
+
+def _warn_about_missing_students(export: roster.Roster, results: LabResults) -> None:
+    """Moodle carries its group selector over to other assignments, and applies it to
+    the download and the worksheet."""
+    lab, out = results.lab, results.folder
+    if missing := stored_roster.missing_since_previous_lab(lab, out, export):
+        names = format_names(sorted(map(describe, missing)), limit=None)
+        warning = (
+            "these students were on the previous lab's worksheet, but are missing now: "
+            f"{names}. Unless they have left, set the group selector to All "
+            "participants, and download the submissions and the worksheet again"
+        )
+        output.warn([warning])
 
 
 def _remove_superseded_import(course_results: Sequence[LabResults], out: Path) -> None:
@@ -202,20 +219,29 @@ def _remove_superseded_import(course_results: Sequence[LabResults], out: Path) -
     The copy in their parent folder would stay outdated for the rest of the term."""
     path = out.parent / IMPORT_FILE
     is_lab_folder = out.name == course_results[0].lab.id
-    if is_lab_folder and recorded(path):
+    if is_lab_folder and freshness.recorded(path):
         with suppress(GraderError):  # the file is missing, or was edited
             if own_files.is_moodle_import(roster.read(path)):
                 path.unlink()
 
 
 def _next_steps(
-    platform: Platform, filled: import_file.Filled, target: Path
+    platform: Platform,
+    filled: import_file.Filled,
+    target: Path,
+    course_results: Sequence[LabResults],
 ) -> Iterator[str]:
     format_ = FORMATS[platform]
-    yield from filled.check.summary()
+    with_reports = [
+        each
+        for each in course_results
+        if freshness.announce_reports(each.folder / FEEDBACK_ZIP) or filled.changed
+    ]
+    yield from filled.check.summary(has_upload=bool(filled.changed or with_reports))
     if not filled.changed:
         yield f"In {platform}, there is nothing to import."
-        return
-    yield f"In {platform}, {format_.upload.format(file=upload_name(target))}."
-    if format_.precautions:
-        yield format_.precautions
+    else:
+        yield f"In {platform}, {format_.upload.format(file=upload_name(target))}."
+        if format_.precautions:
+            yield format_.precautions
+    yield from attention.feedback_instructions(with_reports)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import sys
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from pathlib import Path
 
 from grader.cli import arguments, gradescope, handout
@@ -107,7 +107,7 @@ def print_problems(
     return warnings
 
 
-def flag_outdated_files(fresh: Freshness) -> None:
+def flag_outdated_files(fresh: Freshness, ignored: Collection[str] = ()) -> None:
     labs = {each.folder: f" --lab {each.lab.id}" for each in fresh.course_results}
     commands = {
         GRADEBOOK: "collect",
@@ -117,6 +117,7 @@ def flag_outdated_files(fresh: Freshness) -> None:
     files = [
         f"{relative(p)} ({commands.get(p.name, 'report')}{labs.get(p.parent, '')})"
         for p in fresh.outdated()
+        if p.name not in ignored
     ]
     if files:
         advice = "delete them, or run the command in parentheses before you use them"
@@ -147,19 +148,18 @@ def refresh(
 
     course_results = fresh.course_results
     # Collecting a whole course does not regenerate the reports of unchanged labs.
+    is_lazy = not create and len(course_results) > 1
     packed = {
         each.lab.id
         for each in course_results
-        if not create
-        and each.folder != out
-        and fresh.is_current(each.folder / FEEDBACK_ZIP)
+        if is_lazy and fresh.is_current(each.folder / FEEDBACK_ZIP)
     }
     folders: dict[Path, Sequence[LabResults]] = {
         each.folder: CourseResults([each]) for each in course_results
     }
     for folder, results in (folders | {out: course_results}).items():
         pages = (create and folder == out) or (folder / REPORTS).is_dir()
-        if folder != out and not create and fresh.is_current(folder / REPORTS):
+        if is_lazy and folder != out and fresh.is_current(folder / REPORTS):
             pages = False
         if not pages and not (folder / GRADEBOOK).is_file():
             continue
@@ -181,13 +181,28 @@ def refresh(
         fresh.record(each.folder / FEEDBACK_ZIP)
 
 
+def update_feedback(fresh: Freshness) -> None:
+    """Rewrites each outdated feedback.zip, which could reach the wrong students."""
+    for index, each in enumerate(fresh.course_results):
+        path = each.folder / FEEDBACK_ZIP
+        if path.is_file() and not fresh.is_current(path):
+            from grader.report.pages import feedback  # not part of the autograder
+
+            warn(feedback.write(fresh.course_results, index, None))
+            fresh.record(path)
+
+
 def write_pages(
-    course_results: Sequence[LabResults], out: Path, warnings: Sequence[str]
+    course_results: Sequence[LabResults],
+    out: Path,
+    warnings: Sequence[str],
+    ignored: Collection[str] = (),
 ) -> Path:
-    """Writes all pages and gradebooks, and returns the path of the overview."""
+    """Writes all pages and gradebooks, and returns the path of the overview. Warns
+    about other outdated files, unless their names are in `ignored`."""
     fresh = Freshness(course_results)
     refresh(fresh, out, warnings, create=True)
-    flag_outdated_files(fresh)
+    flag_outdated_files(fresh, ignored)
     return out / "overview.html"
 
 
@@ -204,10 +219,12 @@ def finish_grading(
         print(finding.text)
     for warning in warnings:
         print(f"Warning: {warning}")
+    # The last import file has usually been imported, and the next step replaces it.
+    ignored = [IMPORT_FILE]
     if args.no_report:
-        flag_outdated_files(Freshness(course_results))
+        flag_outdated_files(Freshness(course_results), ignored)
         return
-    overview = write_pages(course_results, out, warnings)
+    overview = write_pages(course_results, out, warnings, ignored)
     print(f"Gradebook: {relative(out / GRADEBOOK)}")
     print(f"Overview: {page_link(overview)}")
     print(*attention.instructions(course_results, out), sep="\n")

@@ -20,6 +20,7 @@ attempt_list        lists a student's attempts, and explains which one counts
 grade_changes       reports grades that have changed since the previous command
 waivers             drops a test or passes it for everybody
 stored_roster       stores the roster with the results
+participants        follows students from one Moodle worksheet to the next
 teams               records in each result the team that submitted it
 stored_answers      reads a student's written answers from the results folder
 visibility          decides which parts of a result a student may see
@@ -35,6 +36,7 @@ json_lines          reads and writes files that git can union-merge
 import_file         fills the grades into a platform's gradebook
 import_format       formats that gradebook as a file for the platform to import
 import_check        checks whether exported grades have reached Moodle
+moodle_rescale      converts the records of exported cells to a new maximum
 moodle_rows         decides which rows of Moodle's worksheet get no grade
 written_cells       remembers which gradebook cells the grader wrote
 cell_basis          explains why an exported cell changes

@@ -30,6 +30,7 @@ from grader.report.entries import Entry, Finding, LabResults, Row
 from grader.report.freshness import FEEDBACK_ZIP, IMPORT_FILE
 from grader.report.matching import looks_like_a_group
 from grader.report.roster_formats import FORMATS, format_of
+from grader.report.row_builder import has_moodle_times
 from grader.results import settings, shard_log, unfinished
 from labs.course.file_url import upload_name
 from labs.course.lab import Lab
@@ -101,6 +102,11 @@ def _group_finding(
     )
 
 
+def _is_renumbered(entry: Entry) -> bool:
+    """Returns whether a student's several results are all uploads to Moodle."""
+    return has_moodle_times([each for each in (entry.result, *entry.others) if each])
+
+
 def _attempt_findings(entries: list[tuple[Row, Entry]]) -> Iterator[Finding]:
     chosen, replaced, several = [], [], []
     for row, entry in entries:
@@ -109,7 +115,7 @@ def _attempt_findings(entries: list[tuple[Row, Entry]]) -> Iterator[Finding]:
             chosen.append((row, f"{attempt_list.source(entry)}; {_score(entry)}"))
         elif reason == attempt_list.REPLACED:
             replaced.append((row, f"{attempt_list.source(entry)}; {_score(entry)}"))
-        elif entry.others or entry.overruled:
+        elif entry.overruled or entry.others and not _is_renumbered(entry):
             because = f" counts, because {reason}" if reason else ""
             several.append((row, _score(entry) + because))
     how = "grade its files with --only STUDENT --again."
@@ -166,7 +172,7 @@ def _lab_findings(
         row
         for row, entry in entries
         if entry.lines
-        and not (is_pending or moodle_rows.omission(entry, roster))
+        and not (is_pending or moodle_findings.omission(entry, lab_results))
         and not (entry.result or entry.adjustment.excused)
         and entry.code_score is None
         and not row.is_test_student
@@ -198,6 +204,7 @@ def _lab_findings(
         "for the assignment, then download and grade the submissions again.",
         needs_action=True,
     )
+    is_old = roster is not None and lab_results.old_rows >= roster.students.keys()
     yield Finding(
         "Not on the roster",
         [
@@ -205,8 +212,10 @@ def _lab_findings(
             for row, entry, result in unlisted
             if not row.candidates and not is_anonymous(result)
         ],
-        "They have probably left the course, and their grades will not be imported. "
-        "Otherwise, check that the roster is current and belongs to this assignment.",
+        "The last roster lacks them."
+        if is_old
+        else "Their grades will not be imported. Unless they have left the course, "
+        "check that the roster is current and complete.",
     )
     team_sizes = Counter(entry.team for _, entry, _ in submitted)
     yield Finding(
@@ -255,13 +264,20 @@ def _lab_findings(
         ],
         "The grade of their previous submission counts.",
     )
+    old_flags = lab_results.old_rows & (roster.late if roster else set())
+    timed = [
+        (row, entry)
+        for row, entry, result in submitted
+        if result.receipt.platform != Platform.MOODLE
+        or old_flags.isdisjoint(entry.lines)
+    ]
     yield Finding(
         "Submitted late",
-        [(row, _lateness(entry)) for row, entry, _ in submitted if entry.late],
+        [(row, _lateness(entry)) for row, entry in timed if entry.late],
     )
     yield Finding(
         "Used an extension",
-        [(row, _lateness(entry)) for row, entry, _ in submitted if entry.late is None],
+        [(row, _lateness(entry)) for row, entry in timed if entry.late is None],
         "The download has no submission times, so check them on your platform.",
     )
     yield Finding(
@@ -472,7 +488,12 @@ def feedback_instructions(course_results: Sequence[LabResults]) -> list[str]:
 def instructions(course_results: Sequence[LabResults], out: Path) -> list[str]:
     """Explains how to return the grades and reports, and how to hold check-offs."""
     grades = _import_instructions(course_results, out)
-    precautions = format_of(platform_of(course_results)).precautions
+    platform = platform_of(course_results)
+    # On Moodle, only a fresh worksheet shows who will receive each report, so collect
+    # gives this step.
+    reports = feedback_instructions(
+        course_results if platform != Platform.MOODLE else []
+    )
     checkoffs = (s for each in course_results for s in checkoff_advice.next_steps(each))
-    steps = grades, precautions, *feedback_instructions(course_results), *checkoffs
+    steps = grades, format_of(platform).precautions, *reports, *checkoffs
     return [step for step in steps if step]

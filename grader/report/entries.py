@@ -51,6 +51,9 @@ class LabResults:
     course: Course = IMPLICIT_COURSE
     # The marks to exclude from scoring, as (entry, table) pairs. See stale_marks.py.
     withheld: frozenset[tuple[EntryKey, str]] = frozenset()
+    # The roster's rows that may be older than the download that was just graded. Their
+    # statuses still decide which reports are packed, but cause no warnings.
+    old_rows: frozenset[int] = frozenset()
 
     @property
     def results(self) -> list[Result]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import json
+import zipfile
 from collections.abc import Sequence
 from functools import cached_property
 from pathlib import Path
@@ -23,6 +24,7 @@ NAME = ".generated.json"
 GRADEBOOK, IMPORT_FILE = "gradebook.csv", "import.csv"
 REPORTS, FEEDBACK_ZIP = "students", "feedback.zip"
 LEADERBOARD = "leaderboard.html"
+ANNOUNCED = "announced reports"  # a key in NAME, beside the names of the files
 
 
 def _state(entry: Entry, roster: Roster | None) -> str:
@@ -55,6 +57,28 @@ def _load(folder: Path) -> dict[str, Any]:
         return {}  # all files are then reported as outdated
 
 
+def _store(folder: Path, key: str, value: object) -> None:
+    write_shared(folder / NAME, json.dumps(_load(folder) | {key: value}).encode())
+
+
+def announce_reports(path: Path) -> bool:
+    """Records the reports in a zip file that collect offers for upload. Returns whether
+    any of them is new or has changed since the previous call."""
+    try:
+        with zipfile.ZipFile(path) as archive:
+            reports = [f"{each.CRC} {each.filename}" for each in archive.infolist()]
+    except (OSError, zipfile.BadZipFile):
+        reports = []
+    previous = _load(path.parent).get(ANNOUNCED, [])
+    _store(path.parent, ANNOUNCED, reports)
+    return not set(reports) <= set(previous)
+
+
+def _has_no_rows(path: Path) -> bool:
+    """Moodle's import file is only a header once all grades have arrived."""
+    return path.name == IMPORT_FILE and path.read_bytes().count(b"\n") == 1
+
+
 class Freshness:
     def __init__(self, course_results: Sequence[LabResults]) -> None:
         self.course_results = course_results
@@ -75,8 +99,7 @@ class Freshness:
         return {lab: self.fingerprints[lab] for lab in own or self.fingerprints}
 
     def record(self, path: Path) -> None:
-        table = _load(path.parent) | {path.name: self.expected(path)}
-        write_shared(path.parent / NAME, json.dumps(table).encode())
+        _store(path.parent, path.name, self.expected(path))
 
     def is_current(self, path: Path) -> bool:
         return path.exists() and self.expected(path).items() <= recorded(path).items()
@@ -88,4 +111,5 @@ class Freshness:
         }
         names = GRADEBOOK, IMPORT_FILE, REPORTS, FEEDBACK_ZIP, LEADERBOARD
         paths = [folder / name for folder in sorted(folders) for name in names]
-        return [path for path in paths if path.exists() and not self.is_current(path)]
+        stale = (path for path in paths if path.exists() and not self.is_current(path))
+        return [path for path in stale if not _has_no_rows(path)]

@@ -108,6 +108,7 @@ def to_csv(course_results: Sequence[LabResults], column: str | None = None) -> s
 
 def is_gradebook(data: bytes, course_results: Sequence[LabResults]) -> bool:
     """Returns whether a file has the column titles that to_csv() writes by default."""
-    header = data.decode("utf-8", "replace").splitlines()[:1]
+    start = data[: csv.field_size_limit()].replace(b"\0", b" ")
+    header = start.decode("utf-8", "replace").splitlines()[:1]
     titles = [*COLUMNS, *(cell(each.lab.label) for each in course_results)]
     return next(csv.reader(header), [])[: len(titles)] == titles

@@ -11,6 +11,7 @@ import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import ROUND_HALF_UP, Decimal
+from functools import partial
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform
@@ -22,7 +23,9 @@ from grader.report import (
     class_results,
     columns,
     import_format,
+    moodle_rescale,
     moodle_rows,
+    participants,
     roster_formats,
 )
 from grader.report.accounting import without_score
@@ -35,6 +38,7 @@ from grader.report.roster import Roster
 from grader.report.roster_formats import (
     MOODLE_GRADE,
     MOODLE_MAX,
+    MOODLE_MODIFIED,
     MOODLE_UNLOCKED,
     value,
     without_status,
@@ -73,7 +77,7 @@ class Filled:
     """A roster with the grades filled in."""
 
     text: str = ""
-    written: int = 0  # the number of cells that hold the student's current grade
+    written: int = 0  # the number of current grades in the file
     changed: set[int] = field(default_factory=set)  # the rows that the import changes
     # The reason why each cell is not updated, by lab ID and stored roster row.
     skipped: dict[tuple[str, int], Reason] = field(default_factory=dict)
@@ -195,7 +199,8 @@ class _Writer:
                 f"{other.id} and {lab.id} would both fill the column "
                 f"{header[index]!r}; correct one of them with --lab and --column"
             )
-        self.filled.notes.append(f"{lab.id} fills the column {header[index]!r}.")
+        if not self.moodle:  # a worksheet has only one column for grades
+            self.filled.notes.append(f"{lab.id} fills the column {header[index]!r}.")
         return index
 
     def add_column(self, title: str, points: str) -> int:
@@ -325,7 +330,7 @@ class _Writer:
         if not (empty or ours or current):
             # This includes cells that --overwrite replaces, in case the instructor
             # never imports the file.
-            before = written.keep(key, old, new)
+            before = written.keep(key, old, basis)
         elif self.moodle and empty and (kept := written.kept.get(key)):
             # Moodle shows an empty cell for each new attempt.
             written.kept[key] = kept._replace(latest=new)
@@ -373,18 +378,46 @@ class _Writer:
         return reason
 
     def check_import(
-        self, line: int, index: int, name: str, exported: str, new: str | None
+        self, line: int, index: int, name: str, history: list[str], new: str | None
     ) -> None:
-        """Records whether a cell shows the value that was last exported for it. `new`
-        is the cell's current grade, or None if the cell was skipped."""
+        """Records whether a cell shows the last value in `history`, which was exported
+        for it. `new` is the cell's current grade, or None if the cell was skipped."""
         check, shown = self.filled.check, _canonical(self.export.rows[line][index])
-        is_missing = exported == new or self.as_exported(exported) != shown
+        if moodle_rows.is_resubmitted(self.export, line):
+            check.resubmitted.append(name)
+        if not history:
+            return
+        is_missing = history[-1] == new or self.as_exported(history[-1]) != shown
         if new is None:
             check.skipped += 1
         elif is_missing and line in self.filled.changed:
             check.rewritten.append(name)
+            has_record = self.export.cell(line, MOODLE_MODIFIED).strip("-")
+            if new == "0" and has_record and shown in self.format.ungraded:
+                check.zeros.append(name)
         else:
             check.arrived += 1
+            if moodle_rows.is_unreleased(self.export, line):
+                check.unreleased.append(name)
+
+    def follow_moodle(
+        self, stored: Roster, index: int, scale: bool, written: WrittenCells
+    ) -> None:
+        """Adapts the records of exported cells to new participant numbers and to a new
+        maximum, and counts the records that no worksheet covers."""
+        for old, new in participants.Numbers(stored).changed_keys().items():
+            written.rename(old, new)
+        unlisted = written.values.keys() - {s.key for s in stored.students.values()}
+        self.filled.check.unlisted = sum(
+            key.startswith(participants.PREFIX) for key in unlisted
+        )
+        if scale and (maximum := self.export.maximum(index)):
+            for line, student in self.export.students.items():
+                shows = partial(self.shows, line, index)
+                moodle_rescale.convert(written, student.key, maximum, shows)
+
+    def shows(self, line: int, index: int, cell: str) -> bool:
+        return self.as_exported(cell) == _canonical(self.export.rows[line][index])
 
     def fill_lab(
         self,
@@ -416,6 +449,8 @@ class _Writer:
         assert stored is not None
         # The stored copy starts with the same students, followed by other sections.
         exported = dict(zip(stored.students, self.roster.students))
+        if self.moodle:
+            self.follow_moodle(stored, index, scale, written)
         inputs = Inputs(lab_results, title, maximum, scale)
         for row, entry in entries:
             lines = [line for line in entry.lines if line in exported]
@@ -435,13 +470,13 @@ class _Writer:
                 elif not omission:
                     cell = self.roster.rows[own][index]
                     reason = self.skip(row, entry, stored, cell, history)
-                if history and self.moodle:
+                if self.moodle:
                     grade = None if reason else new
-                    self.check_import(own, index, row.name, history[-1], grade)
-                if reason is None:
-                    self.filled.written += 1
-                else:
+                    self.check_import(own, index, row.name, history, grade)
+                if reason is not None:
                     self.filled.skipped[lab.id, line] = reason
+                elif not self.moodle or own in self.filled.changed:
+                    self.filled.written += 1  # Moodle's file omits unchanged rows
 
 
 def fill(

@@ -28,6 +28,7 @@ from grader.report.decision_files import Line
 from grader.report.directory import Directory, describe
 from grader.report.identity import first_last, flatten_name, name_key
 from grader.report.marks import check_same, split_key
+from grader.report.participants import PREFIX, Numbers
 from grader.report.roster import GROUP, Roster
 from grader.report.roster_formats import MOODLE_DEFAULT_GROUP
 
@@ -170,11 +171,12 @@ def _join(assignments: Sequence[Assignment]) -> list[Person]:
     rosters, teams = len(lists), []
     for index, each in enumerate(assignments):
         groups, renames, individuals = Groups(each.roster), _Renames(each.roster), {}
+        numbers = Numbers(each.roster)
         for position, student in enumerate(each.submitters):
             if groups.is_team(student):
                 teams.append(Person([student], submissions={index: [position]}))
             else:
-                individuals[position] = renames.applied(student)
+                individuals[position] = renames.applied(numbers.updated(student))
         lists.append((index, individuals))
     joined = identity.join(
         [[_scoped(s, index) for s in records.values()] for index, records in lists],
@@ -370,7 +372,13 @@ def _directory(people: list[Person], index: int, roster: Roster | None) -> Direc
     def former(person: Person) -> list[Student]:
         known = {v for s in person.records for v in (s.login, s.id, s.email, s.name)}
         own = (a for line in person.lines.get(index, ()) for a in aliases.get(line, ()))
-        return [Student(a, "", email=a) for a in own if a not in known]
+        return [
+            Student("", "", participant=alias.removeprefix(PREFIX))
+            if alias.startswith(PREFIX)
+            else Student(alias, "", email=alias)
+            for alias in own
+            if alias not in known
+        ]
 
     return Directory([[*person.records, *former(person)] for person in people])
 

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from grader.common.students import Platform
 from grader.report import moodle_rows
 from grader.report.directory import describe
-from grader.report.entries import Entry, Finding, LabResults, Row
+from grader.report.entries import Entry, Finding, LabResults, Reason, Row
 from grader.report.identity import name_key
 from grader.report.roster import Roster
 from grader.report.roster_formats import (
@@ -27,6 +27,14 @@ def awaits_worksheet(entry: Entry, roster: Roster | None) -> bool:
     if not roster.platform == entry.result.receipt.platform == Platform.MOODLE:
         return False
     return not all(student.participant for student in roster.students.values())
+
+
+def omission(entry: Entry, lab_results: LabResults) -> Reason | None:
+    """Like moodle_rows.omission(), but ignores the statuses of an old worksheet."""
+    reason = moodle_rows.omission(entry, lab_results.roster)
+    if reason is None or lab_results.old_rows.isdisjoint(entry.lines):
+        return reason
+    return reason if reason.title == moodle_rows.DEFAULT_GROUP.title else None
 
 
 def _misassigned(entries: Entries, roster: Roster) -> Iterator[tuple[Row, str]]:
@@ -63,10 +71,10 @@ def findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
     reopened, unsubmitted = [], []
     omitted: dict[tuple[str, str], list[tuple[Row, str]]] = {}
     for row, entry in entries:
-        if reason := moodle_rows.omission(entry, roster):
+        if reason := omission(entry, lab_results):
             students = omitted.setdefault((reason.title, reason.advice), [])
             students.append((row, reason.detail))
-        elif entry.lines and entry.code_score is not None:
+        elif set(entry.lines) - lab_results.old_rows and entry.code_score is not None:
             status = roster.status(entry.lines[0])
             if status == MOODLE_REOPENED:
                 reopened.append((row, ""))

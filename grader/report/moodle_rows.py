@@ -8,12 +8,16 @@ from __future__ import annotations
 
 from grader.common.students import Platform
 from grader.common.text import number
+from grader.intake.platforms import BLIND_NAME
 from grader.report.entries import Entry, Reason
-from grader.report.roster import SUBMITTED, Roster
+from grader.report.roster import STATUS, SUBMITTED, Roster
 from grader.report.roster_formats import (
     MOODLE_DEFAULT_GROUP,
     MOODLE_NO_SUBMISSION,
+    MOODLE_RELEASED,
     MOODLE_REOPENED,
+    MOODLE_RESUBMITTED,
+    MOODLE_WORKFLOW,
 )
 from grader.results import attempt_log
 from grader.results.result import Result
@@ -54,6 +58,20 @@ def is_shared_by_default_group(result: Result, roster: Roster | None) -> bool:
 
 def has_submission_date(roster: Roster, line: int) -> bool:
     return bool(roster.status(line) and roster.cell(line, SUBMITTED).strip("-"))
+
+
+def is_resubmitted(worksheet: Roster, line: int) -> bool:
+    parts = worksheet.cell(line, STATUS).lower().split(" - ")
+    return any(part.strip(" -") in MOODLE_RESUBMITTED for part in parts)
+
+
+def is_unreleased(worksheet: Roster, line: int) -> bool:
+    """Returns whether a marking workflow or blind marking keeps a student's grade out
+    of the gradebook. `worksheet` must be the export, not the stored copy."""
+    if state := worksheet.cell(line, MOODLE_WORKFLOW):
+        return state.lower() != MOODLE_RELEASED
+    student = worksheet.students[line]
+    return student.name == f"{BLIND_NAME} {student.participant}"
 
 
 def _problem(entry: Entry, roster: Roster, line: int) -> Reason | None:

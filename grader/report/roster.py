@@ -110,6 +110,10 @@ class Roster:
             return ""
         return f" {self.cell(line, STATUS)} ".partition(" - ")[0].strip().lower()
 
+    def current_team(self, line: int) -> str:
+        """Returns the team in the latest export, even if the lab has frozen another."""
+        return self.new_teams.get(line, self.students[line].group)
+
     def maximum(self, index: int) -> float | None:
         """Returns the points that a column is worth, if the roster states them."""
         if self.platform == Platform.MOODLE:
@@ -168,6 +172,8 @@ class _Table:
 
 def _table(text: str, delimiter: str) -> _Table:
     table = _Table([])
+    # A cell may hold a student's text of any length, such as Moodle's "Online text".
+    csv.field_size_limit(max(csv.field_size_limit(), len(text)))
     reader = csv.reader(io.StringIO(text, newline=""), delimiter=delimiter, strict=True)
     line = 1
     try:

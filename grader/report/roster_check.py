@@ -53,13 +53,18 @@ def _agreement(worksheet: Roster, known: Collection[Student]) -> int:
 
 
 def _stored_agreement(worksheet: Roster, out: Path) -> int:
-    """Compares a worksheet with a lab's results, or else with its last worksheet."""
+    """Compares a worksheet with a lab's stored worksheets, or else with its results,
+    which may have former participant numbers."""
+    stored = [
+        _agreement(worksheet, each.students.values())
+        for each in stored_roster.own_sections(out)
+    ]
+    if max(stored, default=0) > 0:
+        return max(stored)
     votes = _agreement(worksheet, _submitters(out))
     if votes < 0:  # the worksheet may list only one section
         votes = _agreement(worksheet, _submitters(out, None))
-    if not votes and (stored := stored_roster.own(out)):
-        return _agreement(worksheet, stored.students.values())
-    return votes
+    return votes or next(iter(stored), 0)
 
 
 def lab_of_worksheet(

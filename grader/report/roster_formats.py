@@ -13,10 +13,13 @@ from grader.common.students import Platform
 
 MOODLE_GRADE, MOODLE_MAX = "Grade", "Maximum Grade"
 MOODLE_MODIFIED, MOODLE_UNLOCKED = "Last modified (grade)", "Grade can be changed"
+MOODLE_WORKFLOW, MOODLE_RELEASED = "Marking workflow state", "released"
 MOODLE_DEFAULT_GROUP = "Default group"
 # The first part of a status on Moodle's worksheet, in lower case.
 MOODLE_SUBMITTED, MOODLE_NO_SUBMISSION = "submitted for grading", "no submission"
 MOODLE_REOPENED = "reopened"
+# A later part of the status, in current and in earlier versions of Moodle.
+MOODLE_RESUBMITTED = {"resubmitted", "follow up submission received"}
 BRIGHTSPACE_LAST = "End-of-Line Indicator"
 
 
@@ -47,9 +50,9 @@ FORMATS = {
         upload="upload {file} with Upload grading worksheet",
         feedback="upload {file} with Upload (multiple) feedback files in a zip",
         precautions="Moodle can skip or overwrite grades silently, so set your profile "
-        "to the server's time zone, use a current download and worksheet, and upload "
-        "the grades before the reports. Then run collect with a fresh worksheet to "
-        "check the import.",
+        "to the server's time zone, use a current download and worksheet of all "
+        "participants, and upload the grades before the reports. Then run collect with "
+        "a fresh worksheet to check the import.",
         ungraded=("", "-"),
     ),
     Platform.BRIGHTSPACE: Format(

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.errors import StoreError
-from grader.common.students import Student, safe_name
+from grader.common.students import Platform, Student, safe_name
 from grader.report import matching
 from grader.report.adjustments import Adjustment
 from grader.report.entries import Entry, LabResults, Pair, Row
@@ -23,10 +23,21 @@ from grader.results.statuses import Status
 from labs.course import questions
 
 
+def has_moodle_times(results: Sequence[Result]) -> bool:
+    """Returns whether all results are from Moodle's zip files, whose timestamps order
+    them. A student has several such results if Moodle has changed their number."""
+    return all(
+        r.receipt.platform == Platform.MOODLE
+        and r.receipt.zipped
+        and r.student.participant
+        for r in results
+    )
+
+
 def is_ordered(results: Sequence[Result]) -> bool:
     """Returns whether all submissions are from one platform and have a known order."""
     receipts = [result.receipt for result in results]
-    return all(
+    return has_moodle_times(results) or all(
         attempts.order(r) and r.platform == receipts[0].platform for r in receipts
     )
 
@@ -38,16 +49,17 @@ def _ranked(pairs: list[Pair], scheme: Scheme) -> list[Pair]:
     if len(pairs) < 2:
         return pairs
     results = [result for result, _ in pairs]
-    known = is_ordered(results)
+    known, by_file_time = is_ordered(results), has_moodle_times(results)
     grades = [each for each in results if each.status == Status.GRADED]
     preferred = {each.student.file for each in attempt_log.preferred(grades)}
 
-    def rank(pair: Pair) -> tuple[bool, bool, float, float, str]:
+    def rank(pair: Pair) -> tuple[bool, bool, float, str, float, str]:
         result = pair[0]
         is_preferred = result.student.file in preferred
         order = attempts.order(result.receipt) if known else 0
+        time = result.receipt.file_time if by_file_time else ""
         score = Entry(scheme, result).score or 0
-        return result.counts, is_preferred, order, score, result.graded_at
+        return result.counts, is_preferred, order, time, score, result.graded_at
 
     return sorted(pairs, key=rank)
 

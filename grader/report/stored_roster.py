@@ -15,10 +15,11 @@ from functools import lru_cache
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.students import Student
-from grader.report import identity, json_lines, sections
+from grader.common.students import Platform, Student
+from grader.report import identity, json_lines, participants, sections
 from grader.report import roster as rosters
 from grader.report.matching import Groups
+from grader.report.participants import numbers_in
 from grader.report.roster import GROUP, Roster
 from grader.results.reader import results_in
 from grader.results.result import read_json, write_shared
@@ -49,15 +50,22 @@ def other_labs(lab: Lab, out: Path) -> list[Path]:
 
 
 def seen(out: Path, groups: bool = True) -> Seen:
+    """Returns every student seen so far. If `groups` is false, omits the groups and the
+    former participant numbers, which are valid only for the folder's own lab."""
     path = out / (SEEN if (out / SEEN).is_file() else LEGACY_SEEN)
     try:
         if path.name == SEEN:
             rows = json_lines.read(path)
         else:
             rows = (read_json(path) or {}).get("students", [])
-        cleared = {} if groups else {"group": ""}
-        return [(Student(**student | cleared), list(each)) for student, each in rows]
-    except (GraderError, TypeError, ValueError):
+        found = [(Student(**student), set(aliases)) for student, aliases in rows]
+        return [
+            (student, sorted(aliases))
+            if groups
+            else (replace(student, group=""), sorted(aliases - numbers_in(aliases)))
+            for student, aliases in found
+        ]
+    except (GraderError, AttributeError, TypeError, ValueError):
         raise GraderError(f"cannot read {path}; delete it") from None
 
 
@@ -66,40 +74,62 @@ def _join(*lists: tuple[Student, ...]) -> identity.People:
     return identity.join(lists, rosters=1)
 
 
-def _completed(roster: Roster, lab: Lab, out: Path) -> Roster:
-    """Adds the aliases and former students of earlier rosters, and the lab's teams."""
+def _seen_in_all_labs(lab: Lab, out: Path) -> list[Seen]:
+    """Returns the distinct lists of students, starting with that of this lab."""
     distinct: dict[object, Path] = {}  # usually all labs have the same students
     for folder in (out, *other_labs(lab, out)):
         path = folder / SEEN
         distinct.setdefault(path.read_bytes() if path.is_file() else path, folder)
-    lists = [seen(folder, groups=folder == out) for folder in distinct.values()]
+    return [seen(folder, groups=folder == out) for folder in distinct.values()]
+
+
+def _aliases(student: Student, earlier: Seen) -> set[str]:
+    """Returns the identifiers and other names that a student had on earlier rosters."""
+    found = {s.name for s, _ in earlier} - {student.name}
+    for old, aliases in earlier:
+        # Under another address, this may be a namesake who has left the course.
+        numbers = numbers_in(aliases) if old.email != student.email else set()
+        found.update(set(aliases) - numbers, (old.login, old.id, old.email))
+    return found - {""}
+
+
+def _apply_team(roster: Roster, line: int, team: str, may_join: bool) -> None:
+    """Restores a student's stored team. A student who has none keeps the team on the
+    roster only if `may_join` is set."""
+    student = roster.students[line]
+    if student.group == team or (not team and may_join):
+        return
+    roster.students[line] = replace(student, group=team)
+    if GROUP in roster.columns:
+        roster.new_teams[line] = student.group
+
+
+def _completed(roster: Roster, lab: Lab, out: Path) -> Roster:
+    """Adds the aliases and former students of earlier rosters, and the lab's teams."""
+    lists = _seen_in_all_labs(lab, out)
     if not any(lists):
         return roster
     lines = list(roster.students)
-    current = [replace(s, participant="") for s in roster.students.values()]
-    people = _join(tuple(current), *(tuple(s for s, _ in each) for each in lists))
+    current = tuple(replace(s, participant="") for s in roster.students.values())
+    people = _join(current, *(tuple(s for s, _ in each) for each in lists))
     uncertain = {group for pair in people.uncertain for group in pair}
-    students, aliases, former = dict(roster.students), dict(roster.aliases), []
-    teams, new_teams = {student.group for student, _ in lists[0]} - {""}, {}
+    stored_teams = {student.group for student, _ in lists[0]} - {""}
+    students, aliases = dict(roster.students), dict(roster.aliases)
+    whole = replace(roster, students=students, aliases=aliases, former=[], new_teams={})
     for group in people.groups:
+        # List 0 is the roster, and list 1 has the students that this lab has seen.
+        own_lines = [lines[m.index] for m in group if m.list_index == 0]
         team = next((m.student.group for m in group if m.list_index == 1), "")
         earlier = [lists[m.list_index - 1][m.index] for m in group if m.list_index]
-        if group[0].list_index and group not in uncertain:
-            former.append(earlier[0][0])
-        for line in (lines[m.index] for m in group if not m.list_index):
+        if not own_lines and group not in uncertain:
+            whole.former.append(earlier[0][0])
+        is_unidentified = not earlier and group in uncertain
+        for line in own_lines:
             student = students[line]
-            known = {alias for _, each in earlier for alias in each}
-            known |= {v for s, _ in earlier for v in (s.login, s.id, s.email) if v}
-            known |= {s.name for s, _ in earlier} - {student.name, ""}
-            aliases[line] = sorted({*aliases[line], *known})
-            joins = student.group in teams and (earlier or group not in uncertain)
-            if student.group != team and (team or joins):
-                students[line] = replace(student, group=team)
-                if GROUP in roster.columns:
-                    new_teams[line] = student.group
-    return replace(
-        roster, students=students, aliases=aliases, former=former, new_teams=new_teams
-    )
+            aliases[line] = sorted({*aliases[line], *_aliases(student, earlier)})
+            may_join = is_unidentified or student.group not in stored_teams
+            _apply_team(whole, line, team, may_join)
+    return whole
 
 
 def is_stored(roster: Roster, out: Path) -> bool:
@@ -114,20 +144,28 @@ def _has_team_results(roster: Roster, out: Path) -> bool:
     )
 
 
-def _with_renamed_participants(roster: Roster, out: Path) -> Roster:
-    """Adds former names and addresses to a Moodle worksheet, whose only stable ID may
-    be the participant number."""
-    lines = {s.participant: i for i, s in roster.students.items() if s.participant}
-    previous, aliases = own(out) if lines else None, dict(roster.aliases)
-    taken = {value for s in roster.students.values() for value in (s.name, s.email)}
-    for old in previous.students.values() if previous else ():
-        if (line := lines.get(old.participant)) is not None:
-            aliases[line] = [*aliases[line], *({old.name, old.email} - taken - {""})]
-    return replace(roster, aliases=aliases)
+def _with_history(lab: Lab, out: Path, roster: Roster, same_class: bool) -> Roster:
+    """Like _completed(), but also compares a Moodle worksheet with the stored ones."""
+    if roster.platform != Platform.MOODLE:
+        return _completed(roster, lab, out)
+    whole = _completed(participants.with_former_names(roster, own(out)), lab, out)
+    numbers = {student.participant for student in whole.students.values()}
+    for previous in own_sections(out):
+        whole = participants.with_former_numbers(whole, previous.students.values())
+        numbers |= {student.participant for student in previous.students.values()}
+    if same_class and GROUP not in roster.columns:
+        # The results may come from an assignment whose worksheet is not stored.
+        submitters = [result.student for result in results_in(out)]
+        unknown = [each for each in submitters if each.participant not in numbers]
+        if 2 * len(unknown) > len({each.name for each in submitters}):
+            whole = participants.with_former_numbers(whole, unknown)
+    return participants.with_current_numbers(whole)
 
 
-def _save_students(lab: Lab, out: Path, roster: Roster, new_teams: bool) -> None:
-    whole = _completed(_with_renamed_participants(roster, out), lab, out)
+def _save_students(
+    lab: Lab, out: Path, roster: Roster, new_teams: bool, same_class: bool
+) -> None:
+    whole = _with_history(lab, out, roster, same_class)
     if whole.new_teams and (new_teams or not _has_team_results(whole, out)):
         whole = replace(whole, students=roster.students)
     # IDs are already stored; adding them as aliases would needlessly change the file.
@@ -135,25 +173,33 @@ def _save_students(lab: Lab, out: Path, roster: Roster, new_teams: bool) -> None
         (s, sorted(set(whole.aliases[line]) - {s.login, s.id, s.email}))
         for line, s in whole.students.items()
     ]
-    rows += [(student, []) for student in whole.former]
+    earlier = dict(seen(out))
+    rows += [(s, sorted(numbers_in(earlier.get(s, ())))) for s in whole.former]
     json_lines.write(out / SEEN, [(vars(s) | {"participant": ""}, a) for s, a in rows])
     (out / LEGACY_SEEN).unlink(missing_ok=True)
 
 
-def save(lab: Lab, out: Path, roster: Roster, new_teams: bool = False) -> list[str]:
+def save(
+    lab: Lab,
+    out: Path,
+    roster: Roster,
+    new_teams: bool = False,
+    same_class: bool = False,
+) -> list[str]:
     """Stores a roster, and returns notices for the instructor. With `new_teams`, the
-    roster's teams replace even the frozen ones."""
+    roster's teams replace even the frozen ones. With `same_class`, results under
+    unknown participant numbers may be matched by name."""
     notices = []
-    if new_teams or not (is_stored(roster, out) and (out / SEEN).is_file()):
+    is_unchanged = is_stored(roster, out) and (out / SEEN).is_file()
+    if new_teams or same_class or not is_unchanged:
         known = of_all_sections(lab, out)
         if known and len(sections.others(roster, known)) == len(known):
             notices.append(
                 "this roster was added as another section. If it replaces the earlier "
                 f"rosters instead, delete {sections.FOLDER} in each lab's folder."
             )
-        stored = filter(None, (own(out), *sections.load(out)))
-        kept = sections.others(roster, stored)
-        _save_students(lab, out, sections.combined(roster, kept), new_teams)
+        kept = sections.others(roster, own_sections(out))
+        _save_students(lab, out, sections.combined(roster, kept), new_teams, same_class)
         sections.save(out, kept)
         write_shared(out / NAME, roster.without_grades)
     for newest in other_labs(lab, out)[:1]:
@@ -166,6 +212,35 @@ def own(out: Path) -> Roster | None:
     """Returns the roster that is stored in this folder, if there is one."""
     path = out / NAME
     return rosters.parse(path.read_bytes(), path) if path.is_file() else None
+
+
+def own_sections(out: Path) -> list[Roster]:
+    """Returns the rosters that are stored in this folder, starting with the latest."""
+    return [each for each in (own(out), *sections.load(out)) if each]
+
+
+def missing_since_previous_lab(lab: Lab, out: Path, roster: Roster) -> list[Student]:
+    """Returns the students who were on this section's roster for the previous lab, and
+    are on none of this lab's rosters. `roster` must have been saved."""
+
+    def position(folder: Path) -> tuple[int, str]:
+        return len(folder.name), folder.name  # lab9 comes before lab10
+
+    earlier = [each for each in other_labs(lab, out) if position(each) < position(out)]
+    if not earlier:
+        return []
+    before = [
+        student
+        for each in own_sections(max(earlier, key=position))
+        if each.platform == roster.platform and not sections.differ(roster, each)
+        for student in _borrowed(each).students.values()
+    ]
+    now = [student for each in own_sections(out) for student in each.students.values()]
+    return (
+        participants.missing(now, before)
+        if sections.are_comparable(now, before)
+        else []
+    )
 
 
 def _borrowed(roster: Roster) -> Roster:
@@ -198,7 +273,7 @@ def newest(grades: Path) -> list[Roster]:
     """Returns the most recent roster of each section, from any lab of a course."""
     found: list[Roster] = []
     for folder in _labs_with_rosters(grades):
-        found += map(_borrowed, filter(None, (own(folder), *sections.load(folder))))
+        found += map(_borrowed, own_sections(folder))
     found = [each for each in found if each.students]
     return [found[0], *sections.others(found[0], found[1:])] if found else []
 

@@ -45,9 +45,20 @@ class WrittenCells:
     bases: dict[str, dict[str, Basis]] = field(default_factory=dict)
     kept: dict[str, KeptCell] = field(default_factory=dict)
 
-    def keep(self, key: str, value: str, graded: str) -> str:
-        """Records that a cell keeps `value` although its computed grade is `graded`.
+    def rename(self, old: str, new: str) -> None:
+        """Moves the records of a student whose key has changed."""
+        if old in self.values:
+            self.values[new] = self.values.pop(old) + self.values.get(new, [])
+        if old in self.bases:
+            self.bases[new] = self.bases.pop(old) | self.bases.get(new, {})
+        if old in self.kept:
+            self.kept.setdefault(new, self.kept.pop(old))
+
+    def keep(self, key: str, value: str, basis: Basis) -> str:
+        """Records that a cell keeps `value` although `basis` has its computed grade.
         Returns the computed grade at the time when the cell was set to `value`."""
+        graded = basis.value
+        self.bases.setdefault(key, {})[graded] = basis
         if old := self.kept.get(key):
             before = old.graded if old.value == value else old.latest
         else:
@@ -89,7 +100,10 @@ def load(out: Path) -> WrittenCells:
 
 def save(out: Path, written: WrittenCells) -> None:
     lines = dict(written.values)
-    for key, values in written.values.items():
+    for key in written.values.keys() | written.kept.keys():
+        values = written.values.get(key, [])
+        if kept := written.kept.get(key):
+            values = list(dict.fromkeys([*values, kept.graded, kept.latest]))
         bases = filter(None, (written.basis(key, value) for value in values))
         lines[BASIS + key] = [json.dumps(each) for each in bases]
     lines |= {KEPT + key: list(cell) for key, cell in written.kept.items()}

@@ -66,7 +66,7 @@ class Platform:
     def download(self, lab: int) -> Path:
         attempts = self.attempts[lab]
         if not self.keeps_attempts:
-            attempts = list({self.author(a.person): a for a in attempts}.values())
+            attempts = list({self.owner(a): a for a in attempts}.values())
         path = self.folder / "submissions.zip"  # every download replaces the last one
         with zipfile.ZipFile(path, "w") as archive:
             for attempt in attempts:
@@ -78,6 +78,9 @@ class Platform:
     def author(self, person: Person) -> object:
         """Returns the student or group whose submission an upload replaces."""
         return person
+
+    def owner(self, attempt: Attempt) -> object:
+        return self.author(attempt.person)
 
     def export(self, lab: int) -> Path:
         path = self.folder / "export.csv"

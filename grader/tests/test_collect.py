@@ -235,7 +235,8 @@ def test_generated_files_are_current_or_flagged(class_: Class) -> None:
     assert class_.reports() == reports
     imported = class_.imported("")
     class_.adjust("")
-    assert "lab1/feedback.zip" in flagged(class_.run("collect"))
+    assert "lab1/students" in flagged(class_.run("collect"))
+    assert b"Private" not in class_.reports()[1]
     assert flagged(class_.run("report")) == ["gradebook.csv", "import.csv"]
     assert flagged(class_.run("report", lab="")) == ["import.csv"]
     assert class_.imported("") == imported

@@ -3,14 +3,17 @@
 moodle_files/ has unmodified files from versions 4.5 and 4.2.3, with invented students.
 """
 
+import re
+import zipfile
 from pathlib import Path
 
 import pytest
 
 from grader.tests import test_collect, test_course_folder
 from grader.tests.moodle_site import HEADER
-from grader.tests.test_collect import moodle
+from grader.tests.test_collect import NAMES, PRIVATE, moodle, worksheet
 from grader.tests.test_slips import BROKEN, GOOD, OUT, grade, roster
+from tests.support import write_files
 
 class_ = test_collect.class_  # fixtures
 run, fall = test_course_folder.run, test_course_folder.fall
@@ -181,3 +184,213 @@ def test_uploads_are_named_as_the_containers_host_sees_them(class_, monkeypatch)
     class_.store(*RESUBMITTED)
     output = class_.run("collect", real("resubmitted"))
     assert 0 < output.find(" out/lab1/import.csv") < output.find(" out/lab1/feedback")
+
+
+# ---- Changes during the term ----
+
+ARRIVED = "Every exported grade has arrived."
+EVERYBODY = moodle(*(f"{name}_{n}" for n, name in NAMES.items()))
+
+
+def sheet(offset=0, grade="", maximum="70", without="", status="", groups=()):
+    """Returns a worksheet that lacks the row with the word `without`."""
+    rows = worksheet(offset, groups, grade, maximum).splitlines(keepends=True)
+    text = "".join(row for row in rows if not (without and without in row))
+    return text.replace("Okoro,", f"Okoro,{status}")
+
+
+@pytest.mark.parametrize(
+    "groups, decision, delivered, named",
+    [
+        ("ABBB", "", {1}, "Bo Berg, Cy Chen, Di Lund"),
+        ("ABAB", "", set(), "Ada Okoro, Bo Berg, Cy Chen, Di Lund"),
+        ("ACBB", "", {1, 2}, "Bo Berg"),
+        ("AABB", 'submission = "moodle-2"', {2}, "Ada Okoro, Bo Berg"),
+        ("ABBB", 'submission = "moodle-2"', {1, 2}, ""),
+        ("ABBB", "withhold = true", {1}, "Cy Chen, Di Lund"),
+    ],
+)
+def test_a_folder_goes_only_to_its_authors(class_, groups, decision, delivered, named):
+    class_.store(*moodle("A_1", "B_2"))
+    class_.run("collect", sheet(groups="AABB"))
+    class_.adjust(f'["Bo Berg"]\n{decision}')
+    output = class_.run("collect", sheet(groups=groups))
+    assert "".join(re.findall("yourself: (.*)", output)) == named
+    has_zip = (class_.out / "lab1/feedback.zip").exists()
+    assert (set(class_.reports()) if has_zip else set()) == delivered
+
+
+def test_a_late_joiner_gets_no_report_until_the_teams_are_corrected(class_):
+    class_.store(*moodle("A_1", "B_2"))
+    class_.run("collect", sheet(groups="AABB", without="Lund"))
+    assert "yourself: Cy Chen\n" in class_.run("collect", sheet(groups="AABB"))
+    assert set(class_.reports()) == {1}
+    class_.run("collect --new-teams", sheet(groups="AABB"))
+    assert b"Cy Chen and Di Lund" in class_.reports()[2]
+
+
+def test_a_hidden_teammate_sees_no_private_comment(class_):
+    class_.store(*moodle("A_1", "B_2"))
+    class_.adjust(PRIVATE)
+    class_.run("collect", sheet(groups="AABB"))
+    class_.run("collect", sheet(groups="AABB", without="Berg"))
+    assert b"Private" not in class_.reports()[1]
+
+
+def test_only_a_finished_import_is_confirmed(class_):
+    class_.store(*EVERYBODY)
+    class_.run("collect", sheet())
+    output = class_.run("collect", sheet())
+    assert "4 grades for" in output and "Okoro" not in output and ARRIVED not in output
+    output = class_.run("collect", sheet(grade="70"))
+    assert ARRIVED in output and "0 grades for" in output and "upload" not in output
+    for decision, file in (("", "feedback.zip"), ("bonus = -1", "import.csv")):
+        class_.adjust(PRIVATE + decision)
+        output = class_.run("collect", sheet(grade="70"))
+        assert f"{file} with Upload" in output and "has arrived" not in output
+
+
+@pytest.mark.parametrize(
+    "old, new, words",
+    [
+        ("Okoro,", "Okoro,Submitted for grading - Graded - resubmitted -  - ", "Resub"),
+        ("Okoro,", "Okoro,Graded - follow up submission received", "Resubmitted"),
+        ("Feedback comments", "Marking workflow state", "when you release them"),
+    ],
+)
+def test_a_doubtful_grade_is_named_and_not_confirmed(class_, old, new, words):
+    class_.store(*EVERYBODY)
+    class_.run("collect", sheet())
+    output = class_.run("collect", sheet(grade="70").replace(old, new))
+    assert "Ada Okoro" in line_with(words, output) and "has arrived" not in output
+
+
+def test_blind_marking_keeps_grades_out_of_the_gradebook(class_):
+    class_.store(*moodle("Participant_1"))
+    blind = "Identifier,Grade,Maximum grade\nParticipant 1,{},70\n"
+    class_.run("collect", blind.format(""))
+    output = class_.run("collect", blind.format("70"))
+    assert "identities: Participant 1." in output and "has arrived" not in output
+
+
+def test_a_skipped_zero_must_be_entered_by_hand(class_):
+    class_.store(*EVERYBODY)
+    class_.adjust('["Ada Okoro"]\nscore = 0\n["Bo Berg"]\nscore = 0')
+    commented = sheet().replace("Yes,-", "Yes,today", 1)
+    assert "by hand" not in class_.run("collect", commented)
+    assert line_with("by hand", class_.run("collect", commented)).endswith(
+        ": Ada Okoro."
+    )
+
+
+def test_students_whom_a_group_selector_hides_are_named(class_):
+    class_.store(*EVERYBODY)
+    class_.run("collect", sheet())
+    output = class_.run("collect", sheet(grade="70", without="Berg"))
+    assert "Except for 1 student not on the worksheet, every" in output
+    class_.store(*moodle("Ada Okoro_11"), lab="lab2")
+    for grade_ in ("", "70"):
+        output = class_.run("collect", sheet(10, grade_, without="Lund"), "lab2")
+        assert "missing now: Di Lund. " in line_with("group selector", output)
+    assert ARRIVED in output
+    assert "selector" not in class_.run("collect", sheet(10), "lab2")
+    assert "selector" not in class_.run("collect", sheet(without="Chen"))
+
+
+@pytest.mark.parametrize("is_penalty_known", [True, False])
+def test_rescaled_cells_are_recognized(class_, is_penalty_known):
+    def with_penalty(grade, maximum, penalty):
+        return sheet(0, grade, maximum).replace(f",{grade},", f",{penalty},", 1)
+
+    class_.store(*EVERYBODY)
+    decisions = "".join(f'["{name}"]\nscore = 44.5\n' for name in NAMES.values())
+    class_.adjust(decisions)
+    class_.run("collect", sheet(maximum="20.00"))
+    if is_penalty_known:
+        class_.run("collect", with_penalty("12.71", "20.00", "10"))
+    for _ in range(2):
+        output = class_.run("collect", with_penalty("63.55", "100.00", "50"))
+        assert "1 kept: Ada Okoro (kept 50, graded 63.57)" in output
+        assert [row["Grade"] for row in class_.imported()] == ["63.57"] * 3
+    class_.adjust(decisions.replace("44.5", "70", 1))
+    assert "by +36.43" in class_.run("collect", with_penalty("63.57", "100.00", "50"))
+
+
+def test_cells_that_were_not_rescaled_are_updated(class_):
+    class_.store(*EVERYBODY)
+    class_.run("collect", sheet())
+    assert "Ada Okoro (70 to 100)" in class_.run("collect", sheet(0, "70", "100"))
+
+
+@pytest.mark.parametrize("has_first_worksheet", [True, False])
+def test_a_restored_assignment_keeps_its_students(class_, has_first_worksheet):
+    class_.store(*EVERYBODY)
+    class_.run("collect", sheet() if has_first_worksheet else "")
+    class_.adjust("[1]\nbonus = -7")
+    cell = "70" if has_first_worksheet else ""
+    for command in ("collect --same-class", "collect"):
+        output = class_.run(command, sheet(10, cell))
+        assert "4 graded" in output and "Not on the roster" not in output
+        assert class_.imported()[0]["Grade"] == "63"
+        assert set(class_.reports()) == {11, 12, 13, 14}
+        class_.store(*moodle("Bo Berg_12"))
+    class_.run("collect")
+    assert (class_.out / "lab1/gradebook.csv").read_text().count("\nBo Berg") == 1
+
+
+def test_a_reused_number_does_not_move_a_report(class_):
+    class_.store(*EVERYBODY)
+    class_.run("collect", sheet())
+    class_.adjust('["Ada Okoro"]\nscore = 5')
+    class_.run("collect --same-class", sheet(1))
+    for number, name in NAMES.items():
+        assert name.encode() in class_.reports()[number + 1]
+    assert [row["Grade"] for row in class_.imported()] == ["5", "70", "70", "70"]
+
+
+@pytest.mark.parametrize("command", ["collect", "collect --same-class"])
+def test_a_namesake_does_not_inherit_a_submission(class_, command):
+    class_.store(*RESUBMITTED)
+    class_.run("collect", real("resubmitted"))
+    other = real("resubmitted").replace("akim2", "akim3").replace('nt 1"', 'nt 12"')
+    assert "Not on the roster: Alex Kim" in class_.run(command, other)
+    assert not exported(class_)
+
+
+def test_grade_does_not_trust_the_statuses_of_an_old_worksheet(run, fall):
+    def reports():
+        with zipfile.ZipFile(OUT / "feedback.zip") as archive:
+            return {int(name.split("_")[1]) for name in archive.namelist()}
+
+    files = dict.fromkeys(RESUBMITTED + moodle("Cleo Marsh_12"), GOOD)
+    alarms = "Reopened", "without a submission", "Submitted late"
+    output = grade(run, files, roster(real("resubmitted")))
+    assert all(words in output for words in alarms)
+    run("collect", roster(real("resubmitted")))
+    files |= dict.fromkeys(moodle("Alex Kim_1"), BROKEN)
+    output = run("grade", write_files(Path("../newer"), files))
+    assert "Cleo Marsh (score 100). The last roster lacks them.\n" in output
+    page = (OUT / "overview.html").read_text()
+    for words in (*alarms, "left the course", "out of date", "return the reports"):
+        assert words not in output and words not in page
+    assert reports() == {1, 10}
+    run("collect", roster(real("resubmitted")))
+    assert "Reopened" in (OUT / "overview.html").read_text()
+
+
+def test_a_resubmission_under_a_new_number_counts_even_if_it_is_worse(run, fall):
+    for day, code in ((1, GOOD), (2, BROKEN)):
+        with zipfile.ZipFile("../moodle.zip", "w") as archive:
+            (name,) = moodle(f"Ada Okoro_{day}1")
+            archive.writestr(zipfile.ZipInfo(name, (2030, 9, day, 0, 0, 0)), code)
+        run("grade", "../moodle.zip", "--lab=lab1", "--no-report")
+        output = run("collect", roster(sheet(10 * day)), "--same-class")
+    assert "Ada Okoro (70 to 0)" in output and "several names" not in output
+
+
+def test_a_cell_may_be_longer_than_the_csv_modules_limit(class_):
+    class_.store(*EVERYBODY)
+    text = "word " * 60_000
+    (class_.out / "lab1/gradebook.csv").write_text(text)
+    assert "4 graded" in class_.run("collect", sheet().replace("Hi", text, 1))
+    assert "stray" in class_.run("collect", sheet() + f'"{text}', status=2)

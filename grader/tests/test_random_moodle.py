@@ -2,11 +2,16 @@
 
 After the manual's steps, each student either has the right grade or was reported by
 collect. Before those steps, students and TAs act at random, and the instructor makes
-careless imports. TERMS=50 runs more terms.
+careless imports. Two guarantees are checked throughout, against the site's own state:
+nobody receives another student's report, and collect confirms an import only if the
+gradebook has every exported grade. TERMS=50 runs more terms.
 """
 
+import csv
+import html
 import os
 import random
+import re
 import tomllib
 from datetime import timedelta
 from typing import Any
@@ -23,6 +28,16 @@ LAB = 1
 # One student has an apostrophe in his name, and two are namesakes.
 CLASS = [PEOPLE[number] for number in (0, 1, 3, 6, 7)]
 TEAM = dict.fromkeys(CLASS[:2], 1) | {CLASS[3]: 2}  # the other two have no group
+CONFIRMATION = "very exported grade has arrived"
+
+
+def is_named(person, text):
+    is_namesake = person.number in (6, 7)
+    return (person.login if is_namesake else person.name) in text
+
+
+def lines_with(pattern, output):
+    return "\n".join(line for line in output.splitlines() if re.search(pattern, line))
 
 
 class Term:
@@ -33,30 +48,62 @@ class Term:
         self.points = {
             n: p for part in parts for t in part.values() for n, p in t.items()
         }
-        # The score of each student's current files, except in the default group.
-        self.scores = {}
+        self.teams = dict(site.groups)  # the lab keeps these, whoever moves later
+        # All grades are percentages. The default group's files have no score.
+        self.scores = {}  # of each student's current files
         self.typed = {}  # the grades that a TA gave, which no import may replace
+        self.exported = {}  # the latest grade in any import file
+        self.zeroed = set()
+        self.options = []  # for the next collect only
         for person in CLASS[1:]:
             self.submit(person)
+        # Each student has a private comment, so that any leak shows.
+        self.grade()
+        self.collect()
+        self.adjust()
+
+    def team(self, person):
+        if not self.teams:
+            return [person]
+        return [p for p in CLASS if self.teams.get(p) == self.teams.get(person)]
+
+    def has_moved(self, person):
+        return self.site.groups.get(person) != self.teams.get(person)
+
+    def percent(self, cell):
+        return float(cell) * 100 / self.site.maximum_of(LAB)
+
+    def cell(self, percent):
+        return percent * self.site.maximum_of(LAB) / 100
+
+    def has_grade(self, person, percent):
+        cell = self.site.gradebook.get((LAB, person.number))
+        # Grades are rounded to 0.01 points, and the lowest maximum is 20.
+        return cell is not None and abs(self.percent(cell) - percent) < 0.051
+
+    # ---- Students and TAs ----
 
     def submit(self, person):
+        if self.has_moved(person):
+            return
         site, failed = self.site, self.random.choice(sorted(self.points))
         script = f"{failed} fail\n// {site.tick()}"
         site.attempts[LAB].append(Attempt(person, 0, site.now, "ring.c", script))
-        for member in site.members(person):
+        for member in self.team(person):
             key = LAB, member.number
             if key not in site.cells and key not in site.overridden:
                 self.typed.pop(member, None)  # it was for an earlier attempt
-            if site.author(member) is not None:
+            if site.author(person) is not None:
                 self.scores[member] = round(100 - self.points[failed], 2)
 
     def withdraw(self, action):
         """Removes a graded submission's files, unless it is the only submission."""
         self.grade()
         person = self.random.choice(self.site.attempts[LAB]).person
-        if len({self.site.author(a.person) for a in self.site.attempts[LAB]}) > 1:
+        owners = set(map(self.site.owner, self.site.attempts[LAB]))
+        if len(owners) > 1 and not any(map(self.has_moved, CLASS)):
             action(LAB, person)
-            for member in self.site.members(person):
+            for member in self.team(person):
                 self.scores.pop(member, None)
 
     def remove(self, _):
@@ -66,34 +113,110 @@ class Term:
     def reopen(self, _):
         self.withdraw(self.site.reopen)
 
+    def change_team(self, _):
+        """The files of both teams have been graded, and neither attempt is reopened."""
+        movers = [person for person in self.teams if person in self.scores]
+        if len({self.teams[person] for person in movers}) > 1:
+            self.grade()
+            person = self.random.choice(movers)
+            self.site.move(person, 3 - self.site.groups[person])
+
     def look(self, person):
         self.site.open_grading_page(LAB, person)
 
     def type_grade(self, person):
         if (LAB, person.number) not in self.site.overridden:
             self.typed[person] = self.random.randrange(1, 40)
-            self.site.set_grade(LAB, person, self.typed[person])
+            self.site.set_grade(LAB, person, self.cell(self.typed[person]))
 
     def override(self, person):
         self.typed[person] = self.random.randrange(1, 40)
-        self.site.override(LAB, person, self.typed[person])
+        self.site.override(LAB, person, self.cell(self.typed[person]))
+
+    # ---- The instructor ----
+
+    def adjust(self):
+        (OUT / "adjustments.toml").write_text(
+            "".join(
+                f'["{p.login}@uni.example"]\ncomment = "Only for {p.login}."\n'
+                + "score = 0\n" * (p in self.zeroed)
+                for p in CLASS
+            )
+        )
+
+    def give_zero(self, person):
+        key = LAB, person.number
+        if key not in self.site.cells and key not in self.site.overridden:
+            self.typed.pop(person, None)
+        self.site.comment(LAB, person)
+        self.zeroed.add(person)
+        self.adjust()
+
+    def rescale(self, _):
+        self.site.rescale(LAB, self.random.choice([20, 50, 200]))
+
+    def restore(self, _):
+        self.site.restore()
+        self.options = ["--same-class"]
+        if self.random.random() < 0.5:
+            self.grade()
+        self.collect()
 
     def grade(self):
         self.run("grade", self.site.download(LAB), "--lab=lab1", "--no-report")
 
     def collect(self):
-        return self.run("collect", "--lab=lab1", "--roster", self.site.export(LAB))
+        site, options, self.options = self.site, self.options, []
+        output = self.run(
+            "collect", "--lab=lab1", "--roster", site.export(LAB), *options
+        )
+        people = {f"Participant {site.participant(LAB, p)}": p for p in CLASS}
+        text = (OUT / "import.csv").read_text("utf-8-sig")
+        rows = list(csv.DictReader(text.splitlines()))
+        self.exported |= {
+            people[r["Identifier"]]: self.percent(r["Grade"]) for r in rows
+        }
+        assert f"import.csv: {len(rows)} grade" in output
+        for person in site.visible:
+            named = is_named(person, lines_with("^Resubmitted", output))
+            assert named == site.is_resubmitted(LAB, person), output
+        if CONFIRMATION in output:
+            assert not rows and not lines_with("upload /|^Resubmitted", output), output
+            self.check_confirmation(output)
+        return output
+
+    def check_confirmation(self, output):
+        confirmation = lines_with(CONFIRMATION, output)
+        for person, grade in self.exported.items():
+            if person in self.typed or self.has_grade(person, grade):
+                continue
+            if person in self.site.hidden:
+                assert "not on the worksheet" in confirmation, output
+            else:
+                assert "listed above" in confirmation and is_named(
+                    person, output
+                ), output
 
     def upload_grades(self):
         """No import may give a grade to a student who has no work on the site."""
         before = dict(self.site.modified)
         self.site.upload(LAB, OUT / "import.csv")
-        for key in ((LAB, p.number) for p in CLASS if p not in self.scores):
+        for person in set(CLASS) - self.scores.keys() - self.zeroed:
+            key = LAB, person.number
             assert self.site.modified.get(key) == before.get(key)
 
     def upload_reports(self, _=None):
+        """Returns the students who received a report."""
+        self.site.reports.clear()
         if (OUT / "feedback.zip").exists():
             self.site.upload_feedback(LAB, OUT / "feedback.zip")
+        for (_, number), page in self.site.reports.items():
+            person, text = PEOPLE[number], html.unescape(page)
+            assert set(re.findall(r"Only for (\w+)", text)) <= {person.login}
+            names = {other.name for other in CLASS if other.name in text}
+            assert person.name in names
+            assert names <= {member.name for member in self.team(person)}
+        return {PEOPLE[number] for _, number in self.site.reports}
 
     def careless_import(self, person):
         """Imports grades after a grade record has changed, possibly with a profile
@@ -105,35 +228,68 @@ class Term:
         self.random.choice(actions)(person)
         self.upload_grades()
 
+    def import_with_selector(self, person):
+        """Somebody selects a group between the export and the import."""
+        self.grade()
+        self.collect()
+        self.site.hidden = {person}
+        self.upload_grades()
+        self.collect()
+        if self.random.random() < 0.5:
+            self.site.hidden = set()
+        self.upload_reports()
+        self.site.hidden = set()
+
     def follow_the_manual(self, person):
         site, before = self.site, dict(self.site.gradebook)
         site.teacher_offset = timedelta(0)
         self.grade()
-        self.collect()
+        output = self.collect()
         self.look(person)
-        for _ in range(2):
+        for _ in range(4):
             self.upload_grades()
-            self.upload_reports()
+            received = self.upload_reports()
+            for each in self.scores.keys() - received:
+                assert is_named(each, output), output
             output = self.collect()
-            has_arrived = "very exported grade has arrived" in output
-            assert not (has_arrived and "written again" in output)
-            if "written again" not in output:
+            if not self.follow_advice(output):
                 break
-        assert "nothing to import" in output
+        assert "nothing to import" in output and "feedback.zip with" not in output
+        if any(self.right_grade(p) is not None for p in set(CLASS) - set(self.typed)):
+            assert CONFIRMATION in output, output
         for each in CLASS:
             self.check(each, before.get((LAB, each.number)), output)
 
+    def follow_advice(self, output):
+        """Returns whether anything was left to do."""
+        for person in CLASS:
+            if is_named(person, lines_with("enter the 0 by hand", output)):
+                self.site.set_grade(LAB, person, 0)
+            if is_named(person, lines_with("^Resubmitted", output)):
+                self.site.comment(LAB, person)
+        if "when you release them" in output:
+            self.site.release(LAB)
+        pattern = "written again|enter the 0|^Resubmitted|when you release them"
+        return bool(lines_with(pattern, output))
+
+    def right_grade(self, person):
+        graded = 0 if person in self.zeroed else self.scores.get(person)
+        return self.typed.get(person, graded)
+
     def check(self, person, before, output):
-        final = self.site.gradebook.get((LAB, person.number))
-        right = self.typed.get(person, self.scores.get(person))
-        assert final == (before if right is None else f"{right:.2f}"), output
-        if person in self.typed or person not in self.scores:
-            is_namesake = person.number in (6, 7)
-            assert (person.login if is_namesake else person.name) in output
+        right, key = self.right_grade(person), (LAB, person.number)
+        is_held = self.site.has_workflow and key not in self.site.released
+        if right is None:
+            assert self.site.gradebook.get(key) == before, output
+        elif not (is_held and person in self.typed):
+            assert self.has_grade(person, right), output
+        if person in self.typed or right is None:
+            assert is_named(person, output)
+        assert not lines_with("Not on the roster: [^R]|Ambiguous|several names", output)
 
 
 def cases():
-    kinds = "individual", "groups", "groups before 4.1"
+    kinds = "individual", "groups", "groups before 4.1", "workflow"
     if terms := int(os.environ.get("TERMS", 0)):
         return [(kind, seed) for kind in kinds for seed in range(terms)]
     return [(kind, 0) for kind in kinds[:2]]
@@ -142,10 +298,13 @@ def cases():
 @pytest.mark.parametrize("kind, seed", cases())
 def test_everybody_has_the_right_grade_or_is_named(run, fall, kind, seed):
     site = (OldMoodle if "4.1" in kind else Moodle)(fall.parent)
-    site.enrolled, site.maximum = CLASS, 100
-    site.groups = TEAM if "groups" in kind else {}
+    site.enrolled, site.maximum, site.has_workflow = CLASS, 100, kind == "workflow"
+    site.groups = dict(TEAM) if "groups" in kind else {}
     term = Term(run, site, seed)
     actions = 2 * [term.submit, term.type_grade, term.careless_import]
     actions += [term.reopen, term.remove, term.override, term.follow_the_manual]
+    actions += [term.give_zero, term.rescale, term.import_with_selector]
+    if "4.1" not in kind:
+        actions += [term.restore, term.change_team, term.change_team]
     for action in (*term.random.sample(actions, len(actions)), term.follow_the_manual):
         action(term.random.choice(CLASS))

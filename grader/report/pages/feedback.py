@@ -2,7 +2,8 @@
 
 The platform finds each report's student from its path (see intake/name_patterns.py).
 A report whose recipient is uncertain is omitted, and a report that several students may
-receive shows only what they have in common.
+receive shows only what they have in common. Moodle delivers a group's folder to the
+group's current members, who may differ from the team that was graded.
 """
 
 from __future__ import annotations
@@ -22,6 +23,7 @@ from grader.report.identity import flatten_name, name_key
 from grader.report.matching import Groups, looks_like_a_group
 from grader.report.pages.report_formats import converted, zipped
 from grader.report.pages.student_page import student_page
+from grader.report.participants import Numbers
 from grader.intake.name_patterns import moodle_feedback_name
 from grader.results import attempt_log
 from grader.results.result import write_shared
@@ -55,6 +57,7 @@ class _Packer:
         self.groups = Groups(self.roster)
         self.listed: dict[str, list[str]] = {}  # the students named in each warning
         self.by_participant = self.uses_participant_numbers(lab_results)
+        self.current_members: dict[str, list[Entry]] = {}  # by Moodle group
 
     def uses_participant_numbers(self, lab_results: LabResults) -> bool:
         """Returns whether Moodle expects the worksheet's numbers. For a group
@@ -65,7 +68,24 @@ class _Packer:
         if self.groups.participants and any(map(self.groups.is_team, numbered)):
             return False
         numbers = {student.participant for student in self.roster.students.values()}
-        return any(student.participant in numbers for student in numbered)
+        updated = map(Numbers(self.roster).updated, numbered)
+        return any(student.participant in numbers for student in updated)
+
+    def group_address(self, entry: Entry) -> tuple[str, int]:
+        """Like address(), for a Moodle group. The student must be a current member, and
+        all current members must be graded on the group's submission."""
+        assert self.roster is not None
+        team = entry.result.student if entry.result else Student("", "")
+        group = self.roster.current_team(entry.lines[0])
+        if not team.participant or self.groups.named(team.name) != {group}:
+            return "", 0
+        members = self.current_members[group]
+        if any(each.result is not entry.result for each in members):
+            return "", 0
+        # A member who is no longer listed may only be hidden by the group selector.
+        unlisted = sum(each.group == group for each in self.roster.former)
+        path = moodle_feedback_name(team.name, team.participant)
+        return path, len(members) + unlisted
 
     def address(self, row: Row, entry: Entry) -> tuple[str, int]:
         """Returns the path of a student's report, or "" if it cannot be uploaded, and
@@ -74,11 +94,7 @@ class _Packer:
         if listed and listed.participant:
             if self.by_participant:
                 return moodle_feedback_name(row.student.name, listed.participant), 1
-            team = entry.result.student if entry.result else Student("", "")
-            if not team.participant or self.groups.named(team.name) != {listed.group}:
-                return "", 0
-            size = len(self.groups.members[name_key(listed.group)])
-            return moodle_feedback_name(team.name, team.participant), size
+            return self.group_address(entry)
         # Canvas needs a file ID from the newest submission, even if that was refused.
         uploads = list(filter(None, (entry.newer, entry.result, *entry.others)))
         if entry.is_chosen:
@@ -113,9 +129,16 @@ class _Packer:
         name = " and ".join(member.student.name for member in members)
         return student_page(Row(replace(student, name=name), (entry,))).encode("utf-8")
 
+    def is_withheld(self, row: Row) -> bool:
+        return row.entries[self.index].adjustment.withhold
+
     def files(self, rows: Sequence[Row]) -> Iterator[tuple[str, bytes]]:
         members: dict[str, list[Row]] = {}
         recipients: dict[str, int] = {}
+        for entry in (row.entries[self.index] for row in rows):
+            if self.roster and entry.lines:
+                team = self.roster.current_team(entry.lines[0])
+                self.current_members.setdefault(team, []).append(entry)
         for row in rows:
             entry = row.entries[self.index]
             has_report = entry.result or entry.adjustment_notes or entry.has_marks
@@ -125,11 +148,12 @@ class _Packer:
                 path, count = self.address(row, entry)
                 members.setdefault(path, []).append(row)
                 recipients[path] = max(count, recipients.get(path, 0))
-        omitted = [row.name for row in members.pop("", [])]
-        if omitted and (members or self.platform == Platform.MOODLE):
-            self.listed[OMITTED] = omitted
+        omitted = members.pop("", [])
+        for row in omitted if members or self.platform == Platform.MOODLE else ():
+            warning = WITHHELD if self.is_withheld(row) else OMITTED
+            self.listed.setdefault(warning, []).append(row.name)
         for path, group in members.items():
-            if any(row.entries[self.index].adjustment.withhold for row in group):
+            if any(map(self.is_withheld, group)):
                 self.listed.setdefault(WITHHELD, []).extend(row.name for row in group)
                 continue
             yield path, converted(self.page(group, recipients[path]), path)
