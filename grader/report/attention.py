@@ -264,6 +264,7 @@ def _lab_findings(
         ],
         "The grade of their previous submission counts.",
     )
+    # Moodle's late flag is part of the status, which an old worksheet may get wrong.
     old_flags = lab_results.old_rows & (roster.late if roster else set())
     timed = [
         (row, entry)
@@ -491,9 +492,8 @@ def instructions(course_results: Sequence[LabResults], out: Path) -> list[str]:
     platform = platform_of(course_results)
     # On Moodle, only a fresh worksheet shows who will receive each report, so collect
     # gives this step.
-    reports = feedback_instructions(
-        course_results if platform != Platform.MOODLE else []
-    )
+    is_moodle = platform == Platform.MOODLE
+    reports = [] if is_moodle else feedback_instructions(course_results)
     checkoffs = (s for each in course_results for s in checkoff_advice.next_steps(each))
     steps = grades, format_of(platform).precautions, *reports, *checkoffs
     return [step for step in steps if step]

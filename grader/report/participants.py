@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from grader.common.students import Student
-from grader.report import identity
+from grader.report.identity import join, name_key
 from grader.report.roster import Roster
 
 PREFIX = "participant "
@@ -29,7 +29,7 @@ def _pairs(
     are not in it. Ignores participant numbers, and skips uncertain matches. With
     `strict`, equal names do not match if the addresses differ."""
     lists = [[replace(s, participant="") for s in each] for each in (current, earlier)]
-    people = identity.join(lists, rosters=2 if strict else 1)
+    people = join(lists, rosters=2 if strict else 1)
     uncertain = {group for pair in people.uncertain for group in pair}
     for group in (each for each in people.groups if each not in uncertain):
         index = None if group[0].list_index else group[0].index
@@ -101,9 +101,7 @@ class Numbers:
             return submitter
         # After a move to another site, the number may belong to somebody else.
         holder = self.holders.get(submitter.participant)
-        if holder and identity.name_key(submitter.name) == identity.name_key(
-            holder.name
-        ):
+        if holder and name_key(submitter.name) == name_key(holder.name):
             return submitter
         return replace(submitter, participant=owner.participant)
 

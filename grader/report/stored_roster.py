@@ -236,11 +236,9 @@ def missing_since_previous_lab(lab: Lab, out: Path, roster: Roster) -> list[Stud
         for student in _borrowed(each).students.values()
     ]
     now = [student for each in own_sections(out) for student in each.students.values()]
-    return (
-        participants.missing(now, before)
-        if sections.are_comparable(now, before)
-        else []
-    )
+    if not sections.are_comparable(now, before):  # for example, with blind marking
+        return []
+    return participants.missing(now, before)
 
 
 def _borrowed(roster: Roster) -> Roster:

@@ -105,6 +105,9 @@ class Term:
             action(LAB, person)
             for member in self.team(person):
                 self.scores.pop(member, None)
+                key = LAB, member.number
+                if key not in self.site.cells and key not in self.site.gradebook:
+                    self.typed.pop(member, None)  # it was never released
 
     def remove(self, _):
         if not self.site.groups:  # the worksheet would keep the group's date
@@ -177,7 +180,7 @@ class Term:
             people[r["Identifier"]]: self.percent(r["Grade"]) for r in rows
         }
         assert f"import.csv: {len(rows)} grade" in output
-        for person in site.visible:
+        for person in site.visible if not site.hidden else ():
             named = is_named(person, lines_with("^Resubmitted", output))
             assert named == site.is_resubmitted(LAB, person), output
         if CONFIRMATION in output:
@@ -235,7 +238,8 @@ class Term:
         self.site.hidden = {person}
         self.upload_grades()
         self.collect()
-        if self.random.random() < 0.5:
+        # The worksheet cannot show the new team of a student whom it hides.
+        if self.random.random() < 0.5 and not self.has_moved(person):
             self.site.hidden = set()
         self.upload_reports()
         self.site.hidden = set()

@@ -58,6 +58,7 @@ class _Packer:
         self.listed: dict[str, list[str]] = {}  # the students named in each warning
         self.by_participant = self.uses_participant_numbers(lab_results)
         self.current_members: dict[str, list[Entry]] = {}  # by Moodle group
+        self.unlisted: dict[str, list[str]] = {}  # other authors' names, by path
 
     def uses_participant_numbers(self, lab_results: LabResults) -> bool:
         """Returns whether Moodle expects the worksheet's numbers. For a group
@@ -82,10 +83,10 @@ class _Packer:
         members = self.current_members[group]
         if any(each.result is not entry.result for each in members):
             return "", 0
-        # A member who is no longer listed may only be hidden by the group selector.
-        unlisted = sum(each.group == group for each in self.roster.former)
         path = moodle_feedback_name(team.name, team.participant)
-        return path, len(members) + unlisted
+        # A member who is no longer listed may just be hidden by the group selector.
+        self.unlisted[path] = [s.name for s in self.roster.former if s.group == group]
+        return path, len(members) + len(self.unlisted[path])
 
     def address(self, row: Row, entry: Entry) -> tuple[str, int]:
         """Returns the path of a student's report, or "" if it cannot be uploaded, and
@@ -108,7 +109,7 @@ class _Packer:
                 return path, 1 if _is_own(result.student, row.student, on_canvas) else 2
         return "", 0
 
-    def page(self, members: list[Row], recipients: int) -> bytes:
+    def page(self, members: list[Row], recipients: int, path: str) -> bytes:
         student, entries = members[0].student, [m.entries[self.index] for m in members]
         personal = len(members) == recipients == 1
         if personal and self.pages:
@@ -126,7 +127,8 @@ class _Packer:
             for member, own in zip(members, entries):
                 if (own.marks, own.adjustment_notes) != shown:
                     self.listed.setdefault(REDACTED, []).append(member.name)
-        name = " and ".join(member.student.name for member in members)
+        names = [member.student.name for member in members]
+        name = " and ".join(names + self.unlisted.get(path, []))
         return student_page(Row(replace(student, name=name), (entry,))).encode("utf-8")
 
     def is_withheld(self, row: Row) -> bool:
@@ -156,7 +158,7 @@ class _Packer:
             if any(map(self.is_withheld, group)):
                 self.listed.setdefault(WITHHELD, []).extend(row.name for row in group)
                 continue
-            yield path, converted(self.page(group, recipients[path]), path)
+            yield path, converted(self.page(group, recipients[path], path), path)
 
 
 def write(
