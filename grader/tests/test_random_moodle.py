@@ -31,8 +31,8 @@ TEAM = dict.fromkeys(CLASS[:2], 1) | {CLASS[3]: 2}  # the other two have no grou
 CONFIRMATION = "very exported grade has arrived"
 
 
-def is_named(person, text):
-    is_namesake = person.number in (6, 7)
+def is_named(person, text, hidden=()):
+    is_namesake = person.number in (6, 7) and not {6, 7} & {p.number for p in hidden}
     return (person.login if is_namesake else person.name) in text
 
 
@@ -180,8 +180,8 @@ class Term:
             people[r["Identifier"]]: self.percent(r["Grade"]) for r in rows
         }
         assert f"import.csv: {len(rows)} grade" in output
-        for person in site.visible if not site.hidden else ():
-            named = is_named(person, lines_with("^Resubmitted", output))
+        for person in site.visible:
+            named = is_named(person, lines_with("^Resubmitted", output), site.hidden)
             assert named == site.is_resubmitted(LAB, person), output
         if CONFIRMATION in output:
             assert not rows and not lines_with("upload /|^Resubmitted", output), output
@@ -196,9 +196,9 @@ class Term:
             if person in self.site.hidden:
                 assert "not on the worksheet" in confirmation, output
             else:
-                assert "listed above" in confirmation and is_named(
-                    person, output
-                ), output
+                assert "listed above" in confirmation, output
+                listed = lines_with(r"^ +\d+ ", output)
+                assert is_named(person, listed, self.site.hidden), output
 
     def upload_grades(self):
         """No import may give a grade to a student who has no work on the site."""

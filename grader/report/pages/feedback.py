@@ -81,8 +81,11 @@ class _Packer:
         if not team.participant or self.groups.named(team.name) != {group}:
             return "", 0
         members = self.current_members[group]
-        if any(each.result is not entry.result for each in members):
-            return "", 0
+        for each in members:
+            if each.result is not entry.result or moodle_rows.omission(
+                each, self.roster
+            ):
+                return "", 0
         path = moodle_feedback_name(team.name, team.participant)
         # A member who is no longer listed may just be hidden by the group selector.
         self.unlisted[path] = [s.name for s in self.roster.former if s.group == group]
