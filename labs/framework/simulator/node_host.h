@@ -89,6 +89,8 @@ inline std::string_view View(slice bytes)
 }
 
 constexpr size_t kMaxTimers = 10 * 1000; // pending timers per node
+// In a simulated cluster, timers with a longer delay than this never fire.
+constexpr uint64_t kMaxTimerMs = 1000ull * 3600;
 // A test whose nodes store and send more data than this is assumed to be in an
 // infinite loop.
 constexpr size_t kMaxRetainedBytes = 128 << 20; // bytes

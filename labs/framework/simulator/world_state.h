@@ -40,8 +40,6 @@ struct World::State final : MonitoredCluster {
     static constexpr size_t kMaxInFlight = 50 * 1000; // messages
     // The delay before a node restarts after a disk error.
     static constexpr uint64_t kDiskRestartMs = 100;
-    // Timers with a delay longer than this never fire.
-    static constexpr uint64_t kMaxTimerMs = 1000ull * 3600;
     // The amount added to an event's depth when another event overtakes it.
     // This is more than two request/reply round trips, so a single scheduling
     // choice can delay a message past a whole phase of the protocol.

@@ -4,6 +4,7 @@
 #include "judge/support/printable.h"
 #include "scenario/interpreter/interpreter.h"
 #include "scenario/interpreter/show.h"
+#include "simulator/node_host.h"
 
 #include <algorithm>
 #include <utility>
@@ -15,9 +16,9 @@ namespace
 
 // The amount by which a client's timeout exceeds the node's timeout.
 constexpr uint64_t kClientMarginMs = 1000;
-// A give_up_ms of more than an hour disables the nodes' timeout, because the
-// simulator never fires such a timer. The client then uses its own timeout.
-constexpr uint64_t kMaxGiveUpMs = 3'600'000, kOwnTimeoutMs = 60'000;
+// A give_up_ms above kMaxTimerMs disables the nodes' timeout. The client then
+// uses its own timeout.
+constexpr uint64_t kOwnTimeoutMs = 60'000;
 constexpr uint32_t kDefaultLoadRate = 20; // operations per second
 constexpr char kNoLoad[] = "no load is running; start one with 'load on'";
 
@@ -172,7 +173,7 @@ uint64_t Interpreter::ClientTimeoutUs() const
 {
     const uint64_t give_up_ms = stage_.SetupOf(1).give_up_ms;
 
-    return kMicrosPerMs * (give_up_ms <= kMaxGiveUpMs
+    return kMicrosPerMs * (give_up_ms <= kMaxTimerMs
                                ? give_up_ms + kClientMarginMs
                                : kOwnTimeoutMs);
 }
