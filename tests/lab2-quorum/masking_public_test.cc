@@ -181,24 +181,32 @@ GRADED_WORLD(Masking, RetriesInconclusiveReads, /*cases=*/1, /*explored=*/0,
 }
 
 // Runs a get during which the correct replicas first disagree and then all hold
-// `agreed`. The Byzantine replica is silent, or keeps sending higher versions.
-void ExpectGetSeesAgreement(Trial &t, version agreed, bool liar_is_silent)
+// a version with this counter. The Byzantine replica is silent, or keeps
+// sending higher versions.
+void ExpectGetSeesAgreement(Trial &t, uint64_t counter, bool liar_is_silent)
 {
     Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
-    setup.nodes = 6;
-    const node_id liar = IdOf(ReplicasOf(setup, "x")[0]);
+    setup.nodes = 7;
+    const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
+    const node_id liar = IdOf(owners[0]);
+    // The nodes that can have coordinated a put, in ascending order.
+    const std::vector<node_id> writers =
+        IdsOf(OthersThan(setup, {owners[0], OthersThan(setup, owners)[0]}));
+    const version agreed = {counter,
+                            counter == 2 ? writers.back() : writers.front()};
     const uint64_t agreed_ms = 2 * setup.retry_ms;
     SingleNode node(t, NonReplicaOf(setup));
     ScriptedOperation get(&node, /*is_put=*/false);
     ScriptedReplicas replicas;
     std::optional<OwnedMessage> query; // the latest that the liar received
 
+    for (size_t i = 1; i < owners.size(); i++)
+        replicas.Store(IdOf(owners[i]), {{2, writers[i - 1]}, ValueName(i)});
     get.Run(
         BudgetMs(setup, agreed_ms),
         [&](node_id to, const OwnedMessage &request) {
-            replicas.Store(to, get.age_ms < agreed_ms
-                                   ? Copy{{2, to}, ValueName(to)}
-                                   : Copy{agreed, "new"});
+            if (get.age_ms >= agreed_ms)
+                replicas.Store(to, {agreed, "new"});
             if (to == liar)
                 query = request;
             else
@@ -221,10 +229,10 @@ GRADED_TEST(Masking, UsesNewerRepliesAfterARetry,
             "While no value is vouched for, a get keeps querying, and uses the "
             "newer replies.")
 {
-    // Each of these is higher than the initial versions 2.1 to 2.6.
-    for (const version agreed : {version{2, 7}, version{3, 1}})
+    // The initial versions have the counter 2.
+    for (const uint64_t counter : {2, 3})
         for (const bool liar_is_silent : {true, false})
-            ExpectGetSeesAgreement(t, agreed, liar_is_silent);
+            ExpectGetSeesAgreement(t, counter, liar_is_silent);
 }
 
 // Runs two puts during which the first f replicas to reply forge the version in

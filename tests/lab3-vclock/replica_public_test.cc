@@ -345,6 +345,10 @@ class StaleCoordinator
         for (uint64_t ms = 0;
              ms <= done_ms.value_or(setup.give_up_ms) + RepairMs(setup);
              ms += kStepMs) {
+            // The get finds the value only if that reply is among the first R.
+            std::stable_partition(
+                in_flight_.begin(), in_flight_.end(),
+                [&](const auto &each) { return each.first == fresh; });
             for (const auto &[to, request] : std::exchange(in_flight_, {})) {
                 const bool is_merge = request.kind == MESSAGE_MERGE;
 

@@ -378,27 +378,80 @@ GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, /*cases=*/1,
     }
 }
 
+// A get that has completed, although one replica has not replied.
+class AbandonedGet
+{
+  public:
+    explicit AbandonedGet(Trial &t)
+        : setup_(StoreOf("vclock", /*nodes=*/4, kN3R2W2)),
+          roles_(RolesOf(setup_, "x")),
+          node_(t, NodeOf(setup_, roles_.others[0])), queries_(node_.Get("x"))
+    {
+        for (const node_id replica : {roles_.replicas[0], roles_.replicas[1]})
+            Answer(queries_, replica, "x", set_);
+        node_.Wait(100 * setup_.give_up_ms);
+    }
+
+    // Runs a get to which all replicas reply.
+    void Get(const std::string &key)
+    {
+        const SentMessages queries = node_.Get(key);
+
+        for (const node_id peer : roles_.replicas)
+            Answer(queries, peer, key, set_);
+    }
+    // Returns whether the node repairs the replica when it finally replies.
+    bool IsRemembered()
+    {
+        return !Carrying(Answer(queries_, roles_.replicas[2], "x", ""),
+                         MESSAGE_MERGE, "a")
+                    .empty();
+    }
+    void Close()
+    {
+        node_.Close();
+    }
+
+  private:
+    SentMessages Answer(const SentMessages &sent, node_id from,
+                        const std::string &key, const std::string &set)
+    {
+        return node_.TellEach(from, RepliesToQueries(sent, from, key, set));
+    }
+
+    const std::string set_ =
+        VersionSet("vclock").Put({}, /*node=*/3, /*time_ms=*/5, "a").Bytes();
+    const Setup setup_;
+    const Roles roles_;
+    SingleNode node_;
+    const SentMessages queries_;
+};
+
+// Returns whether a get is remembered after `count` gets of other keys.
+bool OutlastsOtherGets(Trial &t, int count)
+{
+    AbandonedGet get(t);
+
+    for (int i = 0; i < count; i++)
+        get.Get("key" + std::to_string(i));
+    const bool is_remembered = get.IsRemembered();
+    get.Close();
+    return is_remembered;
+}
+
 // Checks that a coordinator eventually frees the state of a completed get.
 // Otherwise, its memory would grow for as long as a replica is down.
 void ExpectGetStateFreed(Trial &t)
 {
-    const Setup setup = StoreOf("vclock", /*nodes=*/4, kN3R2W2);
-    const Roles roles = RolesOf(setup, "x");
-    const node_id late = roles.replicas[2];
-    const std::string set =
-        VersionSet("vclock").Put({}, /*node=*/3, /*time_ms=*/5, "a").Bytes();
-    SingleNode node(t, NodeOf(setup, roles.others[0]));
-    const SentMessages queries = node.Get("x");
+    // A node may keep recent sets in a cache of bounded size.
+    if (!OutlastsOtherGets(t, 0) || !OutlastsOtherGets(t, 1100))
+        return;
+    AbandonedGet get(t); // repeats the short run, for the failure report
 
-    for (const node_id replica : {roles.replicas[0], roles.replicas[1]})
-        node.TellEach(replica, RepliesToQueries(queries, replica, "x", set));
-    node.Wait(100 * setup.give_up_ms);
-    const SentMessages sent =
-        node.TellEach(late, RepliesToQueries(queries, late, "x"));
-    t.Expect(Carrying(sent, MESSAGE_MERGE, "a").empty(),
+    t.Expect(!get.IsRemembered(),
              "a node frees the state of a get even if a replica never replies",
              "the node still had the get's set after 100 * give_up_ms");
-    node.Close();
+    get.Close();
 }
 
 // Read repair delivers the puts that a replica missed while it was unreachable.

@@ -348,13 +348,14 @@ void HintHolder::Observe(const SentMessages &sent)
     for (const auto &[to, message] : sent) {
         if (message.kind != MESSAGE_MERGE || !IsBackground(message))
             continue;
-        if (suspected_.count(to) > 0)
+        // An empty set is not a hint, and may serve as a probe.
+        if (IsWrite(message) && suspected_.count(to) > 0)
             t_.Fail("node " + std::to_string(to) +
                         " is sent no hints, because an earlier one has timed "
                         "out (see detector_asked and detector_suspects)",
                     DescribeSent(sent));
         // The owners may share one window, so any reply can free a slot.
-        if (++sent_count_[to] > HANDOFF_MOST + reply_count_)
+        if (IsWrite(message) && ++sent_count_[to] > HANDOFF_MOST + reply_count_)
             t_.Fail("at most HANDOFF_MOST hints are in flight to an owner",
                     "node " + std::to_string(to) + " was sent " +
                         std::to_string(sent_count_[to]) +

@@ -284,14 +284,15 @@ void ExpectConvergesWithPeer(Trial &t, const Setup &setup, StudentProgram *node,
     };
     SingleNode peer(t, NodeOf(setup, /*self=*/1));
     std::optional<std::string> ours, theirs;
+    SentMessages to_peer,
+        to_node; // a long exchange continues in the next round
 
     if (!set.empty())
         (void)peer.Tell(kTestSender,
                         MessageOf(MESSAGE_MERGE, /*operation=*/1, "a", set));
     for (uint64_t ms = 0; ms < ConvergenceMs(setup); ms += setup.sync_ms) {
-        SentMessages to_peer = node->AwaitReply(/*peers_reply=*/false).sent,
-                     to_node = peer.Wait(setup.sync_ms);
-
+        Append(&to_peer, node->AwaitReply(/*peers_reply=*/false).sent);
+        Append(&to_node, peer.Wait(setup.sync_ms));
         for (int trip = 0; trip < kMaxRoundTrips; trip++) {
             for (const auto &[to, message] : std::exchange(to_peer, {}))
                 for (const auto &reply : peer.Tell(/*from=*/2, message))

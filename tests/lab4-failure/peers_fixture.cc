@@ -2,6 +2,7 @@
 
 #include "base/background_operation.h"
 #include "lab4-failure/set_model.h"
+#include "simulator/monitors/version_set.h"
 
 #include <algorithm>
 
@@ -24,12 +25,22 @@ bool IsBackground(const OwnedMessage &message)
     return (message.operation & BACKGROUND_OPERATION) != 0;
 }
 
+// Returns whether a write adds nothing to the encoded set `held`.
+static bool IsOutdated(const OwnedMessage &write, const std::string &held)
+{
+    stores::SetDecoder decoder(write.key, /*dotted=*/true);
+    const stores::SetRef own = decoder.Decode(held),
+                         sent = decoder.Decode(write.versions);
+
+    return own != nullptr && sent != nullptr && Includes(*own, *sent);
+}
+
 std::optional<OwnedMessage> ScriptedPeers::Execute(node_id peer,
                                                    const OwnedMessage &request)
 {
     std::optional<OwnedMessage> reply = EmptyReplyTo(request);
 
-    if (IsWrite(request))
+    if (IsWrite(request) && !IsOutdated(request, sets[request.key][peer]))
         sets[request.key][peer] = request.versions;
     else if (request.kind == MESSAGE_ASK_VERSIONS)
         reply->versions = sets[request.key][peer];

@@ -41,8 +41,8 @@ class ScriptedPeers
     void Run(uint64_t ms);
 
     std::set<node_id> silent; // these peers receive nothing
-    // The set of each peer, by key. A write replaces the set, which has the
-    // same effect as a merge if the node sends all the versions that it knows.
+    // The set of each peer, by key. A write replaces the set unless it adds
+    // nothing. That equals a merge if the node sends all the versions it knows.
     std::map<std::string, std::map<node_id, std::string>> sets;
     // The following fields are updated by Answer and Run.
     SentMessages history;       // all messages that the node has sent

@@ -14,6 +14,7 @@ extern "C" {
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
+#include <tuple>
 
 namespace judge
 {
@@ -68,13 +69,14 @@ int StudentProgram::Open()
         "open the program \"" + setup_.program + "\"", "node_open", arguments);
     const int code = AnswerCode(response, 0);
     Served ignored_result;
-    std::vector<Sent> ignored_messages;
+    std::vector<Sent> sent;
 
     t_.Host().Answered(CodeText(code));
     timers_.clear();
-    if (code == DYN_OK)
-        ApplyEffects(AnswerBytes(response, 3), &ignored_result,
-                     &ignored_messages);
+    if (code == DYN_OK) {
+        ApplyEffects(AnswerBytes(response, 3), &ignored_result, &sent);
+        DeliverAll(std::move(sent), false, &ignored_result);
+    }
     if (code == DYN_ETODO)
         t_.SawUnimplemented(
             UnimplementedInEncodedOpen(setup_, AnswerBytes(response, 3)));
@@ -91,6 +93,7 @@ void StudentProgram::Reopen(const Entries &stored)
 {
     Close();
     stored_ = stored;
+    peer_stores_.clear();
     t_.ExpectCode(DYN_OK, Open(), "open with a store that the node wrote");
 }
 
@@ -268,6 +271,23 @@ StudentProgram::Served StudentProgram::Command(node_id who, uint32_t weight)
     return served;
 }
 
+std::optional<OwnedMessage>
+StudentProgram::StubReply(node_id peer, const OwnedMessage &request)
+{
+    std::optional<OwnedMessage> reply = EmptyReplyTo(request);
+    OwnedMessage &held = peer_stores_[{peer, request.key}];
+
+    if (std::tie(request.version.counter, request.version.writer) >
+            std::tie(held.version.counter, held.version.writer) &&
+        request.kind == MESSAGE_STORE)
+        held = request;
+    if (IsQuery(request.kind)) {
+        reply->version = held.version;
+        reply->value = request.kind == MESSAGE_READ ? held.value : "";
+    }
+    return reply;
+}
+
 // Delivers the node's messages to itself and, if `peers_reply` is true, the
 // replies of its peers. Continues until the node sends nothing more, and has no
 // timer that is due.
@@ -290,7 +310,7 @@ void StudentProgram::DeliverAll(std::vector<Sent> sent, bool peers_reply,
 
         if (one.to != setup_.self) {
             served->sent.emplace_back(one.to, *next);
-            next = peers_reply ? EmptyReplyTo(*next) : std::nullopt;
+            next = peers_reply ? StubReply(one.to, *next) : std::nullopt;
         }
         if (next)
             Handle("node " + std::to_string(one.to) + " sends \"" +

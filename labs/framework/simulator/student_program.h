@@ -1,7 +1,8 @@
 // student_program.h: runs a node in the host process that is used for plain
 // function calls, where allocations can be made to fail. The node's peers are
-// stubs. They reply immediately, report that they hold no data, and acknowledge
-// every write. Each delivery also fires the node's timers of 0 ms.
+// stubs. They reply immediately and acknowledge every write, but report no data
+// except for the register values that they have acknowledged. Each delivery
+// also fires the node's timers of 0 ms.
 #pragma once
 
 #include "judge/api/graded_test.h"
@@ -85,6 +86,8 @@ class StudentProgram
     };
     Questions BeginGets(const std::string &key, int count, Served *served);
     void DeliverAll(std::vector<Sent> sent, bool peers_reply, Served *served);
+    std::optional<OwnedMessage> StubReply(node_id peer,
+                                          const OwnedMessage &request);
     // Fires the earliest timer if it expires by `until_ms`, and returns whether
     // it did.
     bool FireTimer(uint64_t until_ms, Served *served, std::vector<Sent> *sent);
@@ -102,6 +105,8 @@ class StudentProgram
     ReceivedRequests received_;
     std::string ignored_reply_; // appended to the result of the current step
     std::map<uint64_t, Timer> timers_;
+    // The "store" with the highest version, by peer and key.
+    std::map<std::pair<node_id, std::string>, OwnedMessage> peer_stores_;
 };
 
 // Runs `action` with its first allocation failing, then with its second, and so

@@ -81,6 +81,7 @@ NodeCopy::NodeCopy(const NodeSetup &setup, const Entries &store)
     if (code != DYN_OK)
         throw OpenViolation("a node can reopen its own store", setup, code,
                             effects);
+    (void)Collect(effects);
 }
 
 SentMessages NodeCopy::Deliver(node_id from, const OwnedMessage &message)

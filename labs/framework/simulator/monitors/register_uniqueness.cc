@@ -14,6 +14,7 @@ extern "C" {
 }
 
 #include <algorithm>
+#include <set>
 #include <tuple>
 #include <utility>
 
@@ -40,6 +41,23 @@ class RegisterUniqueness : public Monitor
         state.opened = cluster_.LatestEvent();
         state.versions = 0;
         state.has_queried = false;
+        state.starting.clear();
+    }
+
+    void OnRequest(const Operation &operation, std::string_view) override
+    {
+        nodes_[operation.node].starting.insert(operation.key);
+    }
+
+    void OnReceive(node_id node, node_id, const message &message) override
+    {
+        if (IsRegisterReply(message.kind))
+            nodes_[node].starting.erase(std::string(View(message.key)));
+    }
+
+    void OnReply(const Operation &operation, std::string_view) override
+    {
+        nodes_[operation.node].starting.erase(operation.key);
     }
 
     void OnWrite(node_id node, std::string_view key,
@@ -100,6 +118,8 @@ class RegisterUniqueness : public Monitor
         uint64_t opened = 0;   // the event of the node's latest start
         unsigned versions = 0; // created since that start
         bool has_queried = false;
+        // The keys of client requests for which no reply has arrived yet.
+        std::set<std::string> starting;
         std::map<Query, uint64_t> queries; // the event that first sent each
     };
 
@@ -161,6 +181,10 @@ class RegisterUniqueness : public Monitor
                              cluster_.LatestEvent())
                 .first->second;
 
+        // Other queries may belong to a repair, for which late replies are
+        // harmless.
+        if (state.starting.count(key) == 0)
+            return;
         if (first < state.opened)
             cluster_.Break(
                 {rule,
