@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 from pathlib import Path
 
@@ -60,6 +61,7 @@ def test_a_new_header_may_have_any_layout(tmp_path: Path) -> None:
             ROOT / "labs/framework/scripts/list-symbols.awk",
         ],
         input=text,
+        env=os.environ | {"LC_ALL": "C"},
         cwd=tmp_path,
         text=True,
     )

@@ -174,7 +174,7 @@ function forbid(object, name,    other, problem) {
 # and accessing it as a variable therefore both cause an AddressSanitizer error.
 function compile_traps(    name, n, code, table, object, command) {
     for (name in trapped) {
-        code = code "TRAP(" ++n ", \"" name "\")\n"
+        code = code "TRAP(" (++n) ", \"" name "\")\n"
         table = table "{\"" name "\", trap_" n "}, "
     }
     if (code == "")
