@@ -75,7 +75,7 @@ def test_a_file_without_its_program_is_replaced(replaced):
 
 
 # The end of quorum.c, any split files, and the file that staleness.c depends on.
-HELPERS = {
+HELPERS: dict[str, tuple[str, dict[str, str], str]] = {
     "syntax error": (HELPER + "oops", {}, "quorum.c"),
     "rule violation": (HELPER + '__asm__("nop");', {}, "quorum.c"),
     "broken split file": ("", {"quorum_util.c": HELPER + "oops"}, "quorum_util.c"),
