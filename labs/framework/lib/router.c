@@ -368,8 +368,10 @@ static bool accept_put(struct router *router, struct env *env, node_id from,
 {
     assert(put->kind == MESSAGE_FORWARD || put->kind == MESSAGE_STAND_IN);
     /* A put that was addressed to an earlier disk may have been executed. In
-     * lab 3, messages carry no disk numbers. */
-    if (router->is_enabled && put->disk != own_disk(router)) {
+     * lab 3, messages carry no disk numbers. A node's message to itself cannot
+     * outlive its disk. */
+    if (router->is_enabled && from != router->config->self &&
+        put->disk != own_disk(router)) {
         env_send(env, from,
                  &(struct message){.kind = MESSAGE_FORWARDED,
                                    .operation = put->operation,
