@@ -134,6 +134,7 @@ void HintHolder::Restart()
     node.CrashAndRestart();
     asked_ = suspected_ = {};
     sent_count_.clear();
+    sent_sets_.clear();
     CheckStore();
 }
 
@@ -233,6 +234,7 @@ void HintHolder::RunRound()
         if (down.count(owner) == 0)
             (void)Tell(owner, MessageOf(MESSAGE_PONG));
     sent_count_.clear();
+    sent_sets_.clear();
     reply_count_ = 0;
     Observe(node.Wait(1));
     // The provided node schedules a round whenever handoff_any is true.
@@ -354,8 +356,15 @@ void HintHolder::Observe(const SentMessages &sent)
                         " is sent no hints, because an earlier one has timed "
                         "out (see detector_asked and detector_suspects)",
                     DescribeSent(sent));
+        // A hint that has grown in flight may be resent in the same slot.
+        const std::string previous =
+            std::exchange(sent_sets_[{to, message.key}], message.versions);
+        const bool needs_slot =
+            IsWrite(message) &&
+            (previous.empty() || previous == message.versions);
+
         // The owners may share one window, so any reply can free a slot.
-        if (IsWrite(message) && ++sent_count_[to] > HANDOFF_MOST + reply_count_)
+        if (needs_slot && ++sent_count_[to] > HANDOFF_MOST + reply_count_)
             t_.Fail("at most HANDOFF_MOST hints are in flight to an owner",
                     "node " + std::to_string(to) + " was sent " +
                         std::to_string(sent_count_[to]) +

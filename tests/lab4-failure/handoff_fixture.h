@@ -68,8 +68,9 @@ class HintHolder
     uint64_t generation_;
     std::map<Hint, stores::SetRef> acknowledged_;
     std::deque<Handoff> unanswered_; // sent since RunRound was last called
-    std::map<node_id, size_t> sent_count_; // in this round
-    size_t reply_count_ = 0;               // in this round
+    std::map<node_id, size_t> sent_count_;  // in this round
+    std::map<Hint, std::string> sent_sets_; // the latest ones in this round
+    size_t reply_count_ = 0;                // in this round
     std::set<node_id> asked_, suspected_;
     uint64_t operation_ = 0;
     bool crashes_ = false;

@@ -214,7 +214,7 @@ GRADED_WORLD(StrictStore, FailsWithoutAQuorumOfOwners, /*cases=*/3,
     world.Crash(owners[2]);
     const int put = world.BeginPut(others[t.Choose(3)], "x", "c");
     const int get = world.BeginGet(others[t.Choose(3)], "x");
-    world.Quiet(setup.give_up_ms + 2 * kSlackMs);
+    world.Quiet(setup.give_up_ms + 2 * setup.retry_ms + 2 * kSlackMs);
     if (OperationOf(world, put).returned != kNever &&
         OperationOf(world, put).code == DYN_OK)
         t.Guards(Harm::Unsafe);
