@@ -84,7 +84,8 @@ def archive_stem(name: str) -> str | None:
 
 def member_path(name: str) -> tuple[str, ...]:
     """Splits the path of an archive member into components. Raises Refusal if the path
-    of a C file points outside the archive. Other files lose that part of their path."""
+    of a C file points outside the archive. For other files, strips the components that
+    point outside it."""
     parts = split_path(name)
     if not (parts and is_c_file(parts[-1])):
         return tuple(part for part in parts if part != "..")

@@ -21,7 +21,7 @@ from grader.intake import unpack_main
 from labs.course.lab import Limits
 
 NAME_MAX, DEPTH_MAX = unpack_main.NAME_MAX, 30
-# File systems allow no longer names, and some patterns for names take quadratic time.
+# This is the limit of file systems. Some of our filename patterns take quadratic time.
 COMPONENT_MAX = 255
 # Control characters and bidirectional overrides. Undecodable bytes are allowed, because
 # they are harmless and common in zip files created on Windows.

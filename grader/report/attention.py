@@ -103,7 +103,7 @@ def _group_finding(
 
 
 def _is_renumbered(entry: Entry) -> bool:
-    """Returns whether a student's several results are all uploads to Moodle."""
+    """Returns whether all of a student's results come from Moodle uploads."""
     return has_moodle_times([each for each in (entry.result, *entry.others) if each])
 
 
@@ -490,8 +490,8 @@ def instructions(course_results: Sequence[LabResults], out: Path) -> list[str]:
     """Explains how to return the grades and reports, and how to hold check-offs."""
     grades = _import_instructions(course_results, out)
     platform = platform_of(course_results)
-    # On Moodle, only a fresh worksheet shows who will receive each report, so collect
-    # gives this step.
+    # On Moodle, only a fresh worksheet shows who will receive each report, so `collect`
+    # prints this instruction.
     is_moodle = platform == Platform.MOODLE
     reports = [] if is_moodle else feedback_instructions(course_results)
     checkoffs = (s for each in course_results for s in checkoff_advice.next_steps(each))

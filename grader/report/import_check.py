@@ -25,7 +25,7 @@ class ImportCheck:
     def summary(self, has_upload: bool) -> Iterator[str]:
         """`has_upload` says whether there are grades or reports to upload."""
         if self.rewritten and not self.arrived:
-            yield "The worksheet has no exported grade yet, so all were written again."
+            yield "The worksheet lacks all exported grades, so they were written again."
         elif self.rewritten:
             yield (
                 "The worksheet lacks these exported grades, so they were written "

@@ -13,7 +13,8 @@ from grader.results.score import scaled
 
 
 def _rescaled(cell: str, basis: Basis | None, maximum: float) -> str:
-    """Returns Moodle's new value for a cell that had the maximum of `basis`."""
+    """Returns Moodle's new value for a cell that was exported with the maximum in
+    `basis`."""
     points, old = value(cell), value(basis.scale) if basis else None
     return number(scaled(points, old, maximum)) if points and old else cell
 

@@ -65,10 +65,11 @@ def with_current_numbers(roster: Roster) -> Roster:
 
 def with_former_numbers(roster: Roster, earlier: Iterable[Student]) -> Roster:
     """Adds the numbers of `earlier` to the aliases, provided that most of them have
-    changed. Moodle changes all numbers at once, so a few differences mean namesakes."""
+    changed. Moodle changes all numbers at once, so isolated differences indicate
+    different students with the same name."""
     lines = [line for line, s in roster.students.items() if s.participant]
     numbered = [student for student in earlier if student.participant]
-    # Former students take part in the matching, so that a namesake is ambiguous.
+    # Former students take part in the matching, so that a shared name is ambiguous.
     current = [*(roster.students[line] for line in lines), *roster.former]
     changed = {
         lines[index]: old.participant

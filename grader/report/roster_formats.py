@@ -18,7 +18,7 @@ MOODLE_DEFAULT_GROUP = "Default group"
 # The first part of a status on Moodle's worksheet, in lower case.
 MOODLE_SUBMITTED, MOODLE_NO_SUBMISSION = "submitted for grading", "no submission"
 MOODLE_REOPENED = "reopened"
-# A later part of the status, in current and in earlier versions of Moodle.
+# Suffixes of the status, as current and earlier versions of Moodle write them.
 MOODLE_RESUBMITTED = {"resubmitted", "follow up submission received"}
 BRIGHTSPACE_LAST = "End-of-Line Indicator"
 

@@ -75,7 +75,7 @@ def _join(*lists: tuple[Student, ...]) -> identity.People:
 
 
 def _seen_in_all_labs(lab: Lab, out: Path) -> list[Seen]:
-    """Returns the distinct lists of students, starting with that of this lab."""
+    """Returns the distinct lists of students, starting with this lab's."""
     distinct: dict[object, Path] = {}  # usually all labs have the same students
     for folder in (out, *other_labs(lab, out)):
         path = folder / SEEN
@@ -87,7 +87,7 @@ def _aliases(student: Student, earlier: Seen) -> set[str]:
     """Returns the identifiers and other names that a student had on earlier rosters."""
     found = {s.name for s, _ in earlier} - {student.name}
     for old, aliases in earlier:
-        # Under another address, this may be a namesake who has left the course.
+        # If the address differs, this may be a former student with the same name.
         numbers = numbers_in(aliases) if old.email != student.email else set()
         found.update(set(aliases) - numbers, (old.login, old.id, old.email))
     return found - {""}

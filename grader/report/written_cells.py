@@ -55,7 +55,7 @@ class WrittenCells:
             self.kept.setdefault(new, self.kept.pop(old))
 
     def keep(self, key: str, value: str, basis: Basis) -> str:
-        """Records that a cell keeps `value` although `basis` has its computed grade.
+        """Records that a cell keeps `value` instead of the computed grade in `basis`.
         Returns the computed grade at the time when the cell was set to `value`."""
         graded = basis.value
         self.bases.setdefault(key, {})[graded] = basis

@@ -148,8 +148,8 @@ class Need:
     # True if the student's version was not graded, although it builds and is not known
     # to lower the score.
     usable: bool = False
-    # If the file was replaced only because it uses another file's helper, the file in
-    # which the error is.
+    # The file that contains the error, if this file was replaced only because it uses a
+    # helper from that file.
     cause: str = ""
 
     @property

@@ -74,7 +74,8 @@ def test_a_file_without_its_program_is_replaced(replaced):
     assert "register.c: 'register_program' is not defined" in needs["register.c"].log
 
 
-# The end of quorum.c, any split files, and the file that staleness.c depends on.
+# Each case has the code to append to quorum.c, any additional files, and the file that
+# should be blamed.
 HELPERS: dict[str, tuple[str, dict[str, str], str]] = {
     "syntax error": (HELPER + "oops", {}, "quorum.c"),
     "rule violation": (HELPER + '__asm__("nop");', {}, "quorum.c"),

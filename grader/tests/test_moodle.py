@@ -193,7 +193,7 @@ EVERYBODY = moodle(*(f"{name}_{n}" for n, name in NAMES.items()))
 
 
 def sheet(offset=0, grade="", maximum="70", without="", status="", groups=()):
-    """Returns a worksheet that lacks the row with the word `without`."""
+    """Returns a worksheet that omits the row containing `without`."""
     rows = worksheet(offset, groups, grade, maximum).splitlines(keepends=True)
     text = "".join(row for row in rows if not (without and without in row))
     return text.replace("Okoro,", f"Okoro,{status}")

@@ -64,7 +64,7 @@ def test_approved_archives_are_graded(tmp_path: Path) -> None:
         shutil.copy(home / "build/handin-lab1.tar.gz", download / f"{student}.tar.gz")
         return output
 
-    # These photos have almost the largest total size that is approved.
+    # The total size of these photos is just below the limit.
     size = ATTACHMENT_KB * 1024
     photos = {f"{n}.jpg": bytes([n]) * size for n in range(4)}
     rest = Limits().handin_kb * 1024 - 4 * size - 100_000

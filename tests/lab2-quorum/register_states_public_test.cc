@@ -36,7 +36,8 @@ class ScheduledGet
     {
         // These bound the number of schedules, however much the node sends.
         constexpr size_t kMaxVariedSteps = 5, kMaxWidth = 5;
-        // Time passes while the node is idle, and also after this many steps.
+        // Time passes while the node is idle, and also after every
+        // kStepsPerTick deliveries.
         constexpr size_t kStepsPerTick = 40;
         constexpr uint64_t kTickMs = kHealthyMs / 4;
         const uint64_t completed = MajorityVersion();

@@ -91,8 +91,8 @@ SentMessages OfKind(const SentMessages &sent, message_kind kind,
 // still be sending those of earlier puts, and may repair a replica at any time.
 SentMessages Carrying(const SentMessages &sent, message_kind kind,
                       const std::string &value);
-// Returns the replies of a replica that holds `set`, one to each distinct query
-// for `key` that it was sent.
+// Returns the replies of a replica that holds `set`, one for each distinct
+// query for `key` in `sent`.
 std::vector<OwnedMessage> RepliesToQueries(const SentMessages &sent,
                                            node_id replica,
                                            const std::string &key,

@@ -154,7 +154,8 @@ SentMessages GossipNode::Exchange(node_id from, const ViewModel &theirs,
     const SentMessages sent = node.Tell(from, ViewMessage(theirs.Bytes()));
 
     view.Merge(theirs);
-    // The view from before the merge also has every change that `theirs` lacks.
+    // The node may reply before it merges, because its old view already has
+    // every change that `theirs` lacks.
     if (view.Bytes() != theirs.Bytes() && ViewSentTo(from, sent) != before)
         ExpectView(Gossip(sent), from, when);
     return sent;

@@ -276,7 +276,8 @@ GRADED_WORLD(Gossip, PersistsBeforeSending, /*cases=*/1, /*explored=*/0,
 {
     bool is_stored = false;
 
-    // The power fails later and later, until the merged view survives.
+    // Move the power failure one effect later each time, until the merged view
+    // survives.
     for (size_t effects = 0; effects < 100 && !is_stored; effects++) {
         GossipNode subject(t, GossipStoreOf(/*nodes=*/6, /*first=*/3),
                            /*self=*/2);

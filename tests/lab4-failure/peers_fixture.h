@@ -41,8 +41,9 @@ class ScriptedPeers
     void Run(uint64_t ms);
 
     std::set<node_id> silent; // these peers receive nothing
-    // The set of each peer, by key. A write replaces the set unless it adds
-    // nothing. That equals a merge if the node sends all the versions it knows.
+    // Each peer's version set, by key. A write that has new versions replaces
+    // the stored set. This is equivalent to a merge if the node sends all the
+    // versions that it knows.
     std::map<std::string, std::map<node_id, std::string>> sets;
     // The following fields are updated by Answer and Run.
     SentMessages history;       // all messages that the node has sent

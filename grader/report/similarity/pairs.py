@@ -92,7 +92,7 @@ def _rank(lab: Lab, documents: Sequence[Document]) -> tuple[list[Ranked], bool]:
     with sim.texts(code) as texts:
 
         def compare(candidates: Iterable[tuple[int, int]]) -> bool:
-            """Returns whether it compared all of the candidates."""
+            """Returns whether all candidates were compared."""
             new = (
                 (a, b)
                 for a, b in candidates

@@ -19,7 +19,7 @@ _TOKEN = re.compile(r'(0x[0-9a-fA-F]+|[0-9][0-9a-fA-F]*|\w+|"")|[^\s;]')
 
 
 def without_repetition(code: str) -> str:
-    """Blanks each token that ends a run that has already occurred MAX_REPEATS times.
+    """Blanks the last token of a token sequence once it has occurred MAX_REPEATS times.
     `code` has no comments, and its literals are empty. Line numbers are preserved."""
     tokens = list(_TOKEN.finditer(code))
     kinds = "".join("x" if token[1] else token[0] for token in tokens)

@@ -127,8 +127,8 @@ warn_about_starter() {
     read -r culprit <"$host/culprits"
     for name in $files; do
         case $culprit in "$name" | "${name%.c}"_*) ;; *) continue ;; esac
-        echo "The grader would use the starter in place of $name. Its own parts would lose" \
-            "their points, and other parts that use it would lose points too."
+        echo "The grader would use the starter in place of $name. The parts that test this" \
+            "file would lose their points, and other parts that use it would lose points too."
     done
 }
 
@@ -146,7 +146,7 @@ if ! builds; then
     echo "$archive was written, but its files do not build. Fix the errors above, and run make handin again." >&2
     exit 1
 fi
-# The compiler allows NUL bytes in comments, but the grader takes such a file for binary.
+# The compiler allows NUL bytes in comments, but the grader treats such a file as binary.
 if binary=$(cd "$stage/$lab" && LC_ALL=C grep -laP '\x00' -- *.[ch]); then
     echo "$archive was written, but the grader cannot read files with NUL bytes. Remove those bytes from: $binary" >&2
     exit 1

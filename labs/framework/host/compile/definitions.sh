@@ -37,8 +37,8 @@ probe_split_files() {
     done
 }
 
-# Prints "SYMBOL NAME.c" for the definitions in each file next to the student's files that
-# is not linked, and that mentions one of the symbols in the file $1.
+# Prints "SYMBOL NAME.c" for each symbol in the list $1 that is defined by an unlinked
+# file in the student's folder.
 unlinked_definitions() {
     for each in "${beside:-./}"*.c; do
         name=${each##*/}

@@ -33,7 +33,8 @@ function rank_of_name(stem,    rank) {
     return (sub(/[-.].*/, "", stem) || rank) && stem in stems ? 4 : rank + 0
 }
 
-# Reads the definitions of a file, and records what they are good for.
+# Records whether a file supplies a missing symbol, replaces a library function, or is a
+# copy of another file.
 function read_definitions(path,    stem, list, name) {
     stem = stem_of(path)
     list = probed "/" stem ".o.defines"
@@ -55,8 +56,9 @@ FILENAME == ARGV[1] {
     next
 }
 
-# "ring.o: NAME TYPE VALUE SIZE". A file that repeats one of these symbols of the file that
-# it is named after is a copy of it. Unrelated helpers may have the same name.
+# "ring.o: NAME TYPE VALUE SIZE". A file such as ring_old.c counts as a copy of ring.c if
+# both define a symbol from the headers. Other symbols do not count, because unrelated
+# helpers may share a name.
 $2 in contract_of || $2 in library_header_of { defined_by[$2] = stem_of($1) }
 
 END {

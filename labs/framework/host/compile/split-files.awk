@@ -77,8 +77,8 @@ function definer_of(name, family,    i, rank, best, found, second) {
     return found
 }
 
-# Resolves a symbol that `file` uses, and selects the object that defines it. A backup
-# that was selected for another symbol does not keep a current file from being selected.
+# Resolves a symbol that `file` uses, and selects the object that defines it. A current
+# file takes precedence even over a backup that is already selected for another symbol.
 function resolve(name, file, family,    found) {
     if (name in defined_before && defined_before[name])
         return

@@ -145,8 +145,8 @@ struct Round {
         false;         // the node has been paused, or its clock has jumped
     NodeSet contacted; // the other nodes that were sent a request
     std::vector<Reply> replies;
-    // The senders of all "versions" replies that have arrived since the start,
-    // including replies to earlier operations.
+    // The senders of all "versions" replies that have arrived since the round
+    // started, including replies to earlier operations.
     NodeSet alive;
     // The node's lower bound (Holding) when the round started.
     SetRef promised;
