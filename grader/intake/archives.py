@@ -20,7 +20,6 @@ from typing import Any, Optional
 
 from grader.common import toolchain
 from grader.intake import unpack_main
-from grader.intake.file_names import is_c_file
 from grader.intake.folder_reader import (
     ONLY_SOURCES,
     BrokenLink,
@@ -84,10 +83,10 @@ def archive_stem(name: str) -> str | None:
 
 def member_path(name: str) -> tuple[str, ...]:
     """Splits the path of an archive member into components. Raises Refusal if the path
-    of a C file points outside the archive. For other files, strips the components that
-    point outside it."""
+    points outside the archive. For a document or picture, strips the components that
+    point outside instead."""
     parts = split_path(name)
-    if not (parts and is_c_file(parts[-1])):
+    if unpack_main.is_written(os.fsencode(name)):
         return tuple(part for part in parts if part != "..")
     if name.startswith("/") or name[1:3] == ":/":
         raise Refusal(
