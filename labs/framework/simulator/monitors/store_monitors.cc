@@ -6,6 +6,7 @@
 #include "judge/support/options.h"
 #include "simulator/monitors/store_puts.h"
 #include "simulator/monitors/store_rules.h"
+#include "simulator/peer_replies.h"
 
 #include <algorithm>
 #include <tuple>
@@ -36,21 +37,6 @@ constexpr struct {
 };
 
 constexpr size_t kHintHeaderSize = 1 + 4; // the prefix and the owner
-
-// Returns the kind of request that a replica answers with this kind of reply.
-std::optional<message_kind> RequestKindOf(message_kind reply)
-{
-    switch (reply) {
-    case MESSAGE_VERSIONS:
-        return MESSAGE_ASK_VERSIONS;
-    case MESSAGE_MERGED:
-        return MESSAGE_MERGE;
-    case MESSAGE_HINTED:
-        return MESSAGE_HINT;
-    default:
-        return std::nullopt;
-    }
-}
 
 class StoreMonitor : public Monitor
 {
@@ -551,13 +537,13 @@ class StoreMonitor : public Monitor
     // Removes and returns the oldest request that an outgoing message answers.
     std::optional<Request> TakeRequest(const KeyMessage &sent)
     {
-        const auto kind = RequestKindOf(sent.raw.kind);
         std::vector<Request> &requests = state_.requests;
 
-        for (auto at = requests.begin(); kind && at != requests.end(); ++at)
+        for (auto at = requests.begin(); at != requests.end(); ++at)
             if (at->node == sent.node && at->from == sent.peer &&
-                at->kind == *kind && at->number == sent.raw.operation &&
-                at->key == &sent.key && at->owner == sent.raw.owner) {
+                ReplyKindOf(at->kind) == sent.raw.kind &&
+                at->number == sent.raw.operation && at->key == &sent.key &&
+                at->owner == sent.raw.owner) {
                 std::optional<Request> request = std::move(*at);
 
                 requests.erase(at);
