@@ -12,7 +12,7 @@ from pathlib import Path
 
 from grader.cli import arguments, class_setup, output, stored_options
 from grader.common.errors import GraderError
-from grader.common.students import Platform
+from grader.common.students import Platform, describe
 from grader.common.text import counted, format_names
 from grader.report import (
     accounting,
@@ -31,7 +31,6 @@ from grader.report import (
     stored_roster,
     written_cells,
 )
-from grader.report.directory import describe
 from grader.report.entries import LabResults
 from grader.report.freshness import FEEDBACK_ZIP, GRADEBOOK, IMPORT_FILE, Freshness
 from grader.report.roster_formats import FORMATS

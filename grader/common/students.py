@@ -52,6 +52,13 @@ class Student:
         return next(iter(self.keys), "")
 
 
+def describe(student: Student) -> str:
+    """Returns the name, followed by an identifier that distinguishes namesakes."""
+    known = student.login or student.email or student.id or student.canvas
+    known = known or student.participant
+    return f"{student.name} ({known})" if known not in student.name else student.name
+
+
 @dataclass(frozen=True)
 class Receipt:
     """How, when and by which team a submission was handed in, if known."""

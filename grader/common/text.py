@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
+from math import isfinite
 
 OUTPUT_MAX = 100_000  # the most characters that Gradescope displays for one output
 MAX_NAMES = 10  # the maximum number of names in one warning
@@ -69,6 +70,15 @@ def storable(text: str) -> str:
 def number(value: float) -> str:
     """Formats a score, omitting the decimals if it is a whole number."""
     return f"{value:.2f}".removesuffix(".00")
+
+
+def parse_number(text: str) -> float | None:
+    """Parses a number with a decimal point or comma. Returns None if it is invalid."""
+    try:
+        parsed = float(text.strip().replace(",", "."))
+    except ValueError:
+        return None
+    return parsed if isfinite(parsed) else None
 
 
 def counted(count: int, noun: str) -> str:

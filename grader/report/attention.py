@@ -11,7 +11,7 @@ from datetime import datetime
 from pathlib import Path
 
 from grader.common.paths import COMMAND
-from grader.common.students import Platform
+from grader.common.students import Platform, describe
 from grader.common.text import Advice, format_names, number
 from grader.legacy import editions
 from grader.legacy.migrate_names import is_anonymous
@@ -25,7 +25,6 @@ from grader.report import (
     stale_marks,
 )
 from grader.report.accounting import ZEROED
-from grader.report.directory import describe
 from grader.report.entries import Entry, Finding, LabResults, Row
 from grader.report.freshness import FEEDBACK_ZIP, IMPORT_FILE
 from grader.report.matching import looks_like_a_group

@@ -5,15 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from difflib import get_close_matches
 
-from grader.common.students import Student
+from grader.common.students import Student, describe
 from grader.report.identity import first_last, normalize_text
-
-
-def describe(student: Student) -> str:
-    """Returns the name, followed by an identifier that distinguishes namesakes."""
-    known = student.login or student.email or student.id or student.canvas
-    known = known or student.participant
-    return f"{student.name} ({known})" if known not in student.name else student.name
 
 
 def _identifiers(student: Student) -> Iterator[str]:

@@ -8,10 +8,9 @@ from pathlib import Path
 from typing import Any, NamedTuple, Optional
 
 from grader.common.paths import IMPLICIT_COURSE
-from grader.common.students import Student
+from grader.common.students import Student, describe
 from grader.common.text import MAX_NAMES, format_names
 from grader.report.adjustments import Adjustment, Adjustments
-from grader.report.directory import describe
 from grader.report.marks import Mark
 from grader.report.rescoring import score_result, score_summary
 from grader.report.roster import TEST_STUDENT, Roster

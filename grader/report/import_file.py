@@ -15,7 +15,7 @@ from functools import partial
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform
-from grader.common.text import format_names, number
+from grader.common.text import format_names, number, parse_number
 from grader.report import (
     cell_basis,
     checkoff_advice,
@@ -40,7 +40,6 @@ from grader.report.roster_formats import (
     MOODLE_MAX,
     MOODLE_MODIFIED,
     MOODLE_UNLOCKED,
-    value,
     without_status,
 )
 from grader.report.written_cells import WrittenCells
@@ -128,7 +127,7 @@ def with_checkoffs_decided(
 def _canonical(cell: str) -> str:
     """Returns a form of a cell that does not depend on how numbers are formatted."""
     cell = without_status(cell)
-    parsed = value(cell)
+    parsed = parse_number(cell)
     return cell.strip().upper() if parsed is None else number(parsed)
 
 
@@ -140,7 +139,7 @@ def _shown_decimals(worksheet: Roster) -> int:
 
 
 def _kept_despite_change(cell: str, before: str, now: str) -> Reason:
-    old, new = value(before), value(now)
+    old, new = parse_number(before), parse_number(now)
     detail = f"kept {cell}, but the grade changed from {before} to {now}"
     if old is not None and new is not None:
         detail += f", by {'+' if new > old else '-'}{number(abs(new - old))}"
@@ -252,7 +251,7 @@ class _Writer:
 
     def as_exported(self, cell: str) -> str:
         """Returns the value that an export shows after `cell` has been imported."""
-        if self.decimals >= 2 or value(cell) is None:
+        if self.decimals >= 2 or parse_number(cell) is None:
             return cell
         step = Decimal(10) ** -self.decimals
         return number(float(Decimal(cell).quantize(step, ROUND_HALF_UP)))

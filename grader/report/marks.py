@@ -18,11 +18,9 @@ from pathlib import Path
 from typing import Any
 
 from grader.common.errors import GraderError
-from grader.common.students import Student
-from grader.common.text import number, one_line
-from grader.report import roster_formats
+from grader.common.students import Student, describe
+from grader.common.text import number, one_line, parse_number
 from grader.report.decision_files import LAB, Key, Line, is_lab_id
-from grader.report.directory import describe
 from grader.results.score import scaled
 
 CHECKOFF, WRITTEN = "checkoff", "written"
@@ -194,7 +192,7 @@ def _table(name: str, lines: dict[Key, Line], weight: float = 0) -> Table:
                 f'{where} a name that contains a dot needs quotes, as in "{who}" = 1'
             )
         if isinstance(value, str):
-            value = roster_formats.value(value)
+            value = parse_number(value)
         if not _is_number(value):
             raise GraderError(
                 f'{where} the mark of "{who}" must be a number, or "" if it is not '

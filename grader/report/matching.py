@@ -20,12 +20,12 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
 from grader.common.errors import GraderError
-from grader.common.students import Platform, Student
+from grader.common.students import Platform, Student, describe
 from grader.common.text import format_names
 from grader.report import identity
 from grader.report.adjustments import Adjustment, Adjustments
 from grader.report.decision_files import Line
-from grader.report.directory import Directory, describe
+from grader.report.directory import Directory
 from grader.report.identity import first_last, flatten_name, name_key
 from grader.report.marks import check_same, split_key
 from grader.report.participants import PREFIX, Numbers

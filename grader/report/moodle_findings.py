@@ -4,9 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from grader.common.students import Platform
+from grader.common.students import Platform, describe
 from grader.report import moodle_rows
-from grader.report.directory import describe
 from grader.report.entries import Entry, Finding, LabResults, Reason, Row
 from grader.report.identity import name_key
 from grader.report.roster import Roster

@@ -5,9 +5,8 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from grader.common.text import number
+from grader.common.text import number, parse_number
 from grader.report.cell_basis import Basis
-from grader.report.roster_formats import value
 from grader.report.written_cells import KeptCell, WrittenCells
 from grader.results.score import scaled
 
@@ -15,7 +14,7 @@ from grader.results.score import scaled
 def _rescaled(cell: str, basis: Basis | None, maximum: float) -> str:
     """Returns Moodle's new value for a cell that was exported with the maximum in
     `basis`."""
-    points, old = value(cell), value(basis.scale) if basis else None
+    points, old = parse_number(cell), parse_number(basis.scale) if basis else None
     return number(scaled(points, old, maximum)) if points and old else cell
 
 
@@ -26,7 +25,7 @@ def convert(
     returns whether the worksheet has the given value in that cell."""
     bases, kept = written.bases.get(key, {}), written.kept.get(key)
     history = written.values.get(key, [])
-    if all(value(each.scale) in (None, 0, maximum) for each in bases.values()):
+    if all(parse_number(each.scale) in (None, 0, maximum) for each in bases.values()):
         return
     known = [(cell, bases.get(cell)) for cell in history]
     known += [(kept.value, bases.get(kept.latest))] if kept else []
@@ -35,7 +34,7 @@ def convert(
 
     def converted(cell: str) -> str:
         basis, new = bases.get(cell), _rescaled(cell, bases.get(cell), maximum)
-        if basis is None or not value(basis.scale):
+        if basis is None or not parse_number(basis.scale):
             return cell
         if basis.grade.total and not shows(new):
             # Start from the score, because rounding twice would look like a change.
@@ -44,7 +43,9 @@ def convert(
         written.bases[key][new] = basis._replace(value=new, scale=number(maximum))
         return new
 
-    written.bases[key] = {c: each for c, each in bases.items() if not value(each.scale)}
+    written.bases[key] = {
+        c: each for c, each in bases.items() if not parse_number(each.scale)
+    }
     if history:
         written.values[key] = list(dict.fromkeys(map(converted, history)))
     if kept:

@@ -22,7 +22,8 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform, Student, composed
-from grader.common.text import FORMULA_STARTS, one_line
+from grader.common.text import FORMULA_STARTS, one_line, parse_number
+from grader.intake.name_patterns import iso_time
 from grader.report.identity import normalize_text
 from grader.report.roster_formats import (
     MOODLE_MAX,
@@ -30,9 +31,7 @@ from grader.report.roster_formats import (
     detect_platform,
     maximum_in_title,
     resembles_worksheet,
-    value,
 )
-from grader.intake.name_patterns import iso_time
 
 NAME, LAST, FIRST = "Student", "LastName", "FirstName"
 CANVAS, SIS, LOGIN, SECTION = "ID", "SIS User ID", "SIS Login ID", "Section"
@@ -118,9 +117,9 @@ class Roster:
         """Returns the points that a column is worth, if the roster states them."""
         if self.platform == Platform.MOODLE:
             cells = (self.cell(line, MOODLE_MAX) for line in self.students)
-            return next(filter(None, map(value, cells)), None)
+            return next(filter(None, map(parse_number, cells)), None)
         if self.points is not None:
-            return value(self.rows[self.points][index])
+            return parse_number(self.rows[self.points][index])
         return maximum_in_title(self.header[index])
 
     @cached_property

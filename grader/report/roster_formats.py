@@ -6,10 +6,10 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
-from math import isfinite
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform
+from grader.common.text import parse_number
 
 MOODLE_GRADE, MOODLE_MAX = "Grade", "Maximum Grade"
 MOODLE_MODIFIED, MOODLE_UNLOCKED = "Last modified (grade)", "Grade can be changed"
@@ -107,15 +107,6 @@ def is_moodle_gradebook(header: Sequence[str]) -> bool:
     return any(title.startswith(starts) for title in header)
 
 
-def value(text: str) -> float | None:
-    """Parses a number with a decimal point or comma. Returns None if it is invalid."""
-    try:
-        parsed = float(text.strip().replace(",", "."))
-    except ValueError:
-        return None
-    return parsed if isfinite(parsed) else None
-
-
 def without_status(cell: str) -> str:
     """Returns the grade in a cell such as "Needs Grading(7.50)", which Blackboard
     exports if a graded student has a new attempt."""
@@ -131,4 +122,4 @@ def maximum_in_title(title: str) -> float | None:
             "export the gradebook again"
         )
     found = _MAXIMUM.search(title)
-    return value(found[1]) if found else None
+    return parse_number(found[1]) if found else None

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
 
-from grader.common.students import Student
+from grader.common.students import Student, describe
 from grader.common.text import one_line
 from grader.report.decision_files import LAB
-from grader.report.directory import Directory, describe
+from grader.report.directory import Directory
 from grader.report.entries import Row
 from grader.report.marks import CHECKOFF, OTHERS, POINTS, Mark, join_key
 from labs.course.syllabus import toml_value
