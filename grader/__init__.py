@@ -10,7 +10,12 @@ results        the format, version and storage of results
 intake         finds submissions and reads their files
 legacy         converts the inputs of earlier releases into today's form
 run            schedules, builds and judges submissions
-report         turns stored results into gradebooks, pages and exports
+decisions      reads the staff's adjustments, marks and waivers
+rosters        reads rosters, and matches submissions to students
+scores         combines results, the roster and decisions into a class's scores
+exports        writes gradebooks and the files that course platforms import
+similarity     finds similar submissions
+report         writes HTML pages, and finds the students who need attention
 checkoffs      generates check-off sheets and answer keys
 cli            the command line
 pytest_plugin  runs the graded tests of one submission under pytest

@@ -21,19 +21,19 @@ from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
-from grader.report.entries import Row
-from grader.report.roster import Roster
-from grader.run.backend import Backend
-from grader.run.scheduler import check_tools, report_progress
 from grader.results.folders import work_folder
 from grader.results.seeds import NAME as SEEDS_FILE
 from grader.results.statuses import BuildStatus
+from grader.rosters.roster import Roster
+from grader.run.backend import Backend
+from grader.run.scheduler import check_tools, report_progress
 from grader.sandbox.slot import Level, SlotConfig
-from labs.framework.checkoff_questions.page import key_page, sheet_page
-from labs.framework.checkoff_questions.questions import topics_of
+from grader.scores.entries import Row
 from labs.course.lab import ROOT, Lab
 from labs.course.merged_source import whole
 from labs.course.syllabus import describe_selection
+from labs.framework.checkoff_questions.page import key_page, sheet_page
+from labs.framework.checkoff_questions.questions import topics_of
 
 REDRAWS_MAX = 20
 

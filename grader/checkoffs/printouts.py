@@ -7,9 +7,9 @@ from pathlib import Path
 
 from grader.checkoffs.folder import FOLDER
 from grader.checkoffs.records import Record, Records, submission_of
-from grader.report.entries import Row
-from grader.report.roster import SECTION, Roster
 from grader.results.result import write_shared
+from grader.rosters.roster import SECTION, Roster
+from grader.scores.entries import Row
 from labs.framework.checkoff_questions.page import document, with_notice
 
 OUTDATED = "This key is not based on the student's current submission."

@@ -18,9 +18,9 @@ from grader.checkoffs.folder import FOLDER
 from grader.common.errors import StoreError
 from grader.common.students import safe_name
 from grader.common.text import format_names
-from grader.report.class_results import everybody
-from grader.report.entries import LabResults, Row
 from grader.results.result import Result, write_shared
+from grader.scores.class_results import everybody
+from grader.scores.entries import LabResults, Row
 
 RECORDS = f"{FOLDER}/records"
 NO_SUBMISSION = "none"

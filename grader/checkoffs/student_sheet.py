@@ -13,10 +13,10 @@ from grader.common.students import Source
 from grader.common.text import one_line
 from grader.legacy import old_scoring
 from grader.legacy.old_submissions import read_submission
-from grader.report.entries import Row
-from grader.run import reference_files
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
+from grader.run import reference_files
+from grader.scores.entries import Row
 from labs.framework.checkoff_questions.questions import PER_SHEET, draw, flawed_run
 from labs.framework.checkoff_questions.runner import Runner
 from labs.framework.checkoff_questions.sheet import CodeQuestion, Sheet

@@ -14,25 +14,15 @@ from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
 from grader.common.students import Platform, Student
+from grader.decisions import waivers
+from grader.exports import checkoff_column, own_files
 from grader.legacy import lab_copies
-from grader.report import (
-    checkoff_column,
-    class_results,
-    columns,
-    grade_changes,
-    own_files,
-    roster,
-    roster_check,
-    sections,
-    stale_marks,
-    stored_roster,
-    teams,
-    waivers,
-)
-from grader.report.entries import LabResults
 from grader.results import seeds
 from grader.results.statuses import Waiver
+from grader.rosters import columns, roster, roster_check, sections, stored_roster, teams
 from grader.run import reference_files
+from grader.scores import class_results, grade_changes, stale_marks
+from grader.scores.entries import LabResults
 from labs.course.lab import Lab, all_labs, find_lab, load_lab
 
 

@@ -9,9 +9,9 @@ from grader.cli import arguments, installed
 from grader.cli.constants import FAILED
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, one_line
-from grader.report import class_results
-from grader.report.roster import TEST_STUDENT
 from grader.results.folders import out_folder
+from grader.rosters.roster import TEST_STUDENT
+from grader.scores import class_results
 from labs.course.file_url import page_link
 
 

@@ -22,11 +22,11 @@ from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.text import number
 from grader.legacy import class_edition, editions, migrate_options, migrate_points
-from grader.report import class_results
 from grader.results import settings
 from grader.results.reader import results_in
 from grader.results.result import write_shared
 from grader.results.settings import Settings, StoredOptions
+from grader.scores import class_results
 from labs.course import frozen, puzzles, questions, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen

@@ -14,27 +14,22 @@ from grader.cli import arguments, class_setup, output, stored_options
 from grader.common.errors import GraderError
 from grader.common.students import Platform, describe
 from grader.common.text import counted, format_names
-from grader.report import (
+from grader.exports import (
     accounting,
-    attention,
     checkoff_column,
-    class_results,
     freshness,
     gradebook,
     import_file,
-    merge,
-    outdated,
     own_files,
-    roster,
-    roster_check,
-    sections,
-    stored_roster,
     written_cells,
 )
-from grader.report.entries import LabResults
-from grader.report.freshness import FEEDBACK_ZIP, GRADEBOOK, IMPORT_FILE, Freshness
-from grader.report.roster_formats import FORMATS
+from grader.exports.freshness import FEEDBACK_ZIP, GRADEBOOK, IMPORT_FILE, Freshness
+from grader.report import attention, outdated
 from grader.results.settings import StoredOptions
+from grader.rosters import roster, roster_check, sections, stored_roster
+from grader.rosters.roster_formats import FORMATS
+from grader.scores import class_results, merge
+from grader.scores.entries import LabResults
 from labs.course.file_url import upload_name
 from labs.course.lab import Lab
 

@@ -20,12 +20,13 @@ from grader.cli.output import (
 )
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, number, one_line
-from grader.report import class_results, outdated
-from grader.report.entries import LabResults
-from grader.report.freshness import LEADERBOARD, Freshness
-from grader.report.gradebook import to_csv
+from grader.exports.freshness import LEADERBOARD, Freshness
+from grader.exports.gradebook import to_csv
+from grader.report import outdated
 from grader.results import settings
 from grader.run.judge_check import check_judges
+from grader.scores import class_results
+from grader.scores.entries import LabResults
 from labs.course.file_url import page_link, page_name
 
 
@@ -39,7 +40,7 @@ def report(args: argparse.Namespace) -> int:
 
 def similar(args: argparse.Namespace) -> int:
     from grader.report.pages import similar_page
-    from grader.report.similarity.documents import of_earlier_term
+    from grader.similarity.documents import of_earlier_term
 
     out, course_results = arguments.stored(args)
     rows, terms = class_results.rows(course_results), list(map(Path, args.earlier))
@@ -111,8 +112,8 @@ def leaderboard(args: argparse.Namespace) -> int:
 def _export_for_similarity(
     course_results: Sequence[LabResults], target: Path | None
 ) -> None:
-    from grader.report.similarity import documents
-    from grader.report.similarity import export as layout
+    from grader.similarity import documents
+    from grader.similarity import export as layout
 
     each = arguments.one_lab(course_results, "export similarity")
     rows, target = (
@@ -130,7 +131,7 @@ def _export_for_similarity(
 
 
 def _export_for_gradescope(course_results: Sequence[LabResults], target: Path) -> None:
-    from grader.report import gradescope_results
+    from grader.exports import gradescope_results
 
     stored = (settings.load(each.folder).options for each in course_results)
     chosen = {each.hidden_scores for each in stored if each}
@@ -167,7 +168,7 @@ def export(args: argparse.Namespace) -> int:
         target = target or out / "gradebook.csv"
         data = to_csv(course_results).encode("utf-8")
     elif args.format == "junit":
-        from grader.report import junit
+        from grader.exports import junit
 
         target = target or out / "junit.xml"
         data = junit.to_xml(class_results.rows(course_results))

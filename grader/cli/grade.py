@@ -23,19 +23,21 @@ from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED, example_course
 from grader.common.students import Source
 from grader.common.text import format_names
-from grader.legacy.migrate_names import with_stored_names
-from grader.legacy.migrate_options import reference_exceptions
-from grader.report import adjustments, class_results, matching, stored_roster, teams
-from grader.report.running_score import scorer
-from grader.run import scheduler, sharding
-from grader.run.progress import Tally, summary
+from grader.decisions import adjustments
 from grader.intake.find_submissions import FoundSubmissions, find_submissions
 from grader.intake.platforms import without_other_labs
 from grader.intake.repositories import with_known_authors
 from grader.intake.single_submission import is_loose_file
+from grader.legacy.migrate_names import with_stored_names
+from grader.legacy.migrate_options import reference_exceptions
 from grader.results import shard_log, unfinished, version
 from grader.results.folders import out_folder, work_folder
 from grader.results.reader import grades_in, results_in
+from grader.rosters import matching, stored_roster, teams
+from grader.run import scheduler, sharding
+from grader.run.progress import Tally, summary
+from grader.scores import class_results
+from grader.scores.running_score import scorer
 from labs.course.lab import Lab
 
 EXAMPLE = "lab1"  # the lab whose examples are graded if no folder is given

@@ -21,13 +21,15 @@ from grader.cli import (
 )
 from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
-from grader.report import class_results, gradescope_results, waivers
-from grader.report.entries import Entry, Row
+from grader.decisions import waivers
+from grader.exports import gradescope_results
 from grader.results import seeds, settings
 from grader.results.score import Scheme
 from grader.results.seeds import Seeds
 from grader.results.settings import StoredOptions
 from grader.run import reference_files, scheduler
+from grader.scores import class_results
+from grader.scores.entries import Entry, Row
 from labs.course import frozen, prebuilt_judges
 from labs.course.course_file import Course
 from labs.course.lab import Lab

@@ -14,8 +14,9 @@ from grader.cli import arguments, class_setup, installed
 from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
-from grader.report import adjustments, class_results
+from grader.decisions import adjustments
 from grader.results.result import read_json, write_shared
+from grader.scores import class_results
 from labs.course import frozen
 from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab, lab_of

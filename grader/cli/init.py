@@ -14,9 +14,9 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED, enclosing_course
 from grader.legacy import migrate_points
-from grader.report import class_results
 from grader.results import course_secret, settings
 from grader.results.result import write_shared
+from grader.scores import class_results
 from labs.course import course_file, frozen
 from labs.course.course_file import Course
 from labs.course.file_url import COURSES, in_container, warn_if_unshared, workspace

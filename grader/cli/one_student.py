@@ -9,13 +9,15 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.common.students import Source, Upload, person
 from grader.common.text import format_names
+from grader.exports import moodle_rows
 from grader.intake.file_names import match_lab_file
 from grader.intake.single_submission import is_loose_file
-from grader.report import class_results, matching, moodle_rows, stored_roster
-from grader.report.directory import Directory
 from grader.results import attempt_log, file_store
 from grader.results.reader import results_in
 from grader.results.result import Result
+from grader.rosters import matching, stored_roster
+from grader.rosters.directory import Directory
+from grader.scores import class_results
 from labs.course.course_file import Course
 from labs.course.lab import Lab
 from labs.course.questions import FILE_NAME

@@ -9,18 +9,9 @@ from pathlib import Path
 
 from grader.cli import arguments, gradescope, handout
 from grader.common.errors import GraderError, StoreError
-from grader.report import (
-    adjustments,
-    attention,
-    checkoff_advice,
-    class_results,
-    gradebook,
-    outdated,
-    stray_files,
-)
-from grader.report.class_results import CourseResults
-from grader.report.entries import LabResults
-from grader.report.freshness import (
+from grader.decisions import adjustments, stray_files
+from grader.exports import checkoff_advice, gradebook
+from grader.exports.freshness import (
     FEEDBACK_ZIP,
     GRADEBOOK,
     IMPORT_FILE,
@@ -29,7 +20,11 @@ from grader.report.freshness import (
     Freshness,
     recorded,
 )
+from grader.report import attention, outdated
 from grader.results.result import write_atomically
+from grader.scores import class_results
+from grader.scores.class_results import CourseResults
+from grader.scores.entries import LabResults
 from labs.course.file_url import page_link
 from labs.course.lab import Lab
 

@@ -17,7 +17,7 @@ from grader.cli.secret_guard import guard_secret
 from grader.common.errors import GraderError
 from grader.common.options import BUILT, MACHINE, declare
 from grader.common.paths import COMMAND, IMPLICIT_COURSE, INSTALLED, find_course
-from grader.report import waivers
+from grader.decisions import waivers
 from grader.run.backend import Backend
 from labs.course import course_file
 from labs.course.file_url import in_container

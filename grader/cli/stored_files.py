@@ -14,21 +14,22 @@ from grader.cli.grade import run
 from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.common.text import counted, format_names, one_line, visible
+from grader.intake.find_submissions import find_by_file_name, find_submissions
 from grader.legacy.migrate_names import with_stored_names
 from grader.legacy.migrate_options import reference_exceptions
-from grader.report import class_results
-from grader.report.directory import Directory
-from grader.report.entries import LabResults
 from grader.report.outdated import Outdated
-from grader.report.running_score import scorer
-from grader.report.stored_answers import attachments_of
-from grader.run import scheduler
-from grader.intake.find_submissions import find_by_file_name, find_submissions
-from grader.results import file_store, seeds
+from grader.results import file_store
 from grader.results import result as results
+from grader.results import seeds
 from grader.results.reader import with_tests
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
+from grader.rosters.directory import Directory
+from grader.run import scheduler
+from grader.scores import class_results
+from grader.scores.entries import LabResults
+from grader.scores.running_score import scorer
+from grader.scores.stored_answers import attachments_of
 from labs.course.lab import ROOT
 from labs.course.questions import FILE_NAME
 

@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any
 
 from grader.common.errors import GraderError
+from grader.decisions import waivers
 from grader.legacy import migrate_options
-from grader.report import waivers
 from grader.results import seeds
 from grader.results.settings import Settings, StoredOptions
 from labs.course.lab import Lab

@@ -11,14 +11,14 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.common.text import number
-from grader.report import decision_files, marks
-from grader.report.decision_files import NAME, Key, Line
+from grader.decisions import decision_files, marks
+from grader.decisions.decision_files import NAME, Key, Line
 from grader.results.result import write_shared
 from grader.results.score import Breakdown
 from labs.course.course_file import Course, in_zone
 from labs.course.typed_toml import due_date, read_text
 
-CHECKOFF_COLUMN = ".checkoff-column"  # written by checkoff_column.py
+CHECKOFF_COLUMN = ".checkoff-column"  # written by exports/checkoff_column.py
 TEMPLATE = """\
 # Your decisions for this lab. The grader never changes this file. Edits take effect the
 # next time you run collect, report, grade or regrade. Remove the # to use an example.
@@ -219,7 +219,7 @@ def exported_with_checkoff(out: Path) -> bool | None:
 
 def _with_checkoff(typed: Adjustments, course: Course, out: Path) -> Adjustments:
     """Decides whether the lab's grade includes the check-off; see
-    checkoff_column.py."""
+    exports/checkoff_column.py."""
     table = next((t for t in typed.tables if t.blank.table == marks.CHECKOFF), None)
     if table is None:
         return typed

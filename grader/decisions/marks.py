@@ -20,7 +20,7 @@ from typing import Any
 from grader.common.errors import GraderError
 from grader.common.students import Student, describe
 from grader.common.text import number, one_line, parse_number
-from grader.report.decision_files import LAB, Key, Line, is_lab_id
+from grader.decisions.decision_files import LAB, Key, Line, is_lab_id
 from grader.results.score import scaled
 
 CHECKOFF, WRITTEN = "checkoff", "written"

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.text import visible
-from grader.report.decision_files import FOLDER, NAME
+from grader.decisions.decision_files import FOLDER, NAME
 from labs.course import typed_toml
 from labs.course.course_file import Course
 

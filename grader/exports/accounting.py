@@ -6,11 +6,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from grader.common.text import counted, format_names
-from grader.report import class_results, moodle_rows
-from grader.report.entries import Entry, LabResults, Reason, Row
-from grader.report.roster import Roster
-from grader.report.roster_formats import MOODLE_SUBMITTED
+from grader.exports import moodle_rows
 from grader.results.statuses import Status
+from grader.rosters.roster import Roster
+from grader.rosters.roster_formats import MOODLE_SUBMITTED
+from grader.scores import class_results
+from grader.scores.entries import Entry, LabResults, Reason, Row
 
 ZEROED = Reason(
     "refused and scored as 0",

@@ -9,10 +9,11 @@ from functools import cached_property
 from typing import NamedTuple
 
 from grader.common.text import number
-from grader.report import decision_files, grade_changes
-from grader.report.entries import Entry, LabResults, Row
-from grader.report.grade_changes import Grade
+from grader.decisions import decision_files
 from grader.results import attempt_log, score
+from grader.scores import grade_changes
+from grader.scores.entries import Entry, LabResults, Row
+from grader.scores.grade_changes import Grade
 
 
 class Basis(NamedTuple):

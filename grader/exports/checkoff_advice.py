@@ -10,10 +10,12 @@ from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.students import Platform
 from grader.common.text import Advice, number
-from grader.report import adjustments, class_results, columns
-from grader.report.checkoff_column import meanings, setting
-from grader.report.entries import LabResults
-from grader.report.roster import Roster
+from grader.decisions import adjustments
+from grader.exports.checkoff_column import meanings, setting
+from grader.rosters import columns
+from grader.rosters.roster import Roster
+from grader.scores import class_results
+from grader.scores.entries import LabResults
 
 # If the best mark is at most this share of the maximum, the scale is probably wrong.
 LOW_SHARE = 0.25

@@ -10,9 +10,9 @@ The first of these rules that applies decides:
    column's maximum is the sum of both.
 5. The column excludes the check-off, whose marks are entered on the platform.
 
-adjustments.py applies the rules that need no export. Each export stores its meaning in
-the file CHECKOFF_COLUMN, which holds a title for the check-off's own column, or is
-empty if the lab's column includes the check-off.
+decisions/adjustments.py applies the rules that need no export. Each export stores its
+meaning in the file CHECKOFF_COLUMN, which holds a title for the check-off's own column,
+or is empty if the lab's column includes the check-off.
 """
 
 from __future__ import annotations
@@ -25,14 +25,16 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.text import number
-from grader.report import adjustments, columns, written_cells
-from grader.report.adjustments import CHECKOFF_COLUMN, Adjustments
-from grader.report.entries import LabResults
-from grader.report.grade_changes import Grade
-from grader.report.marks import CHECKOFF
-from grader.report.roster import Roster
+from grader.decisions import adjustments
+from grader.decisions.adjustments import CHECKOFF_COLUMN, Adjustments
+from grader.decisions.marks import CHECKOFF
+from grader.exports import written_cells
 from grader.results.reader import results_in
 from grader.results.result import write_shared
+from grader.rosters import columns
+from grader.rosters.roster import Roster
+from grader.scores.entries import LabResults
+from grader.scores.grade_changes import Grade
 from labs.course.course_file import INCLUDES_CHECKOFF, Course
 from labs.course.lab import total
 

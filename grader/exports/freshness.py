@@ -15,10 +15,10 @@ from pathlib import Path
 from typing import Any
 
 from grader.common.errors import GraderError
-from grader.report import class_results
-from grader.report.entries import Entry, LabResults
-from grader.report.roster import Roster
 from grader.results.result import read_json, write_shared
+from grader.rosters.roster import Roster
+from grader.scores import class_results
+from grader.scores.entries import Entry, LabResults
 
 NAME = ".generated.json"
 GRADEBOOK, IMPORT_FILE = "gradebook.csv", "import.csv"

@@ -17,9 +17,9 @@ import io
 from typing import Sequence
 
 from grader.common.text import cell, number
-from grader.report import class_results
-from grader.report.entries import Entry, LabResults, Row
 from grader.results import settings
+from grader.scores import class_results
+from grader.scores.entries import Entry, LabResults, Row
 from labs.course.lab import total
 
 COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")

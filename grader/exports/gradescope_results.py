@@ -6,11 +6,11 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.common.text import OUTPUT_MAX, cut, one_line, visible
-from grader.report.causes import causes
-from grader.report.entries import Entry, Row
-from grader.report.visibility import ShownStatus, ShownTest, View, view
 from grader.results.result import write_atomically
 from grader.results.statuses import BuildStatus
+from grader.scores.causes import causes
+from grader.scores.entries import Entry, Row
+from grader.scores.visibility import ShownStatus, ShownTest, View, view
 from labs.course.lab import total
 
 

@@ -16,35 +16,33 @@ from functools import partial
 from grader.common.errors import GraderError
 from grader.common.students import Platform
 from grader.common.text import format_names, number, parse_number
-from grader.report import (
+from grader.exports import (
     cell_basis,
     checkoff_advice,
     checkoff_column,
-    class_results,
-    columns,
     import_format,
     moodle_rescale,
     moodle_rows,
-    participants,
-    roster_formats,
 )
-from grader.report.accounting import without_score
-from grader.report.cell_basis import Basis, Inputs
-from grader.report.class_results import CourseResults
-from grader.report.directory import Directory
-from grader.report.entries import Entry, LabResults, Reason, Row
-from grader.report.import_check import ImportCheck
-from grader.report.roster import Roster
-from grader.report.roster_formats import (
+from grader.exports.accounting import without_score
+from grader.exports.cell_basis import Basis, Inputs
+from grader.exports.moodle_import_check import ImportCheck
+from grader.exports.written_cells import WrittenCells
+from grader.results.score import scaled
+from grader.results.settings import StoredOptions
+from grader.rosters import columns, participants, roster_formats
+from grader.rosters.directory import Directory
+from grader.rosters.roster import Roster
+from grader.rosters.roster_formats import (
     MOODLE_GRADE,
     MOODLE_MAX,
     MOODLE_MODIFIED,
     MOODLE_UNLOCKED,
     without_status,
 )
-from grader.report.written_cells import WrittenCells
-from grader.results.score import scaled
-from grader.results.settings import StoredOptions
+from grader.scores import class_results
+from grader.scores.class_results import CourseResults
+from grader.scores.entries import Entry, LabResults, Reason, Row
 from labs.course.lab import Lab
 
 EVERYBODY = "all"  # the value of --overwrite that selects every student

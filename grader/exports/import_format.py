@@ -13,7 +13,7 @@ from collections.abc import Collection
 
 from grader.common.students import Platform
 from grader.common.text import FORMULA_STARTS
-from grader.report.roster import (
+from grader.rosters.roster import (
     EMAIL,
     FIRST,
     GROUP,
@@ -26,7 +26,7 @@ from grader.report.roster import (
     SUBMITTED,
     Roster,
 )
-from grader.report.roster_formats import (
+from grader.rosters.roster_formats import (
     BRIGHTSPACE_LAST,
     MOODLE_GRADE,
     MOODLE_MAX,

@@ -6,8 +6,8 @@ from collections import Counter
 from collections.abc import Sequence
 
 from grader.common.text import visible
-from grader.report.entries import Row
 from grader.results.statuses import Status, Verdict
+from grader.scores.entries import Row
 
 
 def to_xml(rows: Sequence[Row]) -> bytes:

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from grader.common.students import Platform, describe
-from grader.report import moodle_rows
-from grader.report.entries import Entry, Finding, LabResults, Reason, Row
-from grader.report.identity import name_key
-from grader.report.roster import Roster
-from grader.report.roster_formats import (
+from grader.exports import moodle_rows
+from grader.rosters.identity import name_key
+from grader.rosters.roster import Roster
+from grader.rosters.roster_formats import (
     MOODLE_NO_SUBMISSION,
     MOODLE_REOPENED,
     MOODLE_SUBMITTED,
 )
+from grader.scores.entries import Entry, Finding, LabResults, Reason, Row
 
 Entries = list[tuple[Row, Entry]]
 

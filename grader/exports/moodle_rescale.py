@@ -6,8 +6,8 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from grader.common.text import number, parse_number
-from grader.report.cell_basis import Basis
-from grader.report.written_cells import KeptCell, WrittenCells
+from grader.exports.cell_basis import Basis
+from grader.exports.written_cells import KeptCell, WrittenCells
 from grader.results.score import scaled
 
 

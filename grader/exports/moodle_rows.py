@@ -9,9 +9,10 @@ from __future__ import annotations
 from grader.common.students import Platform
 from grader.common.text import number
 from grader.intake.platforms import BLIND_NAME
-from grader.report.entries import Entry, Reason
-from grader.report.roster import STATUS, SUBMITTED, Roster
-from grader.report.roster_formats import (
+from grader.results import attempt_log
+from grader.results.result import Result
+from grader.rosters.roster import STATUS, SUBMITTED, Roster
+from grader.rosters.roster_formats import (
     MOODLE_DEFAULT_GROUP,
     MOODLE_NO_SUBMISSION,
     MOODLE_RELEASED,
@@ -19,8 +20,7 @@ from grader.report.roster_formats import (
     MOODLE_RESUBMITTED,
     MOODLE_WORKFLOW,
 )
-from grader.results import attempt_log
-from grader.results.result import Result
+from grader.scores.entries import Entry, Reason
 
 REOPENED = Reason(
     "reopened in Moodle",

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.report import freshness, gradebook
-from grader.report.roster import SECTION, Roster
-from grader.report.roster_formats import (
+from grader.exports import freshness, gradebook
+from grader.rosters.roster import SECTION, Roster
+from grader.rosters.roster_formats import (
     MOODLE_GRADE,
     MOODLE_MAX,
     MOODLE_MODIFIED,

@@ -17,8 +17,9 @@ from pathlib import Path
 from typing import NamedTuple
 
 from grader.common.errors import GraderError
-from grader.report import cell_basis, json_lines
-from grader.report.cell_basis import Basis
+from grader.exports import cell_basis
+from grader.exports.cell_basis import Basis
+from grader.results import json_lines
 from grader.results.result import read_json
 
 NAME = "written.jsonl"

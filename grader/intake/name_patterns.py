@@ -2,7 +2,7 @@
 
 A pattern's named groups say what a name contains. To support another platform, add a
 row to PATTERNS. Names that match no pattern are searched for the roster's identifiers
-instead (see report/matching.py).
+instead (see rosters/matching.py).
 
     name, first          the student's name; `first` if the given name is separate
     login, canvas,       identifiers, as in Student

@@ -13,24 +13,18 @@ from pathlib import Path
 from grader.common.paths import COMMAND
 from grader.common.students import Platform, describe
 from grader.common.text import Advice, format_names, number
+from grader.decisions import decision_files
+from grader.exports import checkoff_advice, moodle_findings, moodle_rows
+from grader.exports.accounting import ZEROED
+from grader.exports.freshness import FEEDBACK_ZIP, IMPORT_FILE
 from grader.legacy import editions
 from grader.legacy.migrate_names import is_anonymous
-from grader.report import (
-    attempt_list,
-    checkoff_advice,
-    class_results,
-    decision_files,
-    moodle_findings,
-    moodle_rows,
-    stale_marks,
-)
-from grader.report.accounting import ZEROED
-from grader.report.entries import Entry, Finding, LabResults, Row
-from grader.report.freshness import FEEDBACK_ZIP, IMPORT_FILE
-from grader.report.matching import looks_like_a_group
-from grader.report.roster_formats import FORMATS, format_of
-from grader.report.row_builder import has_moodle_times
 from grader.results import settings, shard_log, unfinished
+from grader.rosters.matching import looks_like_a_group
+from grader.rosters.roster_formats import FORMATS, format_of
+from grader.scores import attempt_list, class_results, stale_marks
+from grader.scores.entries import Entry, Finding, LabResults, Row
+from grader.scores.row_builder import has_moodle_times
 from labs.course.file_url import upload_name
 from labs.course.lab import Lab
 

@@ -6,10 +6,11 @@ from dataclasses import dataclass, replace
 from typing import Iterator, Optional
 
 from grader.common.text import number, one_line
-from grader.report import class_results, identity
-from grader.report.entries import Entry, LabResults
 from grader.results.result import Result
 from grader.results.score import Breakdown, Deduction
+from grader.rosters import identity
+from grader.scores import class_results
+from grader.scores.entries import Entry, LabResults
 
 
 @dataclass(frozen=True)

@@ -12,11 +12,12 @@ from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import COMMAND, INSTALLED
 from grader.common.text import Advice
-from grader.report import attention, class_results
-from grader.report.entries import LabResults
+from grader.report import attention
 from grader.results import seeds, version
 from grader.results.result import Result
 from grader.results.statuses import Status
+from grader.scores import class_results
+from grader.scores.entries import LabResults
 from labs.course.lab import Lab
 
 OTHER_POINTS = "different point values"

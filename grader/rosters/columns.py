@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection, Sequence
 from difflib import SequenceMatcher
 
 from grader.common.errors import GraderError
-from grader.report.identity import normalize_text
+from grader.rosters.identity import normalize_text
 from labs.course.lab import Lab, all_labs
 
 # The text that platforms append to an assignment's title.

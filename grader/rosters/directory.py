@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from difflib import get_close_matches
 
 from grader.common.students import Student, describe
-from grader.report.identity import first_last, normalize_text
+from grader.rosters.identity import first_last, normalize_text
 
 
 def _identifiers(student: Student) -> Iterator[str]:

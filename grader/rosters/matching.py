@@ -22,15 +22,15 @@ from dataclasses import dataclass, field, replace
 from grader.common.errors import GraderError
 from grader.common.students import Platform, Student, describe
 from grader.common.text import format_names
-from grader.report import identity
-from grader.report.adjustments import Adjustment, Adjustments
-from grader.report.decision_files import Line
-from grader.report.directory import Directory
-from grader.report.identity import first_last, flatten_name, name_key
-from grader.report.marks import check_same, split_key
-from grader.report.participants import PREFIX, Numbers
-from grader.report.roster import GROUP, Roster
-from grader.report.roster_formats import MOODLE_DEFAULT_GROUP
+from grader.decisions.adjustments import Adjustment, Adjustments
+from grader.decisions.decision_files import Line
+from grader.decisions.marks import check_same, split_key
+from grader.rosters import identity
+from grader.rosters.directory import Directory
+from grader.rosters.identity import first_last, flatten_name, name_key
+from grader.rosters.participants import PREFIX, Numbers
+from grader.rosters.roster import GROUP, Roster
+from grader.rosters.roster_formats import MOODLE_DEFAULT_GROUP
 
 MIN_SEARCH_LENGTH = 3  # shorter identifiers would match by accident
 MAX_SEARCH_WORDS = 8  # the most words that one identifier can consist of

@@ -12,8 +12,8 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 
 from grader.common.students import Student
-from grader.report.identity import join, name_key
-from grader.report.roster import Roster
+from grader.rosters.identity import join, name_key
+from grader.rosters.roster import Roster
 
 PREFIX = "participant "
 

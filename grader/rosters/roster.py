@@ -24,8 +24,8 @@ from grader.common.errors import GraderError
 from grader.common.students import Platform, Student, composed
 from grader.common.text import FORMULA_STARTS, one_line, parse_number
 from grader.intake.name_patterns import iso_time
-from grader.report.identity import normalize_text
-from grader.report.roster_formats import (
+from grader.rosters.identity import normalize_text
+from grader.rosters.roster_formats import (
     MOODLE_MAX,
     MOODLE_REOPENED,
     detect_platform,

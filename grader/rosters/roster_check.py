@@ -13,15 +13,15 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.students import Platform, Student
-from grader.report import sections, stored_roster
-from grader.report.columns import find_column, without_checkoffs
-from grader.report.identity import name_key
-from grader.report.matching import Groups, names_overlap
-from grader.report.roster import Roster
-from grader.report.roster_formats import is_moodle_gradebook
-from grader.report.sections import SAMPLE, are_comparable, count_new
 from grader.intake.platforms import BLIND_NAME
 from grader.results.reader import results_in
+from grader.rosters import sections, stored_roster
+from grader.rosters.columns import find_column, without_checkoffs
+from grader.rosters.identity import name_key
+from grader.rosters.matching import Groups, names_overlap
+from grader.rosters.roster import Roster
+from grader.rosters.roster_formats import is_moodle_gradebook
+from grader.rosters.sections import SAMPLE, are_comparable, count_new
 from labs.course.lab import Lab
 
 MIN_STRANGERS = 3  # fewer unknown submitters may simply have enrolled late

@@ -15,10 +15,10 @@ from pathlib import Path
 
 from grader.common.students import Student
 from grader.intake.platforms import BLIND_NAME
-from grader.report import roster as rosters
-from grader.report.identity import KINDS, first_last, normalize_id
-from grader.report.roster import TEST_STUDENT, Roster
 from grader.results.result import write_shared
+from grader.rosters import roster as rosters
+from grader.rosters.identity import KINDS, first_last, normalize_id
+from grader.rosters.roster import TEST_STUDENT, Roster
 
 FOLDER = ".sections"
 SAMPLE = 100  # the number of students that suffice to recognize a class

@@ -16,13 +16,15 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform, Student
-from grader.report import identity, json_lines, participants, sections
-from grader.report import roster as rosters
-from grader.report.matching import Groups
-from grader.report.participants import numbers_in
-from grader.report.roster import GROUP, Roster
+from grader.results import json_lines
 from grader.results.reader import results_in
 from grader.results.result import read_json, write_shared
+from grader.rosters import identity, participants
+from grader.rosters import roster as rosters
+from grader.rosters import sections
+from grader.rosters.matching import Groups
+from grader.rosters.participants import numbers_in
+from grader.rosters.roster import GROUP, Roster
 from labs.course.lab import Lab
 
 NAME = ".roster.csv"  # hidden, so that nobody imports it by mistake

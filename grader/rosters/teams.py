@@ -11,13 +11,13 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.students import Receipt, Source, Student
-from grader.report import stored_roster
-from grader.report.identity import name_key
-from grader.report.matching import Groups
-from grader.report.roster import GROUP, Roster
 from grader.results.folders import out_folder
 from grader.results.reader import grades_in, results_in
 from grader.results.result import Attempt, Result, load, next_path
+from grader.rosters import stored_roster
+from grader.rosters.identity import name_key
+from grader.rosters.matching import Groups
+from grader.rosters.roster import GROUP, Roster
 from labs.course.lab import Lab
 
 

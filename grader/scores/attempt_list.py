@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import NamedTuple
 
-from grader.report.entries import Entry
-from grader.report.row_builder import is_ordered
 from grader.results import attempt_log
 from grader.results.result import LogEntry, Result
+from grader.scores.entries import Entry
+from grader.scores.row_builder import is_ordered
 
 CHOSEN = "you chose it"
 REPLACED = "it arrived after the attempt that you chose"

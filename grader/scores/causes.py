@@ -13,12 +13,12 @@ from itertools import accumulate
 from math import isclose
 
 from grader.common.text import counted, cut, format_names, number, visible
-from grader.report.entries import Entry
-from grader.report.visibility import ShownStatus, ShownTest
 from grader.results.grouping import GroupKey, GroupKind
 from grader.results.report_text import STORY, fields_of
 from grader.results.score import CAUSE_SHARE, MINOR_SHARE
 from grader.results.statuses import BuildStatus, Status
+from grader.scores.entries import Entry
+from grader.scores.visibility import ShownStatus, ShownTest
 from labs.course.lab import total
 
 SHOWN_FIELDS = ("Expected", "Seen", "Where", STORY, "Again")

@@ -11,18 +11,19 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.common.paths import IMPLICIT_COURSE, enclosing_course
 from grader.common.text import format_names
+from grader.decisions import adjustments as adjustments_file
+from grader.decisions import waivers
 from grader.legacy.migrate_names import superseded
-from grader.report import adjustments as adjustments_file
-from grader.report import stored_roster, teams, waivers
-from grader.report.directory import Directory
-from grader.report.entries import Entry, LabResults, Pair, Row
-from grader.report.row_builder import build_rows
 from grader.results import settings
 from grader.results.reader import everything, results_in
 from grader.results.result import Result
 from grader.results.score import Scheme
 from grader.results.settings import StoredOptions
 from grader.results.statuses import Status
+from grader.rosters import stored_roster, teams
+from grader.rosters.directory import Directory
+from grader.scores.entries import Entry, LabResults, Pair, Row
+from grader.scores.row_builder import build_rows
 from labs.course.course_file import Course
 from labs.course.lab import ROOT, Lab
 

@@ -10,16 +10,16 @@ from typing import Any, NamedTuple, Optional
 from grader.common.paths import IMPLICIT_COURSE
 from grader.common.students import Student, describe
 from grader.common.text import MAX_NAMES, format_names
-from grader.report.adjustments import Adjustment, Adjustments
-from grader.report.marks import Mark
-from grader.report.rescoring import score_result, score_summary
-from grader.report.roster import TEST_STUDENT, Roster
-from grader.report.waivers import Waivers
+from grader.decisions.adjustments import Adjustment, Adjustments
+from grader.decisions.marks import Mark
+from grader.decisions.waivers import Waivers
 from grader.results import attempt_log
 from grader.results.reader import with_tests
 from grader.results.result import Measure, Result
 from grader.results.score import Breakdown, Decisions, Scheme
 from grader.results.statuses import Status
+from grader.rosters.roster import TEST_STUDENT, Roster
+from grader.scores.rescoring import score_result, score_summary
 from labs.course.course_file import Course
 from labs.course.lab import Lab, total
 

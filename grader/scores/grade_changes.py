@@ -17,9 +17,9 @@ from typing import NamedTuple
 
 from grader.common.errors import GraderError
 from grader.common.text import format_names, number, one_line
-from grader.report import class_results
-from grader.report.entries import Entry, LabResults, Row
 from grader.results.result import read_json, write_shared
+from grader.scores import class_results
+from grader.scores.entries import Entry, LabResults, Row
 from labs.course.course_file import Course
 from labs.course.lab import Lab
 

@@ -5,12 +5,13 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names
-from grader.report import decision_files, stale_marks
-from grader.report.marks import POINTS
+from grader.decisions import decision_files
+from grader.decisions.marks import POINTS
 from grader.results import attempt_log, attempts, file_store, seeds, shard_log
 from grader.results.folders import out_folder
 from grader.results.reader import grades_in
 from grader.results.result import HISTORY_MAX, Attempt, Result, load, next_path
+from grader.scores import stale_marks
 
 
 def _in_order(path: Path) -> list[Result]:

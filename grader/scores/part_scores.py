@@ -11,9 +11,9 @@ from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from grader.report.causes import Cause, rounded_to_sum
-from grader.report.entries import Entry
-from grader.report.visibility import ShownTest
+from grader.scores.causes import Cause, rounded_to_sum
+from grader.scores.entries import Entry
+from grader.scores.visibility import ShownTest
 from labs.course.lab import Part, total
 
 

@@ -9,17 +9,17 @@ from pathlib import Path
 
 from grader.common.errors import StoreError
 from grader.common.students import Platform, Student, safe_name
-from grader.report import matching
-from grader.report.adjustments import Adjustment
-from grader.report.entries import Entry, LabResults, Pair, Row
-from grader.report.identity import first_last
-from grader.report.marks import WRITTEN, Mark, check_same
-from grader.report.matching import Person
-from grader.report.stored_answers import answer_code, answers_of
+from grader.decisions.adjustments import Adjustment
+from grader.decisions.marks import WRITTEN, Mark, check_same
 from grader.results import attempt_log, attempts
 from grader.results.result import Result
 from grader.results.score import Scheme
 from grader.results.statuses import Status
+from grader.rosters import matching
+from grader.rosters.identity import first_last
+from grader.rosters.matching import Person
+from grader.scores.entries import Entry, LabResults, Pair, Row
+from grader.scores.stored_answers import answer_code, answers_of
 from labs.course import questions
 
 

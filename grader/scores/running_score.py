@@ -7,11 +7,11 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.students import Student
-from grader.report import class_results
-from grader.report.entries import Entry, Pair
 from grader.results.result import Result
 from grader.results.score import Breakdown
 from grader.results.statuses import Status
+from grader.scores import class_results
+from grader.scores.entries import Entry, Pair
 from labs.course.course_file import Course
 from labs.course.lab import Lab
 

@@ -18,10 +18,11 @@ from typing import NamedTuple
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.text import number
-from grader.report import adjustments, class_results, json_lines, marks
-from grader.report.class_results import CourseResults
-from grader.report.entries import Entry, LabResults, Row
-from grader.results import attempts, file_store
+from grader.decisions import adjustments, marks
+from grader.results import attempts, file_store, json_lines
+from grader.scores import class_results
+from grader.scores.class_results import CourseResults
+from grader.scores.entries import Entry, LabResults, Row
 from labs.course import questions
 from labs.course.course_file import Course
 from labs.course.lab import Lab

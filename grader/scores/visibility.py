@@ -19,10 +19,10 @@ from typing import NamedTuple
 from grader.common.string_enum import StringEnum
 from grader.common.text import cut, number, visible
 from grader.legacy import old_reports
-from grader.report.entries import Entry
 from grader.results.grouping import GroupKey, GroupKind, key_of
 from grader.results.result import Need, Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict, Waiver
+from grader.scores.entries import Entry
 from labs.course.lab import ROOT, Lab, Test
 
 

@@ -13,15 +13,16 @@ from functools import cache, cached_property
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.legacy import old_starters
-from grader.report import class_results, stored_roster
-from grader.report.entries import LabResults, Row
-from grader.report.similarity import sim
-from grader.report.similarity.repetition import without_repetition
 from grader.intake.split_files import parent_file
+from grader.legacy import old_starters
 from grader.results import file_store
 from grader.results.reader import everything
 from grader.results.result import Result
+from grader.rosters import stored_roster
+from grader.scores import class_results
+from grader.scores.entries import LabResults, Row
+from grader.similarity import sim
+from grader.similarity.repetition import without_repetition
 from labs.course.c_comments import without_comments
 from labs.course.lab import ROOT, Lab, load_lab
 from labs.course.merged_source import whole

@@ -13,7 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.report.similarity.documents import Document, starter
+from grader.similarity.documents import Document, starter
 from labs.course.lab import Lab
 
 MARKER = ".similarity-export"  # marks a folder that a later export may replace

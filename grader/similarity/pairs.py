@@ -18,10 +18,10 @@ from pathlib import Path
 
 from grader import __version__
 from grader.common.errors import GraderError
-from grader.report.identity import components
-from grader.report.similarity import sim
-from grader.report.similarity.documents import Document, own_code, starter
 from grader.results.result import read_json, write_shared
+from grader.rosters.identity import components
+from grader.similarity import sim
+from grader.similarity.documents import Document, own_code, starter
 from labs.course.lab import Lab
 
 MAX_CANDIDATES = 200  # the most pairs that each of the two steps compares

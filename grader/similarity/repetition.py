@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from collections import Counter
 
-from grader.report.similarity.sim import MIN_RUN
+from grader.similarity.sim import MIN_RUN
 
 MAX_REPEATS = 16  # the number of times that a run of MIN_RUN tokens may occur in a text
 

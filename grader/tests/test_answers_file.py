@@ -15,7 +15,7 @@ from grader.intake.answers_file import NOT_KEPT
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
 from grader.intake.unpack_main import DEPTH_MAX
-from grader.report.stored_answers import answers_of, attachments_of
+from grader.scores.stored_answers import answers_of, attachments_of
 from grader.tests.conftest import Course, call
 from grader.tests.packing import packed, tarred, zip_of, zipped
 from grader.tests.test_platforms import GOOD, both_forms

@@ -12,10 +12,10 @@ from urllib.parse import unquote
 import pytest
 
 from grader.cli import examples
-from grader.report.entries import Entry, LabResults, Row
 from grader.report.pages import answers_page
 from grader.results import file_store
 from grader.results.score import Scheme
+from grader.scores.entries import Entry, LabResults, Row
 from grader.tests.conftest import Course, call
 from grader.tests.test_outputs import graded
 from grader.tests.test_pages import text_of

@@ -8,8 +8,9 @@ from pathlib import Path
 import pytest
 
 from grader import __version__
-from grader.report import class_results, columns
 from grader.report.pages.marks_file import prepare_marks
+from grader.rosters import columns
+from grader.scores import class_results
 from grader.tests import term, test_course_folder
 from grader.tests.moodle_site import Moodle
 from grader.tests.test_course_folder import edit

@@ -14,9 +14,9 @@ import pytest
 from grader.checkoffs import candidates, class_sheets, folder, printouts, records
 from grader.cli.parser import main
 from grader.legacy import old_starters
-from grader.report import class_results
 from grader.results.statuses import Kind
 from grader.run.judge_process import Judge
+from grader.scores import class_results
 from labs.course import marked
 from labs.course.lab import ROOT, Lab, lab_of
 from labs.course.merged_source import whole

@@ -17,9 +17,10 @@ import pytest
 from grader.cli import arguments
 from grader.cli.parser import main
 from grader.common.students import Receipt
+from grader.exports import written_cells
 from grader.intake.find_submissions import find_submissions
-from grader.report import stored_roster, written_cells
 from grader.results.statuses import Status
+from grader.rosters import stored_roster
 from grader.tests.conftest import Course
 from grader.tests.test_outputs import graded
 from tests.support import write_files

@@ -10,7 +10,7 @@ import pytest
 from grader.cli.parser import main
 from grader.common.errors import GraderError
 from grader.common.paths import IMPLICIT_COURSE
-from grader.report import adjustments
+from grader.decisions import adjustments
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_grade_lifecycle import gradebook, refuse

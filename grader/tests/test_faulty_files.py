@@ -14,13 +14,13 @@ from types import SimpleNamespace
 import pytest
 
 from grader.legacy.lab_copies import completed
-from grader.report.class_results import row
 from grader.report.pages.class_statistics import costly_errors, review_reasons
 from grader.report.pages.student_page import student_page
 from grader.results.reader import load_lazily
 from grader.results.statuses import BuildStatus, Status
 from grader.run import builder, selection
 from grader.run.build import Built
+from grader.scores.class_results import row
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_pages import text_of, titles
 from labs.course.lab import Part, Test, lab_of

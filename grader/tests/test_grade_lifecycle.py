@@ -13,12 +13,14 @@ import pytest
 
 from grader.cli.parser import main
 from grader.common.students import Student
-from grader.report import class_results, diff, gradescope_results
+from grader.exports import gradescope_results
+from grader.report import diff
 from grader.report.pages import overview
 from grader.report.pages.student_page import student_page
 from grader.results import result as results
 from grader.results.result import STARTER, load, next_path
 from grader.results.seeds import explicit_seed, implied_seed
+from grader.scores import class_results
 from grader.tests.conftest import Course, call
 from grader.tests.fake_backend import FakeBackend
 from grader.tests.test_outputs import graded

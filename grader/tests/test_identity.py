@@ -7,8 +7,8 @@ import unicodedata
 import pytest
 
 from grader.common.students import Student
-from grader.report import identity
-from grader.report.identity import People, join
+from grader.rosters import identity
+from grader.rosters.identity import People, join
 
 
 def folder(name: str) -> Student:

@@ -8,8 +8,8 @@ from typing import Any
 
 import pytest
 
-from grader.report import class_results
 from grader.report.pages.marks_table import table_to_paste
+from grader.scores import class_results
 from grader.tests.conftest import Course, call
 from grader.tests.test_decisions import page
 from grader.tests.test_grade_lifecycle import refuse

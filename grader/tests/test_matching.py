@@ -4,10 +4,10 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.students import Student, person
-from grader.report import matching, roster
-from grader.report.adjustments import Adjustment, Adjustments
-from grader.report.matching import Assignment
-from grader.report.roster import Roster
+from grader.decisions.adjustments import Adjustment, Adjustments
+from grader.rosters import matching, roster
+from grader.rosters.matching import Assignment
+from grader.rosters.roster import Roster
 
 ROSTER = """Name,Login,Student ID,Email,Group,GitHub username
 Jo Doe,j.doe,70001,jo@uni.example,Pair 1,ringmaster77

@@ -22,20 +22,21 @@ from grader.cli.parser import main
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Student
 from grader.common.text import cell, cut, storable, visible
-from grader.report import diff, gradebook, gradescope_results, junit
-from grader.report.class_results import read, row
-from grader.report.entries import Entry, LabResults, Pair, Row
+from grader.exports import gradebook, gradescope_results, junit
+from grader.report import diff
 from grader.report.pages import class_statistics, leaderboard, overview, report
 from grader.report.pages.student_page import student_page
-from grader.report.visibility import view
-from grader.run.judge_check import check_judges
-from grader.run.progress import remark
 from grader.results import result as results
 from grader.results.reader import everything
 from grader.results.result import Build, Measure, Need, Result, TestResult, load
 from grader.results.score import Scheme
-from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from grader.results.seeds import Seeds
+from grader.results.statuses import BuildStatus, Kind, Status, Verdict
+from grader.run.judge_check import check_judges
+from grader.run.progress import remark
+from grader.scores.class_results import read, row
+from grader.scores.entries import Entry, LabResults, Pair, Row
+from grader.scores.visibility import view
 from grader.tests.conftest import HIDDEN, PUBLIC, Course
 from grader.tests.fake_backend import FakeBackend
 from labs.course.lab import Lab, all_labs, load_lab

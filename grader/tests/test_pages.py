@@ -15,12 +15,12 @@ from hypothesis import strategies as st
 
 from grader.common.students import Student
 from grader.report import attention
-from grader.report.class_results import row
-from grader.report.entries import LabResults
 from grader.report.pages import overview
 from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page
 from grader.results.score import Rerun
+from grader.scores.class_results import row
+from grader.scores.entries import LabResults
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
 from grader.tests.test_outputs import graded, lab_results, student_outputs
 from grader.tests.test_stored_files import grade

@@ -10,11 +10,11 @@ import pytest
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.report.pages.class_statistics import collect_statistics, table_context
-from grader.report.class_results import row
-from grader.report.visibility import view
 from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result, TestResult, load
 from grader.results.statuses import Kind, Status, Verdict
+from grader.scores.class_results import row
+from grader.scores.visibility import view
 from grader.tests.conftest import Course
 from labs.course.lab import Lab
 

@@ -11,13 +11,14 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.students import Student
-from grader.report import attention, import_file, roster
-from grader.report.entries import LabResults
-from grader.report.written_cells import WrittenCells
+from grader.exports import import_file
+from grader.exports.written_cells import WrittenCells
+from grader.report import attention
 from grader.results.result import Result
 from grader.results.settings import StoredOptions
-from grader.results.statuses import Status
-from grader.results.statuses import Verdict
+from grader.results.statuses import Status, Verdict
+from grader.rosters import roster
+from grader.scores.entries import LabResults
 from grader.tests.conftest import Course
 from grader.tests.test_outputs import graded
 

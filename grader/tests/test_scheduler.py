@@ -13,15 +13,15 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.submission import Submission
-from grader.legacy.old_submissions import read_submission
-from grader.report.class_results import rows as rows_of
-from grader.report.entries import LabResults
-from grader.run import scheduler
-from grader.run.progress import summary
 from grader.intake.gradescope_export import METADATA
+from grader.legacy.old_submissions import read_submission
 from grader.results.folders import out_folder
 from grader.results.reader import everything
 from grader.results.result import load, next_path
+from grader.run import scheduler
+from grader.run.progress import summary
+from grader.scores.class_results import rows as rows_of
+from grader.scores.entries import LabResults
 from grader.tests.conftest import HIDDEN, PUBLIC, Course
 from grader.tests.conftest import call as main_call
 from labs.course.lab import ROOT

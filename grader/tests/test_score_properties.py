@@ -11,16 +11,16 @@ from decimal import Decimal
 import pytest
 
 from grader.common.students import Student
+from grader.decisions.adjustments import Adjustment
+from grader.decisions.marks import Mark
+from grader.exports.gradescope_results import results_json
 from grader.legacy.old_scoring import alternatives
-from grader.report.adjustments import Adjustment
-from grader.report.entries import Entry, Row
-from grader.report.gradescope_results import results_json
-from grader.report.marks import Mark
 from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page
 from grader.results.result import Build, Result
 from grader.results.score import Decisions, Outcome, Rerun, Scheme, breakdown, scaled
 from grader.results.statuses import BuildStatus, Status, Waiver
+from grader.scores.entries import Entry, Row
 from grader.tests.conftest import HIDDEN, PUBLIC, call
 from grader.tests.test_outputs import graded
 from labs.course import course_file

@@ -4,10 +4,10 @@ from pathlib import Path
 
 import pytest
 
-from grader.report.class_results import row
 from grader.report.pages import leaderboard
 from grader.results import seeds
 from grader.results.result import Measure
+from grader.scores.class_results import row
 from grader.tests.conftest import Course
 
 GIVEN = "0x0000000000000007"

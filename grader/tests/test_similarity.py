@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
-from grader.report.similarity import documents, pairs, sim
-from grader.report.similarity.documents import Document
+from grader.similarity import documents, pairs, sim
+from grader.similarity.documents import Document
 from grader.tests.conftest import Course, call
 from grader.tests.disguises import DISGUISES, alternative, renamed, written_into
 from grader.tests.test_pages import text_of

@@ -12,13 +12,13 @@ import pytest
 from grader.cli.autograder import files_of_package
 from grader.common.options import Options
 from grader.common.submission import Submission
-from grader.report.class_results import row
-from grader.report.visibility import view
-from grader.run import scheduler
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
 from grader.intake.source_text import functions
 from grader.results.result import load
+from grader.run import scheduler
+from grader.scores.class_results import row
+from grader.scores.visibility import view
 from grader.tests.classes import EXPORT_WRITERS, FakeStudent, zipped
 from grader.tests.conftest import Course
 from grader.tests.test_outputs import graded

@@ -4,7 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from grader.report import decision_files, json_lines
+from grader.decisions import decision_files
+from grader.results import json_lines
 from labs.course import course_file, typed_toml
 from labs.course.errors import UserError
 from labs.course.lab import parse_toml, read_toml

@@ -18,11 +18,11 @@ from string import Template
 import pytest
 from selenium import webdriver
 
-from grader.report.class_results import row, rows
-from grader.report.entries import LabResults
 from grader.report.pages import leaderboard, overview, similar_page
 from grader.report.pages.student_page import student_page
 from grader.results import file_store
+from grader.scores.class_results import row, rows
+from grader.scores.entries import LabResults
 from grader.tests.test_outputs import graded, lab_results, raced
 from handouts import build
 from handouts.tools import directives, quotes

@@ -26,10 +26,10 @@ from grader.checkoffs import removal
 from grader.checkoffs.workbench import Tools, Workbench, workbench
 from grader.common.options import Options
 from grader.common.submission import Submission
-from grader.report import class_results
 from grader.results.folders import work_folder
 from grader.run.backend import Backend
 from grader.sandbox.slot import SlotConfig
+from grader.scores import class_results
 from labs.course import course_file
 from labs.course.lab import Lab
 from labs.course.merged_source import whole

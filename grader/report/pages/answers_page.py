@@ -15,14 +15,15 @@ from markupsafe import Markup, escape
 
 from grader.common.errors import StoreError
 from grader.common.text import format_names, visible
-from grader.report import marks, stale_marks
-from grader.report.entries import Entry, LabResults, Row
+from grader.decisions import marks
+from grader.intake.answers_file import NOT_KEPT_HASH
 from grader.report.pages.marks_table import table_to_paste
 from grader.report.pages.templating import render
-from grader.report.stored_answers import answer_code, answers_of, inert_name
-from grader.intake.answers_file import NOT_KEPT_HASH
 from grader.results import file_store
 from grader.results.result import Result, write_shared
+from grader.scores import stale_marks
+from grader.scores.entries import Entry, LabResults, Row
+from grader.scores.stored_answers import answer_code, answers_of, inert_name
 from labs.course import questions
 from labs.course.lab import Lab, Question
 from labs.course.questions import Answers

@@ -13,10 +13,10 @@ from markupsafe import Markup
 
 from grader.common.text import number
 from grader.legacy import old_reports
-from grader.report.entries import Entry, LabResults, Row
 from grader.report.pages.templating import render
 from grader.results.result import Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
+from grader.scores.entries import Entry, LabResults, Row
 from labs.course.lab import Lab
 
 COSTLY_SHARE = 0.25

@@ -15,18 +15,19 @@ from pathlib import Path
 
 from grader.common.students import Platform, Student
 from grader.common.text import format_names
-from grader.report import class_results, moodle_rows
-from grader.report.adjustments import Adjustment
-from grader.report.entries import Entry, LabResults, Row
-from grader.report.freshness import FEEDBACK_ZIP
-from grader.report.identity import flatten_name, name_key
-from grader.report.matching import Groups, looks_like_a_group
+from grader.decisions.adjustments import Adjustment
+from grader.exports import moodle_rows
+from grader.exports.freshness import FEEDBACK_ZIP
+from grader.intake.name_patterns import moodle_feedback_name
 from grader.report.pages.report_formats import converted, zipped
 from grader.report.pages.student_page import student_page
-from grader.report.participants import Numbers
-from grader.intake.name_patterns import moodle_feedback_name
 from grader.results import attempt_log
 from grader.results.result import write_shared
+from grader.rosters.identity import flatten_name, name_key
+from grader.rosters.matching import Groups, looks_like_a_group
+from grader.rosters.participants import Numbers
+from grader.scores import class_results
+from grader.scores.entries import Entry, LabResults, Row
 
 OMITTED = "cannot deliver these students' reports, so send them their pages yourself"
 REDACTED = "omits personal adjustments and marks from these students' shared reports"

@@ -9,12 +9,13 @@ from dataclasses import dataclass, replace
 from typing import Iterator, Sequence
 
 from grader.common.text import number, one_line
-from grader.report import class_results, sections, stored_roster
-from grader.report.entries import Entry, LabResults, Row
 from grader.report.pages.templating import environment
 from grader.results.result import Measure, Result
 from grader.results.seeds import grading_seed_of
 from grader.results.statuses import Waiver
+from grader.rosters import sections, stored_roster
+from grader.scores import class_results
+from grader.scores.entries import Entry, LabResults, Row
 
 NAME_WIDTH = 40  # width of the name column in the terminal
 OTHER_INPUTS_NOTE = "with different random inputs (regrade the whole class to compare)"

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from grader.report.decision_files import FOLDER
-from grader.report.entries import LabResults, Row
-from grader.report.marks import CHECKOFF, LEGACY_FILE
+from grader.decisions.decision_files import FOLDER
+from grader.decisions.marks import CHECKOFF, LEGACY_FILE
 from grader.report.pages.marks_table import table_to_paste
 from grader.results.result import write_shared
+from grader.scores.entries import LabResults, Row
 
 HEADER = """\
 # Check-off marks for {label}

@@ -6,10 +6,10 @@ from collections.abc import Collection, Mapping, Sequence
 
 from grader.common.students import Student, describe
 from grader.common.text import one_line
-from grader.report.decision_files import LAB
-from grader.report.directory import Directory
-from grader.report.entries import Row
-from grader.report.marks import CHECKOFF, OTHERS, POINTS, Mark, join_key
+from grader.decisions.decision_files import LAB
+from grader.decisions.marks import CHECKOFF, OTHERS, POINTS, Mark, join_key
+from grader.rosters.directory import Directory
+from grader.scores.entries import Row
 from labs.course.syllabus import toml_value
 
 

@@ -12,9 +12,8 @@ from typing import Any, Sequence
 
 from grader.common.paths import INSTALLED
 from grader.common.text import Advice, format_names, number, visible
-from grader.report import attempt_list, attention
-from grader.report.class_results import label, rows
-from grader.report.entries import Entry, LabResults, Row
+from grader.decisions.waivers import Waivers
+from grader.report import attention
 from grader.report.pages.answers_page import AnswersLink
 from grader.report.pages.class_statistics import (
     OutcomeCounts,
@@ -24,11 +23,13 @@ from grader.report.pages.class_statistics import (
 )
 from grader.report.pages.similar_page import Similar
 from grader.report.pages.templating import environment
-from grader.report.waivers import Waivers
 from grader.results.result import Result
 from grader.results.score import Breakdown
-from grader.results.statuses import Status
 from grader.results.seeds import explicit_seed
+from grader.results.statuses import Status
+from grader.scores import attempt_list
+from grader.scores.class_results import label, rows
+from grader.scores.entries import Entry, LabResults, Row
 from labs.course.file_url import file_url
 from labs.course.lab import ROOT, Lab, Part
 

@@ -19,8 +19,6 @@ from typing import Collection, Sequence
 from grader.common.errors import GraderError, StoreError
 from grader.common.text import counted
 from grader.report import attention
-from grader.report.class_results import rows
-from grader.report.entries import LabResults, Row
 from grader.report.pages import answers_page, feedback, similar_page
 from grader.report.pages.class_statistics import (
     Statistics,
@@ -33,6 +31,8 @@ from grader.report.pages.overview import overview_page
 from grader.report.pages.student_page import student_page
 from grader.report.pages.templating import TEMPLATES
 from grader.results.result import write_atomically
+from grader.scores.class_results import rows
+from grader.scores.entries import LabResults, Row
 from labs.course.file_url import page_name
 from labs.course.jobs import default_jobs
 

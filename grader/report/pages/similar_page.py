@@ -8,13 +8,13 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from grader.common.text import format_names, one_line
-from grader.report.entries import LabResults, Row
 from grader.report.pages.templating import render
-from grader.report.similarity import documents, pairs
-from grader.report.similarity.documents import Document
-from grader.report.similarity.pairs import Pair
 from grader.results import settings
 from grader.results.result import write_shared
+from grader.scores.entries import LabResults, Row
+from grader.similarity import documents, pairs
+from grader.similarity.documents import Document
+from grader.similarity.pairs import Pair
 from labs.course.lab import Lab
 
 NAME = "similar.html"

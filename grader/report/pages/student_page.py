@@ -1,16 +1,16 @@
-"""Renders a student's page for all labs. visibility.py decides what it may show."""
+"""Renders a student's page for all labs. scores/visibility.py decides what it shows."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
 
-from grader.report.causes import Cause, causes, points_lost
-from grader.report.class_results import label
-from grader.report.entries import Entry, Row
 from grader.report.pages.templating import environment
-from grader.report.part_scores import PartScore, part_scores
-from grader.report.visibility import ShownStatus, View, reason, view
 from grader.results.statuses import Status
+from grader.scores.causes import Cause, causes, points_lost
+from grader.scores.class_results import label
+from grader.scores.entries import Entry, Row
+from grader.scores.part_scores import PartScore, part_scores
+from grader.scores.visibility import ShownStatus, View, reason, view
 
 
 @dataclass

@@ -1,0 +1,19 @@
+"""Writes scores in the formats of course platforms and other programs.
+
+gradebook            writes the table of all scores as CSV
+import_file          fills the grades into a platform's gradebook
+import_format        formats that gradebook as a file for the platform to import
+written_cells        remembers which gradebook cells the grader wrote
+cell_basis           explains why an exported cell changes
+accounting           explains why students on the roster have no grade
+freshness            detects outdated gradebooks, import files and reports
+own_files            tells the grader's own CSV files from a platform's export
+checkoff_column      decides whether a lab's column includes its check-off
+checkoff_advice      tells the instructor where a check-off's marks go
+moodle_rows          decides which rows of Moodle's worksheet get no grade
+moodle_rescale       converts the records of exported cells to a new maximum
+moodle_findings      finds problems that Moodle's worksheet reveals
+moodle_import_check  checks whether exported grades have reached Moodle
+gradescope_results   writes Gradescope's results.json
+junit                writes JUnit XML
+"""
