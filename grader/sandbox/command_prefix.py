@@ -48,7 +48,7 @@ class Limits:
 # The judge enforces a timeout on every call, so these limits are only a last resort.
 # They apply to a fork server and all of its hosts for the lifetime of the judge. A
 # simulated cluster uses up to 16 fork servers (see
-# labs/framework/simulator/isolated_node.cc).
+# labs/framework/simulator/node_hosts/isolated_node.cc).
 HOST_LIMITS = Limits(
     cpu_s=600, wall_s=7200, file_mb=0, memory_mb=2048, processes=64, sandboxes=16
 )

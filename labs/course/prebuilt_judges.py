@@ -20,7 +20,9 @@ SOURCES = f"{FOLDER}/sources"
 CXX_FOLDERS = """cluster cluster/launcher cluster/soak cluster/stage consistency
     judge/api judge/calls judge/cases judge/linking judge/output judge/runner
     judge/support scenario scenario/interpreter shop shop/program simulator
-    simulator/monitors trace""".split()
+    simulator/engine simulator/messages simulator/monitors simulator/node_hosts
+    simulator/replay simulator/single_node simulator/test_support simulator/tracing
+    trace""".split()
 _JUDGE_SOURCE_PREFIXES = (
     "tests/",
     "labs/include/",

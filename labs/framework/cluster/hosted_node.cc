@@ -9,7 +9,7 @@
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "simulator/node_host.h"
-#include "simulator/open_failure.h"
+#include "simulator/node_hosts/open_failure.h"
 #include "simulator/requests.h"
 #include "simulator/trace_log.h"
 

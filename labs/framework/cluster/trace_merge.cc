@@ -4,7 +4,7 @@
 #include "judge/support/printable.h"
 #include "judge/support/violation.h"
 #include "simulator/requests.h"
-#include "simulator/trace_message.h"
+#include "simulator/tracing/trace_message.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>

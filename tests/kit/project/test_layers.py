@@ -11,6 +11,7 @@ from tests.kit.project.tidy import tracked
 from tests.support import ROOT
 
 F = "labs/framework"
+SIM = f"{F}/simulator"
 # The layers, lowest first. A file belongs to the longest matching prefix
 # of its path. It may use files of the same prefix, and those of lower layers.
 LAYERS = (
@@ -28,7 +29,14 @@ LAYERS = (
     (f"{F}/consistency/",),
     (f"{F}/judge/cases/", f"{F}/judge/calls/"),
     (f"{F}/judge/api/",),
-    (f"{F}/simulator/",),
+    (f"{SIM}/", f"{SIM}/monitors/version_set"),
+    (f"{SIM}/messages/", f"{SIM}/tracing/"),
+    (f"{SIM}/node_hosts/",),
+    (f"{SIM}/monitors/",),
+    (f"{SIM}/replay/",),
+    (f"{SIM}/engine/",),
+    (f"{SIM}/test_support/",),
+    (f"{SIM}/single_node/",),
     (f"{F}/judge/output/",),
     (f"{F}/judge/runner/",),
     (f"{F}/cluster/",),
@@ -62,9 +70,31 @@ INCLUDE_PATH = ("labs/include", F, f"{F}/host", "labs", "tests", "solution/provi
 # A module is x.h together with x.c or x.cc. These files are private parts of a module
 # that spans several files.
 PART_OF = {
-    f"{F}/simulator/world_state": f"{F}/simulator/world",
+    f"{SIM}/engine/world_state": f"{SIM}/engine/world",
     f"{F}/load/run_state": f"{F}/load/run",
 }
+# The headers that labs' tests include are at the top of simulator/. Each one counts as
+# part of the subfolder that has its source file. These headers have no source file.
+HEADER_FOLDERS = {
+    "key_text": "tracing",
+    "step_control": "engine",
+    **dict.fromkeys(
+        "ageing any_cluster node_numbers power_failure retries_under_load "
+        "test_clients".split(),
+        "test_support",
+    ),
+}
+
+
+@cache
+def home_of(file):
+    """Returns the path that determines a file's layer and module."""
+    path = Path(file)
+    if path.parent != Path(SIM):
+        return file
+    sources = (ROOT / SIM).glob(f"*/{path.stem}.c*")
+    folder = next((s.parent.name for s in sources), HEADER_FOLDERS.get(path.stem, ""))
+    return str(path.parent / folder / path.name)
 
 
 def candidates(path, text):
@@ -102,7 +132,7 @@ def all_uses():
 
 
 def group_of(file):
-    file = re.sub(r"^(grader|handouts)/tests/", "tests/", file)
+    file = re.sub(r"^(grader|handouts)/tests/", "tests/", home_of(file))
     matches = [prefix for prefix in LEVEL if file.startswith(prefix)]
     assert matches, f"add the folder of {file} to LAYERS"
     return max(matches, key=len)
@@ -118,7 +148,7 @@ def upward(edges):
 
 
 def module_of(file):
-    module = os.path.splitext(file)[0]
+    module = os.path.splitext(home_of(file))[0]
     return PART_OF.get(module, module)
 
 

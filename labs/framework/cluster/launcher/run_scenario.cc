@@ -9,7 +9,7 @@
 #include "judge/output/failure_files.h"
 #include "judge/support/json_text.h"
 #include "scenario/interpreter/interpreter.h"
-#include "simulator/call_recorder.h"
+#include "simulator/node_hosts/call_recorder.h"
 
 namespace judge
 {

@@ -5,7 +5,7 @@
 #include "cluster/stage/replicas.h"
 #include "judge/calls/host_pool.h"
 #include "judge/support/options.h"
-#include "simulator/replay_settings.h"
+#include "simulator/replay/replay_settings.h"
 
 namespace judge
 {

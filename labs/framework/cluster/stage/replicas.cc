@@ -5,9 +5,9 @@
 #include "judge/support/printable.h"
 #include "simulator/key_text.h"
 #include "simulator/monitors/node_copy.h"
+#include "simulator/node_hosts/student_placement.h"
 #include "simulator/set_text.h"
 #include "simulator/single_node.h"
-#include "simulator/student_placement.h"
 #include "trace/reader.h"
 
 extern "C" {

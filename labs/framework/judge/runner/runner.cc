@@ -21,7 +21,7 @@
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
 #include "scenario/fault_script.h"
-#include "simulator/call_recorder.h"
+#include "simulator/node_hosts/call_recorder.h"
 #include "trace/reader.h"
 #include "trace/violation_event.h"
 

@@ -2,7 +2,7 @@
 #include "cluster/stage/replicas.h"
 #include "consistency/value_tracking.h"
 #include "scenario/interpreter/interpreter.h"
-#include "simulator/guarantees.h"
+#include "simulator/monitors/guarantees.h"
 
 #include <algorithm>
 #include <utility>

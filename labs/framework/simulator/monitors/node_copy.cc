@@ -3,10 +3,10 @@
 #include "judge/calls/minor_errors.h"
 #include "judge/cases/choices.h"
 #include "simulator/key_text.h"
-#include "simulator/open_failure.h"
+#include "simulator/node_hosts/open_failure.h"
+#include "simulator/node_hosts/student_placement.h"
 #include "simulator/peer_replies.h"
 #include "simulator/requests.h"
-#include "simulator/student_placement.h"
 
 extern "C" {
 #include "base/audit_protocol.h"

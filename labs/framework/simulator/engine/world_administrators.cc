@@ -1,0 +1,103 @@
+// world_administrators.cc: delivers an administrator's join and leave commands.
+#include "simulator/engine/world_state.h"
+#include "simulator/requests.h"
+
+#include <cassert>
+
+namespace judge
+{
+
+namespace
+{
+
+constexpr uint64_t kCommandRetryMs = 50;
+
+bool IsCommandApplied(int code)
+{
+    return code == DYN_OK || code == DYN_EEXIST || code == DYN_ENOENT;
+}
+
+} // namespace
+
+std::optional<int> World::State::SendCommand(uint32_t node, node_id who,
+                                             uint32_t weight)
+{
+    Node &state = nodes[node];
+    Effects effects;
+
+    if (state.host == nullptr || state.paused)
+        return std::nullopt;
+    RecordNodeStep(StepRecorder::Kind::Handler, "admin", node,
+                   " member " + std::to_string(who) + " weight " +
+                       std::to_string(weight));
+    command = state.request_count++ * nodes.size() + node + 1;
+    command_result.reset();
+    Log("note", node)
+        .Whole("text", AdminCommandText(who, weight))
+        .Number("request", command);
+    RecordNodeEvent(node, EventKind::Command, MixSeed(who, weight),
+                    state.depth + 1);
+    events++;
+    const std::string bytes = AdminCommandBytes(who, weight);
+    Guarded(node, [&] {
+        effects = state.host->Request(ClockMs(node), command, Slice(bytes));
+    });
+    Notify(&Monitor::OnCommand, state.id, who, weight);
+    Apply(node, effects);
+    joined[who] = command_result && IsCommandApplied(*command_result)
+                      ? std::optional<bool>(weight > 0)
+                      : std::nullopt;
+    return command_result;
+}
+
+void World::State::RunCommand(size_t number)
+{
+    AdminCommand &next = commands[number];
+    const std::optional<int> code =
+        SendCommand(next.node, next.who, next.weight);
+
+    if (code && (next.once || IsCommandApplied(*code))) {
+        assert(unfinished > 0);
+        unfinished--;
+        return;
+    }
+    next.node = (next.node + 1) % setup.nodes;
+    At(now + kCommandRetryMs * kMs, EventKind::Command, 0, number);
+}
+
+void World::State::ScheduleCommand(const AdminCommand &command)
+{
+    At(now + command.after_ms * kMs, EventKind::Command, 0, commands.size());
+    commands.push_back(command);
+    unfinished++;
+}
+
+void World::Administrator(std::vector<AdminCommand> commands)
+{
+    for (const AdminCommand &command : commands)
+        state_->ScheduleCommand(command);
+}
+
+std::optional<bool> World::Joined(node_id who) const
+{
+    const auto found = state_->joined.find(who);
+
+    // A scripted command for this node may race with the test's commands, so
+    // the outcome is unknown.
+    for (const AdminCommand &command : state_->commands)
+        if (command.once && command.who == who)
+            return std::nullopt;
+    return found == state_->joined.end() ? std::nullopt : found->second;
+}
+
+std::optional<int> World::AdminJoin(uint32_t node, node_id who, uint32_t weight)
+{
+    return state_->SendCommand(node, who, weight);
+}
+
+std::optional<int> World::AdminLeave(uint32_t node, node_id who)
+{
+    return state_->SendCommand(node, who, 0);
+}
+
+} // namespace judge

@@ -1,0 +1,274 @@
+// world_effects.cc: applies the effects that a handler recorded. Outgoing
+// messages are passed to world_network.cc.
+#include "simulator/engine/world_state.h"
+#include "simulator/requests.h"
+#include "simulator/tracing/trace_message.h"
+#include "trace/format.h"
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+namespace judge
+{
+
+// Adds any output printed by student code to the trace, as part of the current
+// event.
+void World::State::LogPrinted(uint32_t node)
+{
+    if (!trace.On())
+        return;
+    for (const std::string &text :
+         PrintedNotes(nodes[node].host->TakePrinted()))
+        trace.Debug(TraceTime(), nodes[node].id, text);
+}
+
+// Fails the test if the simulator holds too much data for the nodes, as happens
+// if time stops advancing or nodes never sync. The total is recomputed only
+// occasionally.
+void World::State::CheckMemoryLimit(size_t more)
+{
+    unchecked_bytes += more;
+    if (unchecked_bytes < kMaxRetainedBytes / 8)
+        return;
+    unchecked_bytes = 0;
+    size_t kept = reply_bytes + queue.size() * sizeof(Event);
+    for (const auto &sent : in_flight)
+        kept += sent.second.bytes.size();
+    for (const Node &node : nodes) {
+        for (const auto &[key, value] : node.stored)
+            kept += key.size() + value.size();
+        for (const Undo &undo : node.undo)
+            kept += undo.key.size() + undo.value.size();
+    }
+    if (kept > kMaxRetainedBytes)
+        Fail("nodes store and send a bounded amount of data",
+             "more than " + std::to_string(kMaxRetainedBytes >> 20) +
+                 " MB of data is stored or in flight");
+}
+
+void World::State::Apply(uint32_t node, const Effects &effects)
+{
+    static const world_actions actions = {
+        [](void *w) { return Self(w)->Sync(); },
+        [](void *w, node_id to, slice message) { Self(w)->Send(to, message); },
+        [](void *w, request_id request, slice reply) {
+            Self(w)->Reply(request, reply);
+        },
+        [](void *w, timer_id timer, uint64_t after_ms, int kind, uint64_t arg) {
+            Self(w)->Timer(timer, after_ms, kind, arg);
+        },
+        [](void *w, timer_id timer) { Self(w)->Cancel(timer); },
+        [](void *w, slice key, const slice *value) {
+            if (value != nullptr && !Self(w)->unapplied_puts.empty())
+                Self(w)->unapplied_puts.pop_back();
+            Self(w)->Put(key, value);
+        },
+        [](void *w, slice text) { Self(w)->Note(text); }};
+    Node &state = nodes[node];
+    const size_t total = CountWithoutNotes(effects);
+    size_t count = total;
+    bool dies = false;
+
+    assert(state.host != nullptr && state.lie == ByzantineMode::None);
+    LogQueueDelay(node);
+    Occupy(node, setup.handler_us);
+    LogPrinted(node);
+    CheckMemoryLimit(EffectsFootprint(effects));
+    // If a write fails because the disk is full, none of the handler's effects
+    // happen (env.h).
+    if (state.full && std::any_of(effects.list, effects.list + effects.count,
+                                  [](const effect &e) {
+                                      return e.kind == EFFECT_PUT ||
+                                             e.kind == EFFECT_DELETE;
+                                  })) {
+        CrashOnDiskError(node, kFailedByFullDisk);
+        return;
+    }
+    if (std::exchange(state.effects_step, steps) != steps)
+        state.effects_done = 0;
+    if (state.crash_armed && !healing)
+        dies = CrashArmed(node, total, &count);
+    assert(count <= total);
+    current = node;
+    unapplied_puts.clear();
+    for (size_t i = effects.count; trace.On() && i-- > 0;)
+        if (effects.list[i].kind == EFFECT_PUT)
+            unapplied_puts.emplace_back(View(effects.list[i].key));
+    if (effects_apply(effects.list, FirstEffects(effects, count).count,
+                      &state.unsynced, &actions, this) != DYN_OK) {
+        CrashOnDiskError(node, kFailedBySync);
+        return;
+    }
+    state.effects_done += count;
+    if (recorder)
+        recorder->CountEffects(count);
+    if (count == total)
+        Notify(&Monitor::OnHandlerEnd, state.id);
+    if (dies && state.host != nullptr) {
+        const size_t kept = CrashNow(node);
+        // A mostly idle node may crash after its planned restart time has
+        // passed.
+        const uint64_t restart =
+            state.restart_at >= now ? state.restart_at : now + 5 * kMs;
+        if (recorder)
+            recorder->CrashInHandler();
+        RecordCrash(node, kept, restart);
+        if (restart != kNever)
+            At(restart, EventKind::Restart, node, 0, state.incarnation);
+    }
+}
+
+int World::State::Sync()
+{
+    if (nodes[current].sync_fails)
+        return DYN_EIO;
+    nodes[current].undo.clear();
+    Occupy(current, setup.sync_us);
+    Log("sync", current);
+    return DYN_OK;
+}
+
+void World::State::Put(slice key, const slice *value)
+{
+    Node &state = nodes[current];
+    Undo undo;
+
+    writes++;
+    undo.key = View(key);
+    const auto found = state.stored.find(View(key));
+    if (found != state.stored.end()) {
+        undo.had = true;
+        undo.value = found->second;
+    }
+    state.undo.push_back(std::move(undo));
+    Mix(key);
+    if (value != nullptr) {
+        Mix(*value);
+        if (found != state.stored.end())
+            found->second = View(*value);
+        else
+            state.stored.emplace(View(key), View(*value));
+        TraceLog::Line line = Log("put", current);
+        if (trace.On())
+            LogEntry(&line, View(key), View(*value));
+    } else {
+        state.stored.erase(std::string(View(key)));
+        Log("delete", current).Text("key", View(key));
+    }
+    Notify(&Monitor::OnWrite, state.id, View(key), value);
+}
+
+void World::State::Note(slice text)
+{
+    trace.Debug(TraceTime(), nodes[current].id, TraceNote(View(text)));
+}
+
+void World::State::Timer(uint64_t timer, uint64_t after_ms, int kind,
+                         uint64_t arg)
+{
+    Node &state = nodes[current];
+
+    Mix(timer);
+    Mix(after_ms);
+    Mix(static_cast<uint64_t>(kind));
+    Mix(arg);
+    Log("timer", current)
+        .Number("timer", timer)
+        .Number("after_ms", after_ms)
+        .Signed("kind", kind)
+        .Number("arg", arg);
+    if (state.timers.size() >= kMaxTimers)
+        Fail("a node has at most 10,000 pending timers",
+             "node " + std::to_string(state.id) +
+                 " set a timer while 10,000 others were pending");
+    state.timers[timer] = {kind, arg};
+    if (after_ms <= kMaxTimerMs)
+        At(now + after_ms * kMs, EventKind::Fire, current, timer,
+           state.incarnation);
+}
+
+void World::State::Cancel(uint64_t timer)
+{
+    Mix(timer);
+    if (nodes[current].timers.erase(timer) > 0)
+        Log("cancel", current).Number("timer", timer);
+}
+
+void World::State::Reply(uint64_t request, slice bytes)
+{
+    Node &state = nodes[current];
+    const auto found = state.requests.find(request);
+    struct reply reply;
+
+    Mix(request);
+    Mix(bytes);
+    reply_bytes += bytes.size;
+    if (request == command && !command_result &&
+        reply_decode(&reply, values.data(), bytes) == DYN_OK) {
+        command_result = reply.code;
+        if (reply.code == DYN_ETODO)
+            t.SawUnimplemented();
+        Log("note", current)
+            .Whole("text", "replies with " + std::string(CodeName(reply.code)));
+        Notify(&Monitor::OnCommandReply, state.id, reply.code);
+        return;
+    }
+    if (found == state.requests.end()) {
+        // See StartOperation for how request IDs are assigned.
+        const bool received =
+            (request - 1) % nodes.size() == current &&
+            (request - 1) / nodes.size() < state.request_count;
+
+        trace.Debug(TraceTime(), state.id, IgnoredReplyText(request, received));
+        return;
+    }
+    const int op = found->second;
+    state.requests.erase(found);
+    if (reply_decode(&reply, values.data(), bytes) != DYN_OK)
+        Fail("every reply is well formed",
+             "node " + std::to_string(state.id) +
+                 " sent a reply that cannot be decoded");
+    std::string list;
+    Operation &operation = history[op];
+    assert(operation.node == state.id);
+    assert(operation.returned == kNever); // an operation completes at most once
+    assert(operation.invoked_us <= now);
+    operation.code = reply.code;
+    if (reply.code == DYN_ETODO)
+        t.SawUnimplemented();
+    // the number of the "return" event below
+    operation.returned = trace.Next() + 1;
+    observed_hash += MixSeed(op_ids[op], 0);
+    completed_hash += op_ids[op];
+    operation.returned_us = now;
+    if (!operation.is_put && reply.code == DYN_OK)
+        contexts[op] = View(reply.context);
+    for (size_t i = 0; i < reply.count; i++) {
+        if (!operation.is_put)
+            operation.values.emplace_back(View(reply.values[i]));
+        if (trace.On())
+            list += (list.empty() ? "" : ",") +
+                    JsonString(TraceBytes(View(reply.values[i])));
+    }
+    Log("reply", current)
+        .Number("op", op)
+        .Number("request", request)
+        .Signed("code", reply.code)
+        .Raw("values", "[" + list + "]");
+    Log("return")
+        .Number("op", op)
+        .Signed("client", operation.client)
+        .Signed("code", reply.code)
+        .Raw("values", "[" + list + "]");
+    if (operation.is_put && reply.count > 0)
+        Fail("the reply to a put contains no values",
+             "node " + std::to_string(state.id) + " replied to a put with " +
+                 std::to_string(reply.count) +
+                 (reply.count == 1 ? " value" : " values"),
+             {op});
+    Notify(&Monitor::OnReply, operation, View(reply.context));
+    Finished(op);
+}
+
+} // namespace judge

@@ -1,0 +1,255 @@
+// world_events.cc: the event loop, which picks the next event and advances
+// virtual time.
+#include "simulator/engine/world_state.h"
+
+#include <algorithm>
+#include <cassert>
+
+namespace judge
+{
+
+void World::State::Handle(const Event &event)
+{
+    assert(event.node < nodes.size());
+    switch (event.kind) {
+    case EventKind::Deliver:
+        Deliver(event);
+        break;
+    case EventKind::Fire:
+        Fire(event);
+        break;
+    case EventKind::Next:
+        Next(static_cast<int>(event.id));
+        break;
+    case EventKind::FaultTick:
+        FaultTick();
+        break;
+    case EventKind::Restart:
+        if (nodes[event.node].host == nullptr &&
+            nodes[event.node].incarnation == event.incarnation &&
+            !ScriptPrevents(event.kind, event.node))
+            Start(event.node);
+        break;
+    case EventKind::EndCut:
+        RestoreLinks(event.id);
+        break;
+    case EventKind::Resume:
+        if (!ScriptPrevents(event.kind, event.node))
+            ResumeNow(event.node);
+        break;
+    case EventKind::EndFault:
+        if (!healing)
+            EndScriptedFault(event.id);
+        break;
+    case EventKind::FreeDisk:
+        SetFull(event.node, false);
+        break;
+    case EventKind::Command:
+        RunCommand(event.id);
+        break;
+    case EventKind::Serve:
+        Serve(event.node);
+        break;
+    }
+}
+
+bool World::State::IsLiveTimer(const Event &event) const
+{
+    const Node &state = nodes[event.node];
+
+    return event.kind == EventKind::Fire && state.host != nullptr &&
+           state.incarnation == event.incarnation &&
+           state.timers.count(event.id) > 0;
+}
+
+void World::State::Fire(const Event &event)
+{
+    Node &state = nodes[event.node];
+
+    assert(event.incarnation <= state.incarnation);
+    if (!IsLiveTimer(event))
+        return;
+    RecordNodeStep(StepRecorder::Kind::Routine, "fire", event.node, " now");
+    if (state.paused) {
+        state.parked.push_back(event);
+        return;
+    }
+    if (WaitForProcessor(event))
+        return;
+    const SetTimer timer = state.timers.extract(event.id).mapped();
+    RecordNodeEvent(event.node, event.kind, event.id, state.depth + 1);
+    Log("fire", event.node)
+        .Number("timer", event.id)
+        .Signed("kind", timer.kind)
+        .Number("arg", timer.arg);
+    Effects effects;
+    events++;
+    polls += state.poll_detector.IsPoll(now / kMs, state.requests.size());
+    Guarded(event.node, [&] {
+        effects = state.host->Timer(ClockMs(event.node), event.id, timer.kind,
+                                    timer.arg);
+    });
+    Notify(&Monitor::OnTimer, state.id);
+    Apply(event.node, effects);
+}
+
+void World::State::CheckEventLimits()
+{
+    assert(now >= moment); // simulated time never goes backwards
+    assert(setup.order == Order::Chosen || ready.empty());
+    if (events - polls > setup.event_limit)
+        Fail("a few operations finish within a few thousand events",
+             "the run has not finished after " +
+                 std::to_string(setup.event_limit) +
+                 " events; look for a loop in which nodes keep sending "
+                 "messages or setting timers");
+    if (now != moment) {
+        moment = now;
+        events_before_moment = events;
+    }
+    if (setup.order != Order::Chosen &&
+        events - events_before_moment > setup.event_limit / 20)
+        Fail("simulated time keeps advancing",
+             "more than " + std::to_string(setup.event_limit / 20) +
+                 " events occurred at the same instant; look for a node that "
+                 "keeps setting 0 ms timers or sending messages to itself");
+    if (trace.CountedEvents() >
+            4 * setup.event_limit + (1 + kEffectsPerPoll) * polls ||
+        trace.CountedBytes() > kMaxTraceBytes)
+        Fail("handlers produce a bounded number of effects",
+             "the trace is too large: " + std::to_string(events) +
+                 " handler calls produced " +
+                 std::to_string(trace.CountedEvents()) + " events");
+}
+
+bool World::State::Step(uint64_t until)
+{
+    CheckEventLimits();
+    if (setup.order == Order::Chosen && !ready.empty()) {
+        StepChosen();
+        return true;
+    }
+    if (ApplyDueFault(until))
+        return true;
+    if (queue.empty() || queue.top().time > until)
+        return false;
+    const Event event = queue.top();
+    queue.pop();
+    if (HoldBack(event))
+        return true;
+    AdvanceTo(event.time);
+    if (event.kind != EventKind::FaultTick) {
+        steps_before = steps_at == now ? steps_before : steps;
+        steps_at = now;
+        steps++;
+    }
+    Handle(event);
+    return true;
+}
+
+void World::State::StepChosen()
+{
+    const size_t count = ready.size();
+    const bool may_lose = !healing && losses < setup.max_losses;
+    const bool may_crash = !healing && crashes < setup.max_crashes;
+    const bool may_cut = !healing && cut_offs < setup.max_cuts;
+    const uint64_t options = count + (may_lose ? count : 0) +
+                             (may_crash ? nodes.size() : 0) +
+                             (may_cut ? nodes.size() : 0);
+    uint64_t pick = healing ? t.Choose(options) : t.Turn(options, StateNow());
+
+    assert(count > 0 && pick < options);
+    assert(losses <= setup.max_losses && crashes <= setup.max_crashes);
+    trace_time = TraceTime() + 1;
+    if (pick < count) {
+        const auto chosen = ready.begin() + static_cast<std::ptrdiff_t>(pick);
+        const Event event = *chosen;
+        const std::vector<Event> overtaken(ready.begin(), chosen);
+
+        ready.erase(ready.begin(), chosen + 1);
+        for (Event late : overtaken) {
+            late.depth += kLateDepth;
+            MakeReady(late);
+        }
+        Handle(event);
+        return;
+    }
+    pick -= count;
+    if (may_lose && pick < count) {
+        const Event event = ready[pick];
+
+        assert(event.kind != EventKind::Deliver ||
+               in_flight.count(event.id) == 1);
+        if (event.kind == EventKind::Deliver &&
+            in_flight[event.id].from != in_flight[event.id].to) {
+            losses++;
+            ready.erase(ready.begin() + static_cast<std::ptrdiff_t>(pick));
+            RecordMessageStep(StepRecorder::Kind::Action, "drop", event.id);
+            Lose(event, "loss");
+        }
+        return;
+    }
+    pick -= may_lose ? count : 0;
+    if (may_crash && pick < nodes.size()) {
+        if (nodes[pick].host != nullptr) {
+            crashes++;
+            CrashNow(static_cast<uint32_t>(pick));
+            At(now + 20 * kMs, EventKind::Restart, static_cast<uint32_t>(pick),
+               0, nodes[pick].incarnation);
+        }
+        return;
+    }
+    pick -= may_crash ? nodes.size() : 0;
+    assert(may_cut && pick < nodes.size());
+    cut_offs++;
+    CutOff(static_cast<uint32_t>(pick), now + 20 * kMs);
+}
+
+uint64_t World::State::StableId(const Event &event) const
+{
+    // Client events have the lowest IDs, so they sort before messages.
+    return event.kind == EventKind::Deliver ? in_flight.at(event.id).stable_id
+                                            : event.id;
+}
+
+void World::State::MakeReady(const Event &event)
+{
+    const auto at =
+        std::upper_bound(ready.begin(), ready.end(), event,
+                         [this](const Event &a, const Event &b) {
+                             return std::pair(a.depth, StableId(a)) <
+                                    std::pair(b.depth, StableId(b));
+                         });
+
+    assert(setup.order == Order::Chosen);
+    assert(event.kind == EventKind::Deliver || event.kind == EventKind::Next);
+    ready.insert(at, event);
+}
+
+void World::State::RecordNodeEvent(uint32_t node, EventKind kind,
+                                   uint64_t stable_id, uint64_t depth)
+{
+    Node &state = nodes[node];
+
+    last_moment = t.NextMoment();
+    cause = -1;
+    state.history_hash = MixSeed(
+        state.history_hash, MixSeed(static_cast<uint64_t>(kind), stable_id));
+    state.depth = std::max(state.depth + 1, depth);
+}
+
+uint64_t World::State::StateNow() const
+{
+    uint64_t state = MixSeed(MixSeed(observed_hash, lost_hash), now);
+
+    for (const Node &node : nodes)
+        state = MixSeed(state, node.history_hash);
+    for (const Event &event : ready)
+        state = MixSeed(state, MixSeed(StableId(event), event.depth));
+    if (setup.max_cuts > 0)
+        for (const bool is_cut : cut)
+            state = MixSeed(state, is_cut ? 2 : 1);
+    return MixSeed(state, cut_offs);
+}
+
+} // namespace judge

@@ -1,0 +1,262 @@
+// world_fault_target.cc: the simulator as a back end of the fault interpreter.
+// The interpreter uses node IDs, whereas the simulator uses node indexes.
+#include "scenario/fault_interpreter.h"
+#include "simulator/engine/world_state.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace judge
+{
+
+class World::State::ScriptTarget : public FaultTarget, public SimulatedFaults
+{
+  public:
+    using Kind = ActiveFault::Kind;
+
+    explicit ScriptTarget(State &world) : interpreter(*this), world_(world)
+    {
+    }
+
+    FaultInterpreter interpreter;
+
+    // ---- FaultTarget ----
+
+    uint32_t NodeCount() const override
+    {
+        return world_.setup.nodes;
+    }
+    bool IsUp(node_id node) const override
+    {
+        return StateOf(node).host != nullptr;
+    }
+    bool IsPaused(node_id node) const override
+    {
+        return StateOf(node).paused;
+    }
+    uint32_t DiskOf(node_id node) const override
+    {
+        return StateOf(node).disk;
+    }
+    void Crash(node_id node) override
+    {
+        world_.Die(node - 1, 0);
+    }
+    void Restart(node_id node) override
+    {
+        if (IsHonest(node))
+            world_.Start(node - 1);
+    }
+    void Wipe(node_id node) override
+    {
+        if (IsHonest(node))
+            world_.Wipe(node - 1);
+    }
+    void Pause(node_id node) override
+    {
+        world_.PauseNow(node - 1);
+    }
+    void Resume(node_id node) override
+    {
+        world_.ResumeNow(node - 1);
+    }
+    void SetCut(node_id from, node_id to, bool cut) override
+    {
+        world_.SetCut(from - 1, to - 1, cut);
+    }
+    void Slow(node_id node, uint32_t factor) override
+    {
+        world_.SlowBy(node - 1, factor);
+    }
+    void Heal() override
+    {
+        world_.Heal();
+    }
+    std::optional<int> ChangeMembership(node_id node, node_id who,
+                                        bool joins) override
+    {
+        return world_.SendCommand(node - 1, who, joins ? 1 : 0);
+    }
+
+    void ScheduleEnd(const ActiveFault &fault, uint64_t us) override
+    {
+        const uint64_t time = world_.now + us;
+        const Kind kind = fault.kind;
+        // The "+3" in a time such as "12+3" counts events from the event queue.
+        // A run with random faults queues an end event only for outages, and a
+        // replay must have the same event counts. Other faults therefore end
+        // through `schedule`.
+        const bool is_outage = kind == Kind::Down || kind == Kind::Paused ||
+                               kind == Kind::Cut || kind == Kind::FullDisk;
+
+        if (!is_outage)
+            world_.schedule.insert({time, 0, nullptr, fault.id});
+        else if (world_.ReplaysRandomFaults())
+            EndLikeRandomFault(fault, time);
+        else
+            world_.At(time, EventKind::EndFault, 0, fault.id);
+    }
+
+    SimulatedFaults *Simulated() override
+    {
+        return this;
+    }
+
+    // ---- SimulatedFaults ----
+
+    void CrashAsSpecified(node_id node, const NemesisLine &line) override
+    {
+        Node &state = StateOf(node);
+        const auto keep = static_cast<size_t>(line.Number("keep"));
+
+        if (!line.Has("after")) {
+            world_.Die(node - 1, std::min(keep, state.undo.size()));
+            return;
+        }
+        state.crash_armed = true;
+        state.crash_after = line.Number("after");
+        state.crash_keep = keep;
+        state.restart_at = line.for_us ? world_.now + *line.for_us : kNever;
+    }
+    void Skew(node_id node, int64_t ms) override
+    {
+        world_.RecordFault("skew " + std::to_string(node) + " by " +
+                           std::to_string(ms));
+        world_.SkewBy(node - 1, ms);
+    }
+    void SetFullDisk(node_id node, bool full) override
+    {
+        world_.SetFull(node - 1, full && IsHonest(node));
+    }
+    void SetFailingSync(node_id node, bool fails) override
+    {
+        StateOf(node).sync_fails = fails && IsHonest(node);
+    }
+    void SetLie(node_id node, const NemesisLine *line) override
+    {
+        world_.SetReplicaLie(
+            node - 1, line == nullptr           ? ByzantineMode::None
+                      : line->Has("equivocate") ? ByzantineMode::Equivocate
+                      : line->Has("replay")     ? ByzantineMode::Replay
+                      : line->Has("silent")     ? ByzantineMode::Silent
+                                                : ByzantineMode::Forge);
+    }
+    bool IsArmed(const ActiveFault &fault) const override
+    {
+        if (fault.kind == Kind::ArmedCrash)
+            return StateOf(fault.node).crash_armed;
+        return fault.kind == Kind::FailingSync &&
+               StateOf(fault.node).sync_fails;
+    }
+
+    void SetRandomMessageFaults(const NemesisLine *line) override
+    {
+        const NemesisLine rates = line != nullptr ? *line : NemesisLine();
+        Faults &faults = world_.setup.faults;
+
+        faults.loss = uint32_t(rates.Number("lose"));
+        faults.copy = uint32_t(rates.Number("copy"));
+        faults.late = uint32_t(rates.Number("delay"));
+        faults.late_ms = uint32_t(rates.Number("by", Faults().late_ms));
+        faults.jitter_us = uint32_t(rates.Number("jitter"));
+    }
+
+    void SetStrikes(const NemesisLine *line) override
+    {
+        const NemesisLine kinds = line != nullptr ? *line : NemesisLine();
+        Faults &faults = world_.setup.faults;
+
+        faults.strike = uint32_t(kinds.Number("strike"));
+        faults.max_strikes = UINT32_MAX;
+        faults.crashes = kinds.Has("crash");
+        faults.cuts = kinds.Has("cut");
+        faults.one_way_cuts = kinds.Has("one-way");
+        faults.pauses = kinds.Has("pause");
+        faults.slow = kinds.Has("slow");
+        faults.skew = kinds.Has("skew");
+        if (line != nullptr && !std::exchange(world_.ticking, true))
+            world_.At(world_.now + faults.tick_ms * kMs, EventKind::FaultTick,
+                      0, 0);
+    }
+
+    void Record(const std::string &fault,
+                std::optional<uint64_t> for_us) override
+    {
+        world_.RecordFault(fault, for_us ? world_.now + *for_us : kNever);
+    }
+    bool QueueMembershipChange(node_id who, bool joins) override
+    {
+        if (world_.runs_script)
+            world_.ScheduleCommand({0, who - 1, who, joins ? 1u : 0u, true});
+        return world_.runs_script;
+    }
+
+  private:
+    Node &StateOf(node_id node) const
+    {
+        return world_.nodes.at(node - 1);
+    }
+    bool IsHonest(node_id node) const
+    {
+        return StateOf(node).lie == ByzantineMode::None;
+    }
+
+    // Random faults have no IDs, so when two cuts overlap, the link is restored
+    // as soon as either one ends. A replay must reproduce this behaviour.
+    void EndLikeRandomFault(const ActiveFault &fault, uint64_t time)
+    {
+        if (fault.kind == Kind::Cut) {
+            CutGroup group;
+
+            for (const auto &[from, to] : fault.links)
+                group.links.emplace_back(from - 1, to - 1);
+            world_.Cut(std::move(group), time);
+            return;
+        }
+        const EventKind end = fault.kind == Kind::Down ? EventKind::Restart
+                              : fault.kind == Kind::Paused
+                                  ? EventKind::Resume
+                                  : EventKind::FreeDisk;
+        world_.At(time, end, fault.node - 1, 0,
+                  StateOf(fault.node).incarnation);
+    }
+
+    State &world_;
+};
+
+FaultInterpreter &World::State::ScriptedFaults()
+{
+    if (script_target == nullptr)
+        script_target = std::make_shared<ScriptTarget>(*this);
+    return script_target->interpreter;
+}
+
+FaultInterpreter &World::ScriptedFaults()
+{
+    return state_->ScriptedFaults();
+}
+
+void World::State::EndScriptedFault(uint64_t id)
+{
+    ScriptedFaults().End(id);
+}
+
+bool World::State::ReplaysRandomFaults() const
+{
+    return setup.faults.script != nullptr &&
+           setup.faults.script->ReplaysRandomFaults();
+}
+
+bool World::State::ScriptPrevents(EventKind end, uint32_t node, uint32_t peer)
+{
+    using Kind = ActiveFault::Kind;
+
+    if (script_target == nullptr || healing || ReplaysRandomFaults())
+        return false;
+    if (end == EventKind::EndCut)
+        return ScriptedFaults().CutLinks().count({node + 1, peer + 1}) > 0;
+    const Kind kind = end == EventKind::Restart ? Kind::Down : Kind::Paused;
+    return ScriptedFaults().Find(kind, node + 1) != nullptr;
+}
+
+} // namespace judge

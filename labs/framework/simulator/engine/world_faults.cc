@@ -1,0 +1,247 @@
+// world_faults.cc: node and link faults, whether random or requested by a test
+// or script.
+#include "simulator/engine/world_state.h"
+
+#include <algorithm>
+#include <cassert>
+
+namespace judge
+{
+
+Faults DrawFaults(Trial &t, const Faults &limits)
+{
+    Faults drawn = limits;
+
+    // Set each rate to 0 in a third of the runs, so that every combination of
+    // faults is exercised.
+    for (uint32_t *rate : {&drawn.loss, &drawn.copy, &drawn.late,
+                           &drawn.jitter_us, &drawn.strike})
+        if (*rate > 0 && t.Choose(3) == 0)
+            *rate = 0;
+        else if (*rate > 0)
+            *rate = static_cast<uint32_t>(t.Choose(*rate + 1));
+    if (drawn.wipes > 0)
+        drawn.wipes = static_cast<uint32_t>(t.Choose(drawn.wipes + 1));
+    drawn.script = ScriptFor(t, limits);
+    return drawn;
+}
+
+void World::State::FaultTick()
+{
+    const Faults &faults = setup.faults;
+
+    if (healing || faults.strike == 0 || strikes >= faults.max_strikes) {
+        ticking = false;
+        return;
+    }
+    At(now + faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
+    const uint64_t drawn = 999 - std::min<uint64_t>(t.Choose(1000), 999);
+    if (drawn >= faults.strike)
+        return;
+    strikes++;
+    std::vector<void (State::*)()> kinds;
+    if (faults.crashes)
+        kinds.push_back(&State::InjectCrash);
+    if (faults.cuts)
+        kinds.push_back(&State::InjectCut);
+    if (faults.one_way_cuts)
+        kinds.push_back(&State::InjectOneWayCut);
+    if (faults.pauses)
+        kinds.push_back(&State::InjectPause);
+    if (faults.slow)
+        kinds.push_back(&State::InjectSlowNode);
+    if (faults.skew)
+        kinds.push_back(&State::InjectSkew);
+    if (faults.full_disks)
+        kinds.push_back(&State::InjectFullDisk);
+    if (faults.write_errors)
+        kinds.push_back(&State::InjectWriteError);
+    if (faults.wipes > 0)
+        kinds.push_back(&State::InjectWipe);
+    if (!kinds.empty())
+        (this->*kinds[t.Choose(kinds.size())])();
+}
+
+void World::State::InjectCrash()
+{
+    Node &state = nodes[AnyNode()];
+
+    if (state.host != nullptr) {
+        const uint64_t restart = RandomEndTime() + 5 * kMs;
+
+        state.restart_at =
+            state.crash_armed ? std::min(state.restart_at, restart) : restart;
+        state.crash_armed = true;
+    }
+}
+
+void World::State::InjectCut() // Partitions the nodes into two random groups.
+{
+    std::vector<bool> side(nodes.size());
+    bool any = false;
+
+    for (size_t i = 0; i < nodes.size(); i++) {
+        side[i] = t.Choose(2) == 1;
+        any |= side[i];
+    }
+    if (!any)
+        side[AnyNode()] = true;
+    std::vector<uint32_t> sides[2];
+    for (uint32_t i = 0; i < nodes.size(); i++)
+        sides[side[i]].push_back(i);
+    const uint64_t until = RandomEndTime();
+    CutApart(sides[1], sides[0], false, until);
+}
+
+void World::State::InjectOneWayCut()
+{
+    const uint32_t from = AnyNode(), to = AnyNode();
+
+    if (from != to)
+        CutApart({from}, {to}, true, RandomEndTime());
+}
+
+void World::State::CutApart(const std::vector<uint32_t> &a,
+                            const std::vector<uint32_t> &b, bool one_way,
+                            uint64_t until)
+{
+    CutGroup group;
+
+    for (const uint32_t i : a)
+        for (const uint32_t j : b) {
+            if (i != j)
+                group.links.emplace_back(i, j);
+            if (i != j && !one_way)
+                group.links.emplace_back(j, i);
+        }
+    std::sort(group.links.begin(), group.links.end());
+    RecordFault("cut " + Ids(a) + (one_way ? " to " : " from ") +
+                    (b.empty() ? "others" : Ids(b)),
+                until);
+    Cut(std::move(group), until);
+}
+
+void World::State::Cut(CutGroup group, uint64_t until)
+{
+    for (const auto &[from, to] : group.links)
+        SetCut(from, to, true);
+    cuts.push_back(std::move(group));
+    if (until != kNever)
+        At(until, EventKind::EndCut, 0, cuts.size() - 1);
+}
+
+void World::State::CutOff(uint32_t node, uint64_t until)
+{
+    CutGroup group;
+
+    for (uint32_t other = 0; other < nodes.size(); other++)
+        if (other != node) {
+            group.links.emplace_back(node, other);
+            group.links.emplace_back(other, node);
+        }
+    Cut(std::move(group), until);
+}
+
+void World::State::RestoreLinks(uint64_t number)
+{
+    assert(number < cuts.size());
+    for (const auto &[from, to] : cuts[number].links)
+        if (!ScriptPrevents(EventKind::EndCut, from, to))
+            SetCut(from, to, false);
+}
+
+void World::State::SetCut(uint32_t from, uint32_t to, bool on)
+{
+    if (cut[from * nodes.size() + to] == on)
+        return;
+    cut[from * nodes.size() + to] = on;
+    if (recorder)
+        recorder->Link(ids[from], ids[to], on);
+    if (on)
+        nodes[to].cut_at = trace.Next();
+    Log(on ? "cut" : "join")
+        .Number("from", nodes[from].id)
+        .Number("to", nodes[to].id);
+}
+
+void World::State::InjectPause()
+{
+    const uint32_t node = AnyNode();
+
+    if (nodes[node].host != nullptr && !nodes[node].paused)
+        PauseUntil(node, RandomEndTime());
+}
+
+void World::State::PauseUntil(uint32_t node, uint64_t until)
+{
+    RecordFault("pause " + Ids({node}), until);
+    PauseNow(node);
+    if (until != kNever)
+        At(until, EventKind::Resume, node, 0);
+}
+
+void World::State::PauseNow(uint32_t node)
+{
+    nodes[node].paused = true;
+    RecordNodeStep(StepRecorder::Kind::Action, "pause", node);
+    Log("pause", node);
+    Notify(&Monitor::OnClockFault, nodes[node].id);
+}
+
+void World::State::ResumeNow(uint32_t node)
+{
+    Node &state = nodes[node];
+    std::vector<Event> parked;
+
+    if (!state.paused)
+        return;
+    state.paused = false;
+    RecordNodeStep(StepRecorder::Kind::Handler, "resume", node);
+    Log("resume", node);
+    Notify(&Monitor::OnClockFault, nodes[node].id);
+    parked.swap(state.parked);
+    ScheduleServe(node);
+    for (const Event &event : parked) {
+        if (event.kind == EventKind::Next)
+            DeliverWaitingRequest(event);
+        else
+            At(now, event.kind, event.node, event.id, event.incarnation);
+    }
+}
+
+void World::State::InjectSlowNode()
+{
+    const uint32_t node = AnyNode();
+
+    SlowBy(node, nodes[node].slow > 1 ? 1 : 10);
+}
+
+void World::State::SlowBy(uint32_t node, uint32_t factor)
+{
+    RecordFault("slow " + Ids({node}) + " by " + std::to_string(factor));
+    nodes[node].slow = factor;
+    RecordNodeStep(StepRecorder::Kind::Action, "slow", node,
+                   " by " + std::to_string(factor));
+    Log("slow", node).Number("factor", factor);
+}
+
+void World::State::InjectSkew()
+{
+    const uint32_t node = AnyNode();
+    const auto forward_ms = static_cast<int64_t>(t.Choose(2001));
+    const int64_t ms = forward_ms - (t.Choose(2) ? 1000 : 0);
+
+    RecordFault("skew " + Ids({node}) + " by " + std::to_string(ms));
+    SkewBy(node, ms);
+}
+
+void World::State::SkewBy(uint32_t node, int64_t ms)
+{
+    nodes[node].skew_ms = ms;
+    RecordNodeStep(StepRecorder::Kind::Action, "skew", node,
+                   " by " + std::to_string(ms));
+    Log("skew", node).Signed("ms", ms);
+    Notify(&Monitor::OnClockFault, nodes[node].id);
+}
+
+} // namespace judge

@@ -1,0 +1,56 @@
+// world_monitors.cc: the view of the cluster that protocol monitors get.
+#include "simulator/engine/world_state.h"
+#include "simulator/node_hosts/student_placement.h"
+
+namespace judge
+{
+
+NodeSetup World::State::ConfigOf(node_id node) const
+{
+    return SetupOf(node - 1);
+}
+
+const Entries &World::State::StoreOf(node_id node) const
+{
+    return nodes.at(node - 1).stored;
+}
+
+const std::vector<node_id> &World::State::OwnersOf(std::string_view key)
+{
+    auto found = owners.find(key);
+
+    if (found != owners.end())
+        return found->second;
+    if (!placement)
+        placement = PlacementOf(SetupOf(0));
+    const std::string owned_key(key);
+    return owners[owned_key] = placement->Owners(owned_key, setup.n);
+}
+
+void World::State::Break(const BrokenRule &broken)
+{
+    Violation violation = t.ViolationOf(broken.rule, broken.seen);
+    BrokenRule shown = broken;
+
+    shown.at = broken.at.value_or(LatestEvent());
+    if (broken.demo && trace.On() &&
+        (!broken.demo->needs_late_write || !unapplied_puts.empty()))
+        Demonstrate(*broken.demo, &shown);
+    Mark(shown.rule, shown.seen, shown.ops, IndexOf(shown.node), {}, shown.at);
+    violation.seen = shown.seen;
+    violation.harm = broken.harm;
+    violation.rule = broken.rule;
+    throw violation;
+}
+
+void World::State::AdvanceTo(uint64_t time)
+{
+    if (time <= now)
+        return;
+    if (recorder)
+        recorder->AdvanceTo(time);
+    Notify(&Monitor::OnTimeAdvance, time);
+    now = time;
+}
+
+} // namespace judge

@@ -1,0 +1,233 @@
+// world_network.cc: the simulated network, which can lose, duplicate and delay
+// messages.
+#include "simulator/engine/world_state.h"
+#include "simulator/tracing/trace_message.h"
+
+#include <algorithm>
+#include <cassert>
+#include <utility>
+
+namespace judge
+{
+
+void World::State::Send(node_id to, slice message)
+{
+    if (to == kClientSender && ReplyToLocalGet(message))
+        return;
+    const auto target = IndexOf(to);
+    const uint64_t number = next_message++;
+
+    Mix(to);
+    Mix(message);
+    {
+        TraceLog::Line line = Log("send", current);
+
+        line.Number("to", to).Number("m", number);
+        if (trace.On())
+            LogMessage(&line, message);
+    }
+    if (!target)
+        Fail("messages are sent only to members of the cluster",
+             "node " + std::to_string(nodes[current].id) +
+                 " sent a message to node " + std::to_string(to) +
+                 ", which does not exist");
+    struct message decoded;
+    if (nodes[current].lie == ByzantineMode::None && !monitors.empty() &&
+        message_decode(&decoded, message) == DYN_OK)
+        Notify(&Monitor::OnSend, nodes[current].id, to, decoded);
+    if (setup.on_send)
+        setup.on_send(current, *target, View(message));
+    Transmit(current, *target, View(message), number);
+}
+
+void World::State::CheckNetworkLimit()
+{
+    // Recording a step is linear in the number of in-flight messages, so stop
+    // recording if there are too many.
+    constexpr size_t kMaxRecordedInFlight = 2000;
+
+    if (in_flight.size() >= kMaxRecordedInFlight)
+        recorder.reset();
+    if (in_flight.size() >= kMaxInFlight)
+        Fail("nodes do not flood the network",
+             std::to_string(kMaxInFlight) + " messages are in flight at once");
+}
+
+void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
+                            uint64_t number)
+{
+    const uint64_t departs = EffectTime(from);
+
+    CheckNetworkLimit();
+    // A message from a node to itself is lost only if the node crashes.
+    if (from == to) {
+        PutInFlight(from, to, bytes, number, departs, nodes[from].incarnation);
+        return;
+    }
+    if (cut[from * nodes.size() + to]) {
+        Log("lose").Number("m", number).Whole("why", "cut");
+        return;
+    }
+    if (setup.order == Order::Chosen) {
+        PutInFlight(from, to, bytes, number, now, 0);
+        return;
+    }
+    const uint64_t base_latency = LatencyUs(bytes);
+    const MessageFaults faults =
+        healing ? MessageFaults{} : FaultsOfMessage(number);
+    if (faults.lost) {
+        if (recorder) {
+            // In a replay, the message is in flight until a step drops it.
+            in_flight[number] = {from, to,    std::string(bytes), number, 0,
+                                 0,    number};
+            RecordMessageStep(StepRecorder::Kind::Action, "drop", number);
+            in_flight.erase(number);
+        }
+        Log("lose").Number("m", number).Whole("why", "loss");
+        return;
+    }
+    const uint64_t duplicate = faults.copied_us ? next_message++ : 0;
+    if (faults.copied_us) {
+        Log("copy").Number("m", duplicate).Number("of", number);
+        PutInFlight(from, to, bytes, duplicate,
+                    departs + base_latency + *faults.copied_us, 0);
+        in_flight.at(duplicate).original = number;
+    }
+    uint64_t latency = base_latency + faults.late_us;
+    latency *= std::max(nodes[from].slow, nodes[to].slow);
+    PutInFlight(from, to, bytes, number, departs + latency, 0);
+    if (recorder && faults.copied_us) {
+        RecordMessageStep(StepRecorder::Kind::Action, "duplicate", number);
+        recorder->Postpone(DescriptionOf(duplicate),
+                           base_latency + *faults.copied_us);
+    }
+    if (recorder && base_latency + faults.late_us != kLatencyUs)
+        recorder->Postpone(DescriptionOf(number), latency);
+}
+
+MessageFaults World::State::FaultsOfMessage(uint64_t number)
+{
+    const Faults &faults = setup.faults;
+    const uint64_t chances = faults.loss + faults.copy + faults.late;
+    MessageFaults result;
+
+    if (ScriptMessage(number, &result))
+        return result;
+    if (chances > 0) {
+        // Invert the choice, so that 0 means no fault.
+        const uint64_t drawn = 999 - std::min<uint64_t>(t.Choose(1000), 999);
+
+        if (drawn < faults.loss)
+            result.lost = true;
+        else if (drawn < faults.loss + faults.copy)
+            result.copied_us = t.Choose(faults.late_ms * kMs + 1);
+        else if (drawn < chances)
+            result.late_us = 1 + t.Choose(faults.late_ms * kMs);
+    }
+    if (faults.jitter_us > 0 && !result.lost)
+        result.late_us += t.Choose(faults.jitter_us + 1);
+    RecordMessageFaults(number, result);
+    return result;
+}
+
+uint64_t World::State::LatencyUs(std::string_view bytes)
+{
+    struct message m;
+
+    if (setup.latencies_us.empty() ||
+        message_decode(&m, Slice(bytes)) != DYN_OK)
+        return kLatencyUs;
+    const auto found = setup.latencies_us.find(m.kind);
+    if (found == setup.latencies_us.end())
+        return kLatencyUs;
+    return found->second.at(t.Choose(found->second.size()));
+}
+
+void World::State::PutInFlight(uint32_t from, uint32_t to,
+                               std::string_view bytes, uint64_t number,
+                               uint64_t arrives, uint32_t incarnation)
+{
+    assert(from < nodes.size() && to < nodes.size());
+    assert(number < next_message && in_flight.count(number) == 0);
+    in_flight.emplace(
+        number, InFlight{from, to, std::string(bytes), number, incarnation,
+                         StableId(from, nodes[from].sent++), number, cause});
+    if (setup.order == Order::Chosen)
+        MakeReady(
+            {now, 0, EventKind::Deliver, to, number, 0, nodes[from].depth + 1});
+    else
+        At(arrives, EventKind::Deliver, to, number);
+}
+
+void World::State::Deliver(const Event &event)
+{
+    const auto found = in_flight.find(event.id);
+    Node &state = nodes[event.node];
+
+    if (found == in_flight.end())
+        return;
+    const InFlight &sent = found->second;
+    assert(sent.number == event.id && sent.to == event.node);
+    assert(sent.incarnation <= nodes[sent.from].incarnation);
+    // Always record the delivery of a duplicate explicitly. A replay enqueues
+    // duplicates later, which could reorder simultaneous events.
+    RecordMessageStep(sent.original == sent.number
+                          ? StepRecorder::Kind::Routine
+                          : StepRecorder::Kind::Handler,
+                      "deliver", event.id);
+    if (IsHandledAsByzantine(sent)) {
+        const InFlight taken = std::move(found->second);
+
+        in_flight.erase(found);
+        RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
+        cause = taken.cause;
+        HandleAsByzantine(event.node, taken);
+        return;
+    }
+    if (state.host == nullptr ||
+        (sent.from == sent.to && sent.incarnation != state.incarnation)) {
+        Lose(event, "down");
+        return;
+    }
+    if (state.paused) {
+        state.parked.push_back(event);
+        return;
+    }
+    if (WaitForProcessor(event))
+        return;
+    Log("recv", event.node)
+        .Number("from", nodes[sent.from].id)
+        .Number("m", event.id);
+    const InFlight taken = std::move(found->second);
+    in_flight.erase(found);
+    RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
+    cause = taken.cause;
+    latest_delivery = taken.original;
+    Effects effects;
+    int decoded = DYN_OK;
+    events++;
+    Guarded(event.node, [&] {
+        effects = state.host->Message(ClockMs(event.node), nodes[taken.from].id,
+                                      Slice(taken.bytes), &decoded);
+    });
+    message received;
+    if (!monitors.empty() &&
+        message_decode(&received, Slice(taken.bytes)) == DYN_OK)
+        Notify(&Monitor::OnReceive, state.id, nodes[taken.from].id, received);
+    Apply(event.node, effects);
+}
+
+void World::State::Lose(const Event &event, const char *why)
+{
+    const auto found = event.kind == EventKind::Deliver
+                           ? in_flight.find(event.id)
+                           : in_flight.end();
+
+    if (found == in_flight.end())
+        return;
+    Log("lose").Number("m", event.id).Whole("why", why);
+    lost_hash += MixSeed(found->second.stable_id, 0);
+    in_flight.erase(found);
+}
+
+} // namespace judge

@@ -1,0 +1,169 @@
+// world_nodes.cc: starting and crashing nodes.
+#include "simulator/engine/world_state.h"
+#include "simulator/node_hosts/call_recorder.h"
+#include "simulator/node_hosts/open_failure.h"
+
+#include <algorithm>
+#include <cassert>
+
+namespace judge
+{
+
+uint64_t World::State::ClockMs(uint32_t node)
+{
+    Node &state = nodes[node];
+    const int64_t local_ms =
+        static_cast<int64_t>(now / kMs) + state.skew_ms + 1000;
+
+    state.clock_ms = std::max(
+        state.clock_ms, static_cast<uint64_t>(std::max<int64_t>(local_ms, 0)));
+    return state.clock_ms;
+}
+
+NodeSetup NodeOf(const Setup &setup, node_id self)
+{
+    NodeSetup node;
+
+    static_cast<ConfigValues &>(node) = setup;
+    node.program = setup.program;
+    node.self = self;
+    for (node_id id = 1; id <= setup.nodes; id++)
+        node.members.push_back(id);
+    node.ring = setup.ring;
+    return node;
+}
+
+void World::State::Start(uint32_t node)
+{
+    Node &state = nodes[node];
+    Effects effects;
+    int code = DYN_OK;
+
+    assert(state.host == nullptr);
+    state.incarnation++;
+    RecordNodeEvent(node, EventKind::Restart, state.incarnation, 0);
+    state.timers.clear();
+    state.requests.clear();
+    if (state.lie != ByzantineMode::None)
+        return;
+    state.host = MakeNode();
+    const NodeSetup opened = SetupOf(node);
+    // Each incarnation of each node gets a different seed, even if all choices
+    // are 0.
+    const uint64_t choice = demonstrating ? 0 : t.Choose(1u << 30);
+    const uint64_t seed =
+        MixSeed(choice, uint64_t{state.id} << 32 | state.incarnation);
+    if (recorder)
+        recorder->Start(state.id, state.incarnation, choice);
+    CallRecorder::TraceNextNode(trace);
+    Guarded(
+        node,
+        [&] {
+            code = state.host->Open(opened, ClockMs(node), seed, state.stored,
+                                    &effects);
+        },
+        false);
+    Log("open", node).Signed("code", code);
+    events++;
+    if (code != DYN_OK) {
+        LogPrinted(node);
+        if (code == DYN_ETODO)
+            t.SawUnimplemented(UnimplementedInOpen(opened, effects));
+        Fail("open returns DYN_OK (0)",
+             DescribeOpenFailure(opened, code, effects,
+                                 "open on node " + std::to_string(state.id)));
+    }
+    Notify(&Monitor::OnOpen, state.id);
+    Apply(node, effects);
+}
+
+void World::State::Fail(const std::string &expected, const std::string &seen,
+                        const std::vector<int> &ops)
+{
+    Mark(expected, seen, ops, {});
+    throw t.ViolationOf(expected, seen);
+}
+
+void World::State::Mark(const std::string &rule, const std::string &text,
+                        const std::vector<int> &ops,
+                        std::optional<uint32_t> node,
+                        std::optional<int> missing, std::optional<uint64_t> at,
+                        bool is_symptom)
+{
+    std::string list;
+
+    if (demonstrating)
+        return;
+    if (recorder)
+        recorder->Fail(rule, true);
+    for (const int op : ops)
+        list += (list.empty() ? "" : ",") + std::to_string(op);
+    TraceLog::Line line = Log("violation");
+    line.Whole("rule", rule).Whole("text", text);
+    line.Raw("ops", "[" + list + "]");
+    if (t.ConcernedKey())
+        line.Text("key", *t.ConcernedKey());
+    if (missing)
+        line.Signed("missing", *missing);
+    if (node)
+        line.Number("n", nodes[*node].id);
+    if (at)
+        line.Number("at", *at);
+    if (at && is_symptom)
+        line.Raw("symptom", "true");
+}
+
+void World::State::Die(uint32_t node, size_t unsynced_kept)
+{
+    Node &state = nodes[node];
+    size_t lost = 0;
+
+    assert(state.host != nullptr);
+    assert(unsynced_kept <= state.undo.size());
+    if (recorder)
+        recorder->Crash(state.id, unsynced_kept);
+    while (state.undo.size() > unsynced_kept) {
+        const Undo &last = state.undo.back();
+
+        if (last.had)
+            state.stored[last.key] = last.value;
+        else
+            state.stored.erase(last.key);
+        state.undo.pop_back();
+        lost++;
+    }
+    // The number of lost writes is part of the node's state.
+    state.history_hash = MixSeed(state.history_hash, MixSeed(lost, 2));
+    state.undo.clear(); // the surviving writes are now durable
+    state.unsynced = false;
+    state.host.reset();
+    state.crash_armed = false;
+    state.crash_after.reset();
+    state.paused = false;
+    for (const Event &event : state.parked)
+        Lose(event, "down");
+    state.parked.clear();
+    ResetProcessor(node);
+    state.crashed_at = trace.Next();
+    Log("crash", node).Number("lost", lost);
+    Notify(&Monitor::OnCrash, state.id);
+    for (const auto &[request, op] : state.requests)
+        Abandon(op);
+    state.requests.clear();
+    state.timers.clear();
+}
+
+size_t World::State::CrashNow(uint32_t node)
+{
+    Node &state = nodes[node];
+
+    if (state.host == nullptr)
+        return 0;
+    const size_t kept =
+        state.crash_after ? std::min(state.crash_keep, state.undo.size())
+                          : state.undo.size() - t.Choose(state.undo.size() + 1);
+    Die(node, kept);
+    return kept;
+}
+
+} // namespace judge

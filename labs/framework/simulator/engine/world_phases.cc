@@ -1,0 +1,187 @@
+// world_phases.cc: the fault phase and the healing phase of a run, and the
+// final reads.
+#include "judge/api/placement_model.h"
+#include "simulator/engine/world_state.h"
+#include "simulator/node_hosts/student_placement.h"
+
+#include <set>
+
+namespace judge
+{
+
+void World::State::BeginHealingPhase()
+{
+    healing = true;
+    schedule.clear();
+    Log("phase").Whole("name", "calm");
+    Heal();
+}
+
+void World::State::Heal()
+{
+    for (uint32_t i = 0; i < nodes.size(); i++)
+        for (uint32_t j = 0; j < nodes.size(); j++)
+            SetCut(i, j, false);
+    for (uint32_t i = 0; i < nodes.size(); i++) {
+        nodes[i].crash_armed = false;
+        if (nodes[i].slow > 1) {
+            RecordNodeStep(StepRecorder::Kind::Action, "slow", i, " by 1");
+            Log("slow", i).Number("factor", 1);
+        }
+        nodes[i].slow = 1;
+        nodes[i].sync_fails = false;
+        SetFull(i, false);
+        if (nodes[i].lie == ByzantineMode::None && nodes[i].host == nullptr)
+            Start(i);
+        ResumeNow(i);
+    }
+}
+
+void World::State::Drain(uint64_t ms, const char *rule)
+{
+    const uint64_t until = now + ms * kMs;
+
+    while (unfinished > 0 && Step(until))
+        continue;
+    if (unfinished == 0)
+        return;
+    if (recorder)
+        recorder->ExpectRecovery();
+    for (const Operation &operation : history)
+        if (operation.returned == kNever && Pending(operation.id))
+            Fail(
+                rule,
+                Describe(operation) + " is still pending " +
+                    std::to_string(ms / 1000) +
+                    " seconds after all faults ended" +
+                    (queue.empty() ? ", and no messages or timers remain" : ""),
+                {operation.id});
+    // No client operation is pending, so report an unfinished administrator
+    // command instead.
+    if (!commands.empty())
+        Fail("an administrator's join or leave eventually succeeds, or is "
+             "reported as already applied",
+             "the last attempt got " +
+                 (command_result ? CodeName(*command_result) : "no reply"));
+    Fail(rule, "an operation never completed");
+}
+
+bool World::State::Pending(int op) const
+{
+    for (const Node &node : nodes)
+        for (const auto &[request, operation] : node.requests)
+            if (operation == op)
+                return true;
+    return false;
+}
+
+std::string World::State::Describe(const Operation &operation)
+{
+    return "op " + std::to_string(operation.id) +
+           (operation.is_put ? " (put \"" : " (get \"") +
+           TraceBytes(operation.key) + "\") at node " +
+           std::to_string(operation.node);
+}
+
+void World::State::Run()
+{
+    Log("phase").Whole("name", "faults");
+    ReadScript();
+    for (size_t i = 0; i < clients.size(); i++) {
+        unfinished += clients[i].operations.size();
+        Schedule(static_cast<int>(i));
+    }
+    if (setup.faults.strike > 0)
+        At(setup.faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
+    // The fault phase is long enough for faults to start and end. Any
+    // unfinished operations continue in the healing phase.
+    const uint64_t until = now + kMaxFaultPhaseMs * kMs;
+    while ((unfinished > 0 || !schedule.empty()) && Step(until))
+        continue;
+    BeginHealingPhase();
+    Drain(
+        kHealingMs,
+        "every request gets a reply, at the latest once all faults have ended");
+    SeenEndStates *const ends =
+        setup.order == Order::Chosen ? t.EndsToSkip() : nullptr;
+    if (setup.read_at_the_end &&
+        (ends == nullptr || !ends->IsKnown(EndState())))
+        ReadAll();
+}
+
+uint64_t World::State::EndState() const
+{
+    const std::hash<std::string_view> hash;
+    uint64_t state = 0;
+
+    for (const Operation &operation : history) {
+        state = MixSeed(state, MixSeed(operation.client, operation.code));
+        for (const std::string &value : operation.values)
+            state = MixSeed(state, hash(value));
+    }
+    for (const Node &node : nodes) {
+        state = MixSeed(state, node.stored.size());
+        for (const auto &[key, value] : node.stored)
+            state = MixSeed(state, MixSeed(hash(key), hash(value)));
+    }
+    return state;
+}
+
+uint32_t World::State::HonestReplica(const std::string &key) const
+{
+    for (const node_id owner : PlacementOf(SetupOf(0)).Owners(key, setup.n))
+        if (nodes[owner - 1].lie == ByzantineMode::None)
+            return owner - 1;
+    return 0;
+}
+
+void World::State::ReadAll()
+{
+    std::set<std::string> keys;
+    std::vector<uint32_t> honest;
+    const size_t before = history.size();
+
+    for (const Operation &operation : history)
+        keys.insert(operation.key);
+    for (uint32_t i = 0; i < nodes.size(); i++)
+        if (nodes[i].lie == ByzantineMode::None)
+            honest.push_back(i);
+    for (const std::string &key : keys)
+        for (const uint32_t i : honest) {
+            unfinished++;
+            StartOperation(-1, i, false, key, "");
+            Drain(kHealingMs, "every request gets a reply");
+        }
+    const size_t afterwards = history.size();
+    if (!setup.afterwards.empty()) {
+        unfinished++;
+        StartOperation(-1, HonestReplica(kFinalWriteKey), true, kFinalWriteKey,
+                       setup.afterwards);
+        Drain(kHealingMs, "every request gets a reply");
+        unfinished++;
+        StartOperation(-1, honest.back(), false, kFinalWriteKey, "");
+        Drain(kHealingMs, "every request gets a reply");
+    }
+    for (size_t i = setup.final_reads_must_succeed ? before : afterwards;
+         i < history.size(); i++)
+        if (history[i].code != DYN_OK) {
+            if (recorder)
+                recorder->ExpectRecovery();
+            Fail("operations succeed once all faults have ended",
+                 Describe(history[i]) + " returned " +
+                     CodeName(history[i].code),
+                 {history[i].id});
+        }
+}
+
+void World::State::Close()
+{
+    for (uint32_t i = 0; i < nodes.size(); i++)
+        if (nodes[i].host != nullptr) {
+            Guarded(
+                i, [&] { nodes[i].host->Close(); }, false);
+            nodes[i].host.reset();
+        }
+}
+
+} // namespace judge

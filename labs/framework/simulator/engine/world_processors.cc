@@ -1,0 +1,113 @@
+// world_processors.cc: the time that handlers and syncs take, and the queues
+// that form at busy nodes. With the default Setup, a node is never busy.
+//
+// A handler runs at the instant at which it leaves the queue, and then occupies
+// the node. Its messages and replies leave when the work before them is done.
+#include "simulator/engine/world_state.h"
+
+#include <cassert>
+
+namespace judge
+{
+namespace
+{
+
+// The capacity of a node's queue, which stands for its socket buffers.
+constexpr size_t kMaxQueuedEvents = 2000;
+
+} // namespace
+
+bool World::State::WaitForProcessor(const Event &event)
+{
+    Node &state = nodes[event.node];
+    Processor &processor = state.processor;
+
+    if (processor.serving_since ||
+        (processor.busy_until <= now && processor.queue.empty()))
+        return false;
+    assert(setup.order == Order::Timed);
+    const bool is_full = processor.queue.size() >= kMaxQueuedEvents;
+
+    if (is_full && event.kind == EventKind::Next) {
+        Abandon(state.requests.extract(event.id).mapped());
+    } else if (is_full && event.kind == EventKind::Deliver &&
+               in_flight.at(event.id).from != event.node) {
+        Lose(event, "loss");
+    } else {
+        processor.queue.push_back({event, now});
+        ScheduleServe(event.node);
+    }
+    return true;
+}
+
+void World::State::ScheduleServe(uint32_t node)
+{
+    Processor &processor = nodes[node].processor;
+
+    if (processor.is_scheduled || processor.queue.empty())
+        return;
+    processor.is_scheduled = true;
+    At(EffectTime(node), EventKind::Serve, node, 0);
+}
+
+void World::State::Serve(uint32_t node)
+{
+    Processor &processor = nodes[node].processor;
+
+    processor.is_scheduled = false;
+    if (nodes[node].paused) // ResumeNow schedules the next event
+        return;
+    if (!processor.queue.empty() && processor.busy_until <= now) {
+        const QueuedEvent first = processor.queue.front();
+
+        processor.queue.pop_front();
+        processor.serving_since = first.since;
+        if (first.event.kind == EventKind::Next)
+            DeliverWaitingRequest(first.event);
+        else
+            Handle(first.event);
+        processor.serving_since.reset();
+    }
+    ScheduleServe(node);
+}
+
+void World::State::Occupy(uint32_t node, uint64_t us)
+{
+    Processor &processor = nodes[node].processor;
+
+    processor.busy_until = EffectTime(node) + us * nodes[node].slow;
+    processor.work_us += us;
+}
+
+void World::State::LogQueueDelay(uint32_t node)
+{
+    constexpr uint64_t kShortestLoggedMs = 5;
+    const uint64_t waited_ms =
+        (now - nodes[node].processor.serving_since.value_or(now)) / kMs;
+
+    if (waited_ms >= kShortestLoggedMs)
+        Log("note", node)
+            .Whole("text", "queued for " + std::to_string(waited_ms) + " ms");
+}
+
+void World::State::ResetProcessor(uint32_t node)
+{
+    Processor &processor = nodes[node].processor;
+
+    for (const QueuedEvent &queued : processor.queue) {
+        if (queued.event.kind == EventKind::Next)
+            waiting_requests.erase(queued.event.id);
+        Lose(queued.event, "down");
+    }
+    processor.queue.clear();
+    processor.busy_until = now;
+}
+
+NodeLoad World::LoadOf(uint32_t node) const
+{
+    const State::Processor &processor = state_->nodes.at(node).processor;
+
+    return {processor.work_us, processor.queue.size()};
+}
+
+} // namespace judge

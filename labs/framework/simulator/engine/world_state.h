@@ -1,0 +1,739 @@
+// world_state.h: the private state of a simulation. Include this header only
+// from world.cc and the world_*.cc files, which implement the sections below.
+//
+// Assertions in these files check only the simulator's own bookkeeping.
+// Anything that student code or a script can cause is reported with Fail or an
+// exception.
+#pragma once
+
+#include "judge/api/placement_model.h"
+#include "judge/support/violation.h"
+#include "simulator/monitors/monitor_list.h"
+#include "simulator/node_hosts/call_recorder.h"
+#include "simulator/replay/step_recorder.h"
+#include "simulator/tracing/trace_message.h"
+#include "simulator/world.h"
+
+extern "C" {
+#include "wire/wire.h"
+}
+
+#include <deque>
+#include <optional>
+#include <queue>
+#include <set>
+#include <tuple>
+#include <unordered_map>
+
+namespace judge
+{
+
+// Returns this process's fault script, or null if there is none or if it needs
+// faults that `limits` does not allow.
+std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &limits);
+
+struct World::State final : MonitoredCluster {
+    static constexpr uint64_t kMs = 1000;        // microseconds per millisecond
+    static constexpr uint64_t kLatencyUs = 1000; // default message latency
+    // The time allowed for operations to finish in the healing phase.
+    static constexpr uint64_t kHealingMs = 60 * 1000;
+    static constexpr size_t kMaxInFlight = 50 * 1000; // messages
+    // The delay before a node restarts after a disk error.
+    static constexpr uint64_t kDiskRestartMs = 100;
+    // The amount added to an event's depth when another event overtakes it.
+    // This is more than two request/reply round trips, so a single scheduling
+    // choice can delay a message past a whole phase of the protocol.
+    static constexpr uint64_t kLateDepth = 6;
+
+    // The sender of the "versions?" messages that implement local gets.
+    static constexpr node_id kClientSender = UINT32_MAX;
+
+    enum class EventKind : uint8_t {
+        Deliver,   // deliver message `id`
+        Fire,      // fire timer `id` of `node`
+        Next,      // start the next operation of client `id`
+        FaultTick, // possibly inject a random fault
+        Restart,   // restart `node`
+        EndCut,    // restore the links in cuts[id]
+        Resume,
+        FreeDisk, // end the full-disk fault of `node`
+        Command,  // send the administrator's command `id`
+        EndFault, // end the scripted fault `id`
+        Serve,    // handle the first event in the queue of `node`
+    };
+
+    struct Event {
+        uint64_t time, sequence;
+        EventKind kind;
+        uint32_t node;
+        uint64_t id;
+        // For timers and restarts, the node incarnation that the event applies
+        // to.
+        uint32_t incarnation;
+        // Order::Chosen: the length of the causal chain that led to this event.
+        uint64_t depth = 0;
+
+        // Reversed, so that the priority queue yields the earliest event first.
+        bool operator<(const Event &other) const
+        {
+            return time != other.time ? time > other.time
+                                      : sequence > other.sequence;
+        }
+    };
+
+    struct EventQueue : std::priority_queue<Event> {
+        std::vector<Event> &Heap()
+        {
+            return c;
+        }
+    };
+
+    struct InFlight {
+        uint32_t from = 0, to = 0;
+        std::string bytes;
+        uint64_t number = 0;      // message number in the trace
+        uint32_t incarnation = 0; // sender's incarnation; set if from == to
+        uint64_t stable_id = 0;   // see StableId; for Order::Chosen
+        uint64_t original = 0;    // the original's number, for a duplicate
+        int cause = -1; // the operation that led to this message, if known
+
+        bool IsOlderThan(const InFlight &other) const
+        {
+            return std::pair(original, number) <
+                   std::pair(other.original, other.number);
+        }
+    };
+
+    struct Undo {
+        std::string key;
+        bool had = false;
+        std::string value;
+    };
+
+    struct SetTimer {
+        int kind = 0;
+        uint64_t arg = 0;
+    };
+
+    struct QueuedEvent {
+        Event event;
+        uint64_t since; // the time at which it entered the queue
+    };
+
+    // A node's processor, which handles one event at a time.
+    struct Processor {
+        uint64_t busy_until = 0, work_us = 0;
+        std::deque<QueuedEvent> queue;
+        bool is_scheduled = false; // a Serve event is pending
+        // Set while Serve passes on an event, which must not be queued again.
+        std::optional<uint64_t> serving_since;
+    };
+
+    struct Node {
+        node_id id = 0;
+        std::unique_ptr<NodeHost> host; // null while the node is down
+        ByzantineMode lie = ByzantineMode::None;
+        // Set by the command "lie". In contrast to the field above, the program
+        // keeps running, and only the requests to its replica are intercepted.
+        ByzantineMode replica_lie = ByzantineMode::None;
+        Entries first_versions; // for a replica_lie of ByzantineMode::Replay
+        uint32_t incarnation = 0, disk = 1;
+        Entries stored; // includes unsynced writes
+        // The undo log of the unsynced writes, oldest first.
+        std::vector<Undo> undo;
+        bool unsynced = false;
+        // Event numbers of the most recent wipe, crash and inbound link
+        // failure.
+        std::optional<uint64_t> wiped_at, crashed_at, cut_at;
+        bool paused = false;
+        std::vector<Event> parked; // events queued during a pause
+        Processor processor;
+        uint32_t slow = 1;
+        int64_t skew_ms = 0;
+        uint64_t clock_ms = 0; // never goes backwards
+        std::unordered_map<uint64_t, SetTimer> timers;
+        PollDetector poll_detector;
+        // Maps the ID of each pending request to its operation, oldest first.
+        std::map<uint64_t, int> requests;
+        bool crash_armed = false; // crash in the next handler
+        uint64_t restart_at = 0;  // restart time after the armed crash
+        bool full = false;        // the disk is full
+        bool sync_fails = false;  // the next sync will fail
+        // For a scripted crash, crash_after is the number of effects left
+        // before the crash, and crash_keep is the number of unsynced writes
+        // that survive. effects_done counts the effects that the node has
+        // applied during step effects_step.
+        std::optional<uint64_t> crash_after;
+        uint64_t crash_keep = 0, effects_done = 0, effects_step = 0;
+        // With Order::Chosen, these fields identify the node's state.
+        // history_hash covers all events that the node has handled. The other
+        // fields are the number of messages sent, the number of requests
+        // received, and the depth of the last event.
+        uint64_t history_hash = 0, sent = 0, request_count = 0, depth = 0;
+    };
+
+    struct ClientState {
+        std::deque<ClientOperation> operations;
+        int pending = -1; // operation in flight, or -1
+        bool waiting = false;
+        uint64_t request_count = 0, depth = 0; // see the fields of Node
+        std::map<std::string, int> read; // last successful get of each key
+    };
+
+    // The context that a put carries, and the get that returned it, if any.
+    struct PutContext {
+        std::optional<int> get;
+        std::string context;
+    };
+
+    // The scheduled start or end of a scripted fault. At equal times, ends sort
+    // before starts.
+    struct ScheduledFault {
+        uint64_t time = 0, after_events = 0;
+        const NemesisLine *line = nullptr; // null for the end of a fault
+        // The iteration number of `line` or, if `line` is null, the ID of the
+        // fault to end.
+        uint64_t number = 0;
+
+        bool operator<(const ScheduledFault &other) const
+        {
+            return std::tuple(time, after_events, line != nullptr) <
+                   std::tuple(other.time, other.after_events,
+                              other.line != nullptr);
+        }
+    };
+
+    Trial &t;
+    Setup setup;
+    std::vector<node_id> ids;
+    std::vector<Node> nodes;
+    std::vector<ClientState> clients;
+    EventQueue queue;
+    // Order::Chosen: the events that may run next, sorted.
+    std::deque<Event> ready;
+    std::unordered_map<uint64_t, InFlight> in_flight;
+    std::vector<bool> cut; // indexed by from * nodes.size() + to
+    History history;
+    // The context that each get returned or each put carried, by operation
+    // number.
+    std::vector<std::string> contexts;
+    TraceLog trace;
+
+    uint64_t now = 0, sequence = 0, next_message = 1;
+    // The current time in the trace. With Order::Chosen, it advances with every
+    // event.
+    uint64_t trace_time = 0;
+    // Hashes of the clients' observations, the completed operations and the
+    // lost messages. They are sums, so they do not depend on the order of
+    // concurrent events.
+    uint64_t observed_hash = 0, completed_hash = 0, lost_hash = 0;
+    // A stable ID for each operation, derived from its client and its position
+    // in that client's sequence.
+    std::vector<uint64_t> op_ids;
+    std::map<node_id, std::optional<bool>> joined; // see World::Joined
+    size_t unchecked_bytes = 0, reply_bytes = 0;
+    // The current instant, and the number of events that preceded it.
+    uint64_t moment = 0, events_before_moment = 0;
+    uint64_t events = 0, writes = 0, digest = 0xcbf29ce484222325u;
+    uint64_t polls = 0;       // the events that setup.event_limit ignores
+    uint64_t last_moment = 0; // Trial::NextMoment of the last event
+    uint32_t strikes = 0, losses = 0, crashes = 0, cut_offs = 0, wipes = 0;
+    bool healing = false, ticking = false;
+    std::multiset<ScheduledFault> schedule; // the script's remaining faults
+    // `steps` counts the events taken from the queue, excluding fault ticks.
+    // steps_before is the value that `steps` had before the first event at time
+    // steps_at.
+    uint64_t steps = 0, steps_before = 0, steps_at = 0;
+    std::string fault_log; // the injected faults, as a fault script
+    uint32_t current = 0;  // the node whose effects are being applied
+    // Operations and commands that have not finished, including those not yet
+    // started.
+    size_t unfinished = 0;
+    std::vector<struct slice> values =
+        std::vector<struct slice>(REPLY_VALUES_MAX);
+    std::optional<Placement> placement; // built on first use
+    std::map<std::string, std::vector<node_id>, std::less<>> owners;
+    std::vector<std::unique_ptr<Monitor>> monitors;
+
+    State(Trial &trial, const Setup &initial) : t(trial), setup(initial)
+    {
+        for (uint32_t i = 0; i < setup.nodes; i++)
+            ids.push_back(i + 1);
+        nodes.resize(setup.nodes);
+        cut.assign(size_t(setup.nodes) * setup.nodes, false);
+        // A script replaces the random faults.
+        if (setup.faults.script != nullptr) {
+            const std::shared_ptr<const Nemesis> script = setup.faults.script;
+
+            setup.faults = Faults{};
+            setup.faults.script = script;
+        }
+        trace.Record(t.Tracing());
+        if (trace.On())
+            BeginTrace(&trace, t.TraceHead(), NodeOf(setup, 0), ids);
+        for (uint32_t i = 0; i < setup.nodes; i++) {
+            const auto lie = setup.liars.find(i);
+
+            nodes[i].id = ids[i];
+            nodes[i].lie =
+                lie == setup.liars.end() ? ByzantineMode::None : lie->second;
+        }
+        if (t.IsMonitored())
+            monitors = MonitorsFor(setup.program, *this);
+        for (const auto &[node, ms] : setup.ahead_ms)
+            SkewBy(node, ms);
+        // A scenario cannot express handlers that take time.
+        if (CallRecorder::IsActive() && setup.handler_us == 0)
+            recorder.emplace(setup, history, trace);
+        for (uint32_t i = 0; i < setup.nodes; i++)
+            Start(i);
+    }
+
+    uint64_t TraceTime()
+    {
+        return trace_time = std::max(trace_time, now);
+    }
+    TraceLog::Line Log(const char *kind)
+    {
+        return trace.Event(kind, TraceTime());
+    }
+    TraceLog::Line Log(const char *kind, uint32_t node)
+    {
+        return trace.Event(kind, TraceTime(), nodes[node].id);
+    }
+
+    void Mix(uint64_t number)
+    {
+        digest = (digest ^ number) * 0x100000001b3u;
+    }
+    void Mix(slice bytes)
+    {
+        Mix(std::hash<std::string_view>()(View(bytes)));
+    }
+
+    // ---- Monitors (monitors/monitor.h) ----
+
+    // Reports an event to every monitor.
+    template <typename Callback, typename... Arguments>
+    void Notify(Callback callback, const Arguments &...arguments)
+    {
+        for (const std::unique_ptr<Monitor> &monitor : monitors)
+            (monitor.get()->*callback)(arguments...);
+    }
+
+    NodeSetup ConfigOf(node_id node) const override;
+    const Entries &StoreOf(node_id node) const override;
+    const std::vector<node_id> &OwnersOf(std::string_view key) override;
+    const History &Operations() const override
+    {
+        return history;
+    }
+    uint64_t NowUs() const override
+    {
+        return now;
+    }
+    bool AssumesNoCrashes() const override
+    {
+        return t.AssumesNoCrashes();
+    }
+    uint64_t LatestEvent() const override
+    {
+        return trace.Next() - 1;
+    }
+    uint64_t latest_delivery = 0;
+    uint64_t LatestDelivery() const override
+    {
+        return latest_delivery;
+    }
+    [[noreturn]] void Break(const BrokenRule &broken) override;
+
+    // ---- Crash demonstrations (CrashDemo in monitors/monitor.h) ----
+
+    bool demonstrating = false;
+    // Keys of the current handler's pending writes, in reverse order.
+    // Maintained only when tracing is enabled.
+    std::vector<std::string> unapplied_puts;
+    // Updates `broken` with the result. The run cannot continue afterwards.
+    void Demonstrate(const CrashDemo &demo, BrokenRule *broken);
+    void SendDemoInput(const CrashDemo &demo, BrokenRule *broken);
+    // Returns whether to deliver a message while `node` is being examined.
+    bool IsDemoMessage(const CrashDemo &demo, uint32_t node,
+                       uint64_t number) const;
+
+    // ---- Time ----
+
+    void AdvanceTo(uint64_t time); // does nothing if `time` has passed
+
+    void At(uint64_t time, EventKind kind, uint32_t node, uint64_t id,
+            uint32_t incarnation = 0)
+    {
+        // With Order::Chosen, ties must be broken independently of the order in
+        // which the events were scheduled, or equivalent schedules would
+        // diverge.
+        const uint64_t rank =
+            setup.order == Order::Chosen
+                ? uint64_t(kind) << 60 | uint64_t{node} << 48 | id
+                : sequence++;
+        queue.push({time, rank, kind, node, id, incarnation});
+    }
+
+    uint64_t ClockMs(uint32_t node);
+
+    // ---- Nodes ----
+
+    void Start(uint32_t node);
+
+    // Runs `action`. If it throws a Violation, adds the node and the time to
+    // the message and records the violation in the trace. `is_logged` means
+    // that the action runs the handler of the latest event.
+    template <typename F>
+    void Guarded(uint32_t node, F &&action, bool is_logged = true)
+    {
+        try {
+            action();
+        } catch (Violation &violation) {
+            violation.seen = "on node " + std::to_string(nodes[node].id) +
+                             ", at " + std::to_string(now / kMs) +
+                             " ms: " + violation.seen;
+            Mark(violation.expected.empty() ? KindName(violation.kind)
+                                            : violation.expected,
+                 violation.seen, {}, node, {},
+                 is_logged ? std::optional(LatestEvent()) : std::nullopt);
+            throw;
+        }
+    }
+
+    [[noreturn]] void Fail(const std::string &expected, const std::string &seen,
+                           const std::vector<int> &ops = {});
+
+    // Implements World::Expect. `node` is the affected node, if any.
+    void Expect(const Finding &finding, std::optional<uint32_t> node);
+
+    void Mark(const std::string &rule, const std::string &text,
+              const std::vector<int> &ops, std::optional<uint32_t> node,
+              std::optional<int> missing = {}, std::optional<uint64_t> at = {},
+              bool is_symptom = false);
+
+    void Die(uint32_t node, size_t unsynced_kept);
+
+    // Crashes a node, possibly discarding its most recent unsynced writes.
+    // Returns the number of unsynced writes that survive.
+    size_t CrashNow(uint32_t node);
+
+    // ---- Disks ----
+
+    // Returns the configuration for opening a node.
+    NodeSetup SetupOf(uint32_t node) const;
+
+    // Crashes a node if it is running, and erases its disk.
+    void Wipe(uint32_t node);
+
+    // Marks a node's disk as full or not full.
+    void SetFull(uint32_t node, bool full);
+
+    // Crashes a node because of a disk error, and schedules its restart.
+    void CrashOnDiskError(uint32_t node, const char *failure);
+
+    // Returns every state that a node's disk could be in after a crash,
+    // starting with the current state.
+    std::vector<Entries> AfterCrash(uint32_t node) const;
+
+    // Returns true if no put depends on the node's disk (see Setup::held).
+    bool IsSafeToWipe(uint32_t node) const;
+
+    // ---- Processing time (Setup::handler_us) ----
+
+    // If the event's node is busy, queues the event and returns true. A full
+    // queue drops messages from other nodes and refuses requests.
+    bool WaitForProcessor(const Event &event);
+    void ScheduleServe(uint32_t node);
+    void Serve(uint32_t node);
+    // Occupies a node for the duration of a handler or a sync.
+    void Occupy(uint32_t node, uint64_t us);
+    // Adds a note to the trace if the current event was queued for long.
+    void LogQueueDelay(uint32_t node);
+    void ResetProcessor(uint32_t node);
+    // Returns the time at which the effect that is being applied takes place.
+    uint64_t EffectTime(uint32_t node) const
+    {
+        return std::max(now, nodes[node].processor.busy_until);
+    }
+
+    // ---- Handler effects ----
+
+    static State *Self(void *world)
+    {
+        return static_cast<State *>(world);
+    }
+
+    void Apply(uint32_t node, const Effects &effects);
+    void CheckMemoryLimit(size_t more);
+    void LogPrinted(uint32_t node);
+
+    int Sync(); // returns DYN_OK or DYN_EIO
+
+    void Put(slice key, const slice *value);
+
+    void Note(slice text);
+
+    void Timer(uint64_t timer, uint64_t after_ms, int kind, uint64_t arg);
+
+    void Cancel(uint64_t timer);
+
+    std::optional<uint32_t> IndexOf(node_id id) const
+    {
+        // Node IDs start at 1.
+        if (id >= 1 && id <= ids.size())
+            return id - 1;
+        return std::nullopt;
+    }
+
+    void Reply(uint64_t request, slice bytes);
+
+    // ---- Network, in the order in which a message passes through it ----
+
+    // Applies an env_send effect of the current node.
+    void Send(node_id to, slice message);
+
+    void CheckNetworkLimit();
+
+    // Schedules the delivery of a message, which may be lost, duplicated or
+    // delayed.
+    void Transmit(uint32_t from, uint32_t to, std::string_view bytes,
+                  uint64_t number);
+
+    // Returns the faults to apply to a message, either from the script or drawn
+    // at random.
+    MessageFaults FaultsOfMessage(uint64_t number);
+
+    // Returns the latency of a message in the absence of faults.
+    uint64_t LatencyUs(std::string_view bytes);
+
+    void PutInFlight(uint32_t from, uint32_t to, std::string_view bytes,
+                     uint64_t number, uint64_t arrives, uint32_t incarnation);
+
+    // Delivers a message by running the receiver's handler.
+    void Deliver(const Event &event);
+
+    void Lose(const Event &event, const char *why);
+
+    // ---- Clients ----
+
+    void Finished(int op);
+
+    void Schedule(int client);
+
+    // Ends an operation whose connection was lost. Its outcome remains unknown.
+    void Abandon(int op);
+
+    bool Serves(uint32_t node) const
+    {
+        return nodes[node].host != nullptr;
+    }
+
+    void Next(int client);
+
+    int StartOperation(int client, uint32_t node, bool is_put,
+                       const std::string &key, const std::string &value,
+                       const PutContext &carried = {}, bool is_local = false);
+    // Returns false unless `bytes` is the reply to a local get.
+    bool ReplyToLocalGet(slice bytes);
+    std::unordered_map<uint64_t, std::string> waiting_requests;
+
+    void DeliverRequest(uint32_t node, uint64_t request, int op,
+                        const std::string &bytes);
+    // Delivers a request from waiting_requests, unless its node has crashed.
+    void DeliverWaitingRequest(const Event &event);
+
+    // ---- Administrators ----
+
+    std::vector<AdminCommand> commands;
+    uint64_t command = 0;              // request ID of the most recent command
+    std::optional<int> command_result; // the code of its reply, if any
+    // Sends `node` a command to add `who`, or to remove it if `weight` is 0.
+    std::optional<int> SendCommand(uint32_t node, node_id who, uint32_t weight);
+    void RunCommand(size_t number);
+    void ScheduleCommand(const AdminCommand &command);
+
+    // ---- Event loop ----
+
+    void Handle(const Event &event);
+
+    // Returns true for a timer event, unless it was cancelled or its node has
+    // crashed.
+    bool IsLiveTimer(const Event &event) const;
+    void Fire(const Event &event);
+
+    // Fails the test if the run seems to be in an infinite loop.
+    void CheckEventLimits();
+
+    // Runs the next event. Returns false if no event is due by `until`.
+    bool Step(uint64_t until);
+
+    void StepChosen();
+
+    // ---- Single steps (step_control.h, step_recorder.h) ----
+
+    bool held = false;
+    std::vector<Event> overdue; // deliveries that became due while held
+    int cause = -1; // the operation that led to the current handler, if known
+    std::optional<StepRecorder> recorder;
+
+    // If the event is a delivery and the network is held, moves the event to
+    // `overdue` and returns true.
+    bool HoldBack(const Event &event);
+    // Removes an event from `queue` or `overdue`.
+    std::optional<Event> Unschedule(EventKind kind, uint32_t node, uint64_t id);
+    // Returns the script pattern that selects the given in-flight message.
+    std::string DescriptionOf(uint64_t number) const;
+    // Record a step of the form "VERB DESCRIPTION" or "VERB NODE REST". Both
+    // functions do nothing if recording is off.
+    void RecordMessageStep(StepRecorder::Kind kind, const char *verb,
+                           uint64_t number);
+    void RecordNodeStep(StepRecorder::Kind kind, const char *verb,
+                        uint32_t node, const std::string &rest = "");
+
+    // ---- Order::Chosen ----
+    //
+    // Two schedules that no node or client can distinguish must pass through
+    // equal states. The identity of a message or operation therefore depends
+    // only on the local history of its sender, never on the global order of
+    // events.
+
+    // Adds an event to `ready`, which is sorted by depth and then by stable ID.
+    void MakeReady(const Event &event);
+    // Identifies a message by its sender and the sender's message count.
+    static uint64_t StableId(uint32_t node, uint64_t number)
+    {
+        return uint64_t{node + 1} << 40 | number;
+    }
+    uint64_t StableId(const Event &event) const;
+    // Adds an event to a node's history hash, and updates the node's depth.
+    void RecordNodeEvent(uint32_t node, EventKind kind, uint64_t stable_id,
+                         uint64_t depth);
+    uint64_t StateNow() const;
+
+    // ---- Faults ----
+
+    void FaultTick();
+
+    uint32_t AnyNode()
+    {
+        return static_cast<uint32_t>(t.Choose(nodes.size()));
+    }
+    uint64_t RandomEndTime() // Returns a random time within the next 300 ms.
+    {
+        return now + (1 + t.Choose(300)) * kMs;
+    }
+
+    // Makes a random node crash at some point during its next handler.
+    void InjectCrash();
+
+    struct CutGroup {
+        std::vector<std::pair<uint32_t, uint32_t>> links;
+    };
+    std::vector<CutGroup> cuts;
+
+    void InjectCut();
+    void InjectOneWayCut();
+    // Cuts the links between two groups of nodes. If `until` is kNever, the cut
+    // lasts until the healing phase.
+    void CutApart(const std::vector<uint32_t> &a,
+                  const std::vector<uint32_t> &b, bool one_way, uint64_t until);
+    void Cut(CutGroup group, uint64_t until);
+    void CutOff(uint32_t node, uint64_t until); // isolates the node
+    void RestoreLinks(uint64_t number);
+    void SetCut(uint32_t from, uint32_t to, bool on);
+
+    void InjectPause();
+    void InjectWipe();
+    void InjectFullDisk();
+    void InjectWriteError();
+    // These faults end at the given time. For FillUntil and PauseUntil, kNever
+    // means the start of the healing phase.
+    void WipeUntil(uint32_t node, uint64_t restart);
+    void FillUntil(uint32_t node, uint64_t until);
+    void FailNextWrite(uint32_t node);
+    void PauseUntil(uint32_t node, uint64_t until);
+    void PauseNow(uint32_t node);
+    void ResumeNow(uint32_t node);
+
+    void InjectSlowNode();
+    void SlowBy(uint32_t node, uint32_t factor);
+    void InjectSkew();
+    void SkewBy(uint32_t node, int64_t ms);
+
+    // ---- Fault scripts (scenario/fault_script.h) ----
+
+    class ScriptTarget; // the back end of the fault interpreter
+    std::shared_ptr<ScriptTarget> script_target; // created on first use
+    bool runs_script = false;                    // Run is following a script
+    std::set<uint64_t> faulted_messages;         // see World::HasFaultedMessage
+
+    FaultInterpreter &ScriptedFaults();
+    void EndScriptedFault(uint64_t id);
+    bool ReplaysRandomFaults() const;
+    // Returns true if a Restart, Resume or EndCut event must be ignored because
+    // a scripted fault still affects the node or link. For a link, `peer` is
+    // the receiver.
+    bool ScriptPrevents(EventKind end, uint32_t node, uint32_t peer = 0);
+
+    void ReadScript();
+    // Appends every occurrence of `line` to `schedule`, with times relative to
+    // `base_us`.
+    void ScheduleLine(const NemesisLine &line, uint64_t base_us);
+    // Ends all node, disk and link faults.
+    void Heal();
+    // Applies the next scripted fault if it is due by `until` and no event
+    // precedes it. Returns true if a fault was applied.
+    bool ApplyDueFault(uint64_t until);
+    // Returns true if the armed crash occurs in the current handler, whose
+    // number of effects is `effects`. If so, sets *count to the number of
+    // effects that are applied before the crash.
+    bool CrashArmed(uint32_t node, size_t effects, size_t *count);
+    bool ScriptMessage(uint64_t number, MessageFaults *faults);
+
+    // Returns the number of steps that have run at the current instant.
+    uint64_t StepsNow() const
+    {
+        return steps_at == now ? steps - steps_before : 0;
+    }
+    // Appends a fault to fault_log as a script line, if tracing is on. If
+    // `in_event` is true, the line's timestamp is just before the current
+    // event.
+    void RecordFault(const std::string &fault,
+                     std::optional<uint64_t> until = {}, bool in_event = false);
+    void RecordCrash(uint32_t node, size_t kept, uint64_t restart);
+    void RecordMessageFaults(uint64_t number, const MessageFaults &faults);
+    std::string Ids(const std::vector<uint32_t> &indexes) const;
+
+    // ---- Byzantine nodes ----
+
+    void HandleAsByzantine(uint32_t node, const InFlight &sent);
+    bool IsHandledAsByzantine(const InFlight &sent) const;
+    void SetReplicaLie(uint32_t node, ByzantineMode mode);
+
+    // ---- Phases of a run ----
+
+    void BeginHealingPhase();
+
+    void Drain(uint64_t ms, const char *rule);
+
+    bool Pending(int op) const;
+
+    static std::string Describe(const Operation &operation);
+
+    void Run();
+    // Returns a hash of the clients' results and the nodes' stores, which
+    // together determine the results of the final reads.
+    uint64_t EndState() const;
+
+    // Returns the index of the key's first owner that is not Byzantine.
+    uint32_t HonestReplica(const std::string &key) const;
+
+    void ReadAll();
+
+    void Close();
+};
+
+} // namespace judge
