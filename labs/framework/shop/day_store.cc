@@ -1,5 +1,6 @@
 #include "shop/day_store.h"
 
+#include "base/background_operation.h"
 #include "cluster/stage/real_stage.h"
 #include "cluster/stage/simulated_stage.h"
 #include "judge/support/edition_rules.h"
@@ -26,7 +27,7 @@ size_t PurposeOf(std::string_view bytes)
     message sent = {};
 
     (void)message_decode(&sent, Slice(bytes));
-    const bool is_background = sent.operation >> 63 != 0; // see handoff.h
+    const bool is_background = (sent.operation & BACKGROUND_OPERATION) != 0;
 
     switch (sent.kind) {
     case MESSAGE_ASK_VERSIONS:

@@ -1,5 +1,6 @@
 #include "trace/message_roles.h"
 
+#include "base/background_operation.h"
 #include "dynamo/timers.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
@@ -59,7 +60,7 @@ class RoleLinker
     // starts with its timer, and continues in the handlers of its messages.
     std::string TaskOf(const TraceEvent &send, size_t handler) const
     {
-        if (!send.key || send.operation.value_or(0) >> 63 == 0 ||
+        if (!send.key || !(send.operation.value_or(0) & BACKGROUND_OPERATION) ||
             handler == kNoEvent)
             return "";
         const int64_t timer = trace_.events[handler].timer_kind.value_or(0);

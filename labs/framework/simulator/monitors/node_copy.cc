@@ -1,5 +1,6 @@
 #include "simulator/monitors/node_copy.h"
 
+#include "base/background_operation.h"
 #include "judge/calls/minor_errors.h"
 #include "judge/cases/choices.h"
 #include "simulator/key_text.h"
@@ -65,7 +66,7 @@ node_id QuerySender(const NodeSetup &setup)
 // answers a background query, which has the highest bit set, from its store.
 uint64_t FirstQueryNumber(const NodeSetup &setup)
 {
-    return setup.gossip_ms > 0 ? (uint64_t{1} << 63) + 1 : 1;
+    return setup.gossip_ms > 0 ? BACKGROUND_OPERATION + 1 : 1;
 }
 
 } // namespace

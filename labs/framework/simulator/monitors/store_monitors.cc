@@ -2,6 +2,7 @@
 // on to the families of rules.
 #include "simulator/monitors/store_monitors.h"
 
+#include "base/background_operation.h"
 #include "judge/support/bytes.h"
 #include "judge/support/options.h"
 #include "simulator/monitors/store_puts.h"
@@ -339,7 +340,8 @@ class StoreMonitor : public Monitor
         if (key == nullptr)
             return std::nullopt;
         KeyMessage decoded = {node, peer, raw, *key,
-                              state_.lab4 && raw.operation >> 63 != 0};
+                              state_.lab4 &&
+                                  (raw.operation & BACKGROUND_OPERATION)};
 
         if (raw.kind == MESSAGE_VERSIONS || IsWrite(raw.kind)) {
             decoded.set = key->decoder.Decode(View(raw.versions));
