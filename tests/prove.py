@@ -58,10 +58,13 @@ FORMER_NAMES = {
 }
 # The grader's tests in `make test`. test_class.py grades real submissions.
 GRADER_BASIC_TESTS = [
-    f"grader/tests/test_{name}.py"
-    for name in """build class collect deduction identity matching parse_answers reader
-        statuses version""".split()
+    f"grader/tests/{name}.py"
+    for name in """run/test_build end_to_end/test_class exports/test_collect
+        results/test_deduction rosters/test_identity rosters/test_matching
+        intake/test_parse_answers results/test_reader results/test_statuses
+        results/test_version""".split()
 ]
+JUDGE_TESTS = [f"tests/kit/{name}" for name in ("judge", "compile", "prove")]
 LOGS = ROOT / "build/prove"
 SLOWEST_SHOWN = 10
 
@@ -95,7 +98,7 @@ def pytest(
     cores: int | None = None,
     files: Sequence[str] = (),
 ) -> Step:
-    """Returns a step that runs a folder's tests, or only `files`, with `jobs` workers.
+    """Returns a step that runs a folder's tests, or else `files`, with `jobs` workers.
 
     Tests that share an expensive fixture declare an xdist_group to stay on one worker.
     """
@@ -174,7 +177,7 @@ def steps(jobs: int, thorough: bool = False) -> list[Step]:
     The quick steps come first, followed by the longest ones. The remaining short steps
     come last, to fill idle cores.
     """
-    files = {str(p.relative_to(ROOT)) for p in ROOT.glob("grader/tests/test_*.py")}
+    files = {str(p.relative_to(ROOT)) for p in ROOT.glob("grader/tests/**/test_*.py")}
     system = sorted(files.difference(GRADER_BASIC_TESTS))
     return [
         *map(reference, LABS),
@@ -187,12 +190,12 @@ def steps(jobs: int, thorough: bool = False) -> list[Step]:
         ),
         pytest("grader-basic", "grader/tests", jobs, files=GRADER_BASIC_TESTS),
         Step("points", "labs", [PYTHON, "-m", "grader", "check", "--strict"]),
-        gtest("harness", "tests/kit/{judge,lib}", ["build/judge/harness-test"]),
+        gtest("harness", "tests/kit/{judge,trace,…}", ["build/judge/harness-test"]),
         gtest("world", "tests/kit/simulator", ["build/judge/world-test"]),
         *map(conformance, filter(lambda lab: lab.has_nodes, LABS)),
         pytest("chaos", "tests/kit/runtime", jobs, cores=0),
         pytest("load", "tests/kit/load", jobs, cores=0),
-        pytest("judge", "tests/kit/judge", jobs, cores=0),
+        pytest("judge", "tests/kit/{judge,compile,…}", jobs, 0, JUDGE_TESTS),
         pytest("journeys", "tests/kit/journeys", jobs),
         pytest("project", "tests/kit/project", 1),
         # Some attacks hang until they time out, so this step needs a second worker.

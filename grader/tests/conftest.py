@@ -19,8 +19,8 @@ from grader.results.result import Result, load
 from grader.run import scheduler
 from grader.run.fork_server import ForkServer
 from grader.run.progress import Tally
-from grader.tests.fake_backend import FakeBackend
-from grader.tests.in_process_server import InProcessServer
+from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.in_process_server import InProcessServer
 from labs.course.lab import ROOT, Lab, load_lab
 from tests.run_folder import run_folder
 from tests.support import PYTHON
@@ -36,7 +36,7 @@ settings.register_profile(
 settings.load_profile("repeatable")
 
 HERE = Path(__file__).parent
-FAKE_BACKEND = "grader.tests.fake_backend"  # for python -m and pytest -p
+FAKE_BACKEND = "grader.tests.support.fake_backend"  # for python -m and pytest -p
 PUBLIC = ("Ring.Opens", "Ring.Finds", "Lists.Walk")
 HIDDEN = ("Ring.SecretlyMinimal", "Concealed.DependsOnMembers")
 TOML = """
@@ -189,7 +189,7 @@ def write_lab(root: Path) -> Lab:
     (root / "judge").mkdir()
     for suite, names in (("public", PUBLIC), ("hidden", HIDDEN)):
         judge = root / "judge" / f"lab1-{suite}"
-        shutil.copy(HERE / "fake_judge.py", judge)
+        shutil.copy(HERE / "support/fake_judge.py", judge)
         judge.with_name(judge.name + ".tests").write_text("\n".join(names))
     return load_lab(root / "lab.toml")
 

@@ -52,7 +52,7 @@ Next:
      ANEW=1 {python} -m pytest tests/verdicts/mutants/test_examples.py -k {lab}
   5. Record the finished starter's hash, or make test will fail. This command prints
      the line to add to grader/intake/released_starters.txt:
-     {python} -m pytest grader/tests/test_earlier_packages.py -k is_listed
+     {python} -m pytest grader/tests/legacy/test_earlier_packages.py -k is_listed
   6. To assign the lab, add a table [{lab}] to your course.toml."""
 
 

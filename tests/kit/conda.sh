@@ -24,7 +24,7 @@ if [ "$1" = bare ]; then
     sh tests/kit/packages.sh ~/packages
     make grade
     make test
-    THOROUGH=1 python3 -m pytest -q tests/kit/journeys grader/tests/test_attacks.py
+    THOROUGH=1 python3 -m pytest -q tests/kit/journeys grader/tests/sandbox/test_attacks.py
     exit
 fi
 

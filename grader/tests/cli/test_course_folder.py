@@ -11,9 +11,10 @@ from grader.cli import installed
 from grader.cli.parser import main
 from grader.common.options import Options
 from grader.results.version import lab_version
-from grader.tests.classes import zipped
-from grader.tests.fake_backend import FakeBackend
-from grader.tests.scripted_tools import tool_flags, write_tools
+from grader.tests.support.classes import zipped
+from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.golden import GOLDEN
+from grader.tests.support.scripted_tools import tool_flags, write_tools
 from labs.course import course_file, frozen, questions, starter, syllabus
 from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
@@ -190,7 +191,7 @@ def test_a_download_from_another_track_is_not_graded(run, lab, track, parts, wor
 @pytest.mark.parametrize("release", ["1344457", "c29d016", "0de38cd"])
 def test_released_results_keep_their_grades(run, release):
     """Each archive has a class that the release graded, and its gradebook."""
-    with tarfile.open(Path(__file__).parent / f"golden/class-{release}.tar.xz") as tar:
+    with tarfile.open(GOLDEN / f"class-{release}.tar.xz") as tar:
         tar.extractall()
 
     def scores(name):

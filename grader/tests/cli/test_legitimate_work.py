@@ -7,10 +7,19 @@ from pathlib import Path
 import pytest
 
 from grader.legacy import old_starters
-from grader.tests import test_course_folder
-from grader.tests.classes import zipped
-from grader.tests.test_course_folder import download, work
-from grader.tests.test_slips import BROKEN, GOOD, MIA, OUT, ROSTER, cells, grade, roster
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_course_folder import download, work
+from grader.tests.cli.test_slips import (
+    BROKEN,
+    GOOD,
+    MIA,
+    OUT,
+    ROSTER,
+    cells,
+    grade,
+    roster,
+)
+from grader.tests.support.classes import zipped
 from labs.course.lab import ROOT
 from tests.support import git, write_files
 

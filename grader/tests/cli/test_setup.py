@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from grader.cli import autograder, installed, main
-from grader.tests.conftest import HERE, traversable_folder
-from grader.tests.test_mistake_costs import files_with
+from grader.tests.conftest import traversable_folder
+from grader.tests.run.test_mistake_costs import files_with
 from labs.course.lab import ROOT, SUITES, Lab, all_labs, lab_of
 from tests.builds import ccache_variables
 from tests.support import PYTHON, minimal_environment, run, write_files
@@ -166,7 +166,7 @@ def test_the_autograder_carries_errors_forward(image: Path) -> None:
 @pytest.mark.skipif(os.geteuid() != 0, reason="requires root to switch users")
 def test_student_code_cannot_read_the_autograder_without_landlock(image: Path) -> None:
     old_kernel = image / "tools/without_landlock"
-    source = HERE / "without_landlock.c"
+    source = Path(__file__).with_name("without_landlock.c")
     subprocess.run(["gcc", source, "-o", old_kernel, "-lseccomp"], check=True)
     (image / "submission").mkdir()
     for name in lab_of("lab2").files:

@@ -15,9 +15,10 @@ from pathlib import Path
 import pytest
 
 from grader.cli import handout, installed
-from grader.tests import test_course_folder
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_course_folder import download, edit, work
 from grader.tests.conftest import call
-from grader.tests.test_course_folder import download, edit, work
+from grader.tests.support.golden import GOLDEN
 from labs.course import course_file
 from labs.course.lab import ROOT
 from tests.support import write_files
@@ -457,7 +458,7 @@ def test_core_files_need_no_comment_outside_a_course(run):
 def test_a_released_course_folder_keeps_its_grades_and_can_be_adopted(run, monkeypatch):
     """Release 4b852b8 wrote this folder and expected.csv. It has teams, two markers, a
     waiver, puzzle points, and a check-off from before a resubmission."""
-    with tarfile.open(Path(__file__).parent / "golden/course-4b852b8.tar.xz") as tar:
+    with tarfile.open(GOLDEN / "course-4b852b8.tar.xz") as tar:
         tar.extractall()
     run("init", "copy", "--adopt=fall/grades")
     subprocess.run(["diff", "-r", "fall", "copy"], check=True)

@@ -7,10 +7,9 @@ from pathlib import Path
 import pytest
 
 from grader.results import seeds, settings
-from grader.tests import test_course_folder
-from grader.tests.classes import zipped
-from grader.tests.test_course_folder import edit
-from grader.tests.test_slips import (
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_course_folder import edit
+from grader.tests.cli.test_slips import (
     BROKEN,
     GOOD,
     MIA,
@@ -21,7 +20,8 @@ from grader.tests.test_slips import (
     grade,
     roster,
 )
-from grader.tests.test_stored_options import TOM, result
+from grader.tests.cli.test_stored_options import TOM, result
+from grader.tests.support.classes import zipped
 from tests.support import write_files
 
 run, fall = test_course_folder.run, test_course_folder.fall  # fixtures

@@ -14,8 +14,8 @@ from grader.intake.find_submissions import find_submissions
 from grader.legacy.old_submissions import read_submission
 from grader.results import file_store
 from grader.results.result import next_path
-from grader.tests import classes
 from grader.tests.conftest import HIDDEN, Course, call
+from grader.tests.support import classes
 from labs.course.lab import lab_of
 from tests.support import write_files
 

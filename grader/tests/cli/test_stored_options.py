@@ -10,8 +10,8 @@ import pytest
 from grader.cli import stored_options
 from grader.cli.parser import parser
 from grader.results import seeds
-from grader.tests import test_course_folder
-from grader.tests.test_slips import (
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_slips import (
     GOOD,
     MIA,
     OUT,
@@ -19,9 +19,10 @@ from grader.tests.test_slips import (
     cells,
     decide,
     grade,
-    roster,
     released_import,
+    roster,
 )
+from grader.tests.support.golden import GOLDEN
 from tests.support import write_files
 
 run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
@@ -159,7 +160,7 @@ def test_every_gradebook_uses_the_stored_column(run, fall):
 
 
 def test_a_course_of_version_2_1_keeps_its_grades_options_and_seeds(run, monkeypatch):
-    with tarfile.open(Path(__file__).parent / "golden/course-9ca8e84b.tar.xz") as tar:
+    with tarfile.open(GOLDEN / "course-9ca8e84b.tar.xz") as tar:
         tar.extractall()
     monkeypatch.chdir("fall")
     for _ in range(2):

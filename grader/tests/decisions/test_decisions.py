@@ -11,10 +11,14 @@ from grader.cli.parser import main
 from grader.common.errors import GraderError
 from grader.common.paths import IMPLICIT_COURSE
 from grader.decisions import adjustments
+from grader.tests.cli.test_stored_files import (
+    as_earlier_release,
+    change_the_tests,
+    grade,
+)
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
-from grader.tests.fake_backend import FakeBackend
-from grader.tests.test_grade_lifecycle import gradebook, refuse
-from grader.tests.test_stored_files import as_earlier_release, change_the_tests, grade
+from grader.tests.scores.test_grade_lifecycle import gradebook, refuse
+from grader.tests.support.fake_backend import FakeBackend
 from tests.support import write_files
 
 

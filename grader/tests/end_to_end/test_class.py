@@ -11,18 +11,17 @@ import pytest
 from grader.cli import main
 from grader.results.result import Result, load
 from grader.run import scheduler
-from grader.tests import classes
-from grader.tests.classes import EXPORT_WRITERS, SOLUTIONS, FakeStudent
-from grader.tests.in_process_server import InProcessServer
-from grader.tests.replay_backend import ReplayBackend
-from grader.tests.replay_judge import key_of
+from grader.tests.support import classes, replay_judge
+from grader.tests.support.classes import EXPORT_WRITERS, SOLUTIONS, FakeStudent
+from grader.tests.support.in_process_server import InProcessServer
+from grader.tests.support.replay_backend import ReplayBackend
+from grader.tests.support.replay_judge import key_of
 from labs.course.lab import ROOT, SUITES, Lab, find_lab, load_lab
 from tests.support import PYTHON
 from tests.thorough import is_thorough, sampled
 
 # Judge each solution only once.
 pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("class")]
-HERE = Path(__file__).parent
 # Expected scores. The mutant is omitted, because any score below the maximum is
 # acceptable for it.
 EXPECTED_SCORES = {
@@ -84,7 +83,7 @@ def tools(
     (place / "kit").mkdir()
     (place / "judge").mkdir()
     for suite in SUITES:
-        (place / "judge" / f"lab1-{suite}").symlink_to(HERE / "replay_judge.py")
+        (place / "judge" / f"lab1-{suite}").symlink_to(replay_judge.__file__)
     table = {
         key_of(SOLUTIONS[name]().encode()): _known(r) for name, r in solutions.items()
     }

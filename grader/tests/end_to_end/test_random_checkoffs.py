@@ -14,10 +14,11 @@ from typing import Any
 
 import pytest
 
-from grader.tests import term, test_course_folder
-from grader.tests.moodle_site import OldMoodle
-from grader.tests.test_course_folder import edit
-from grader.tests.test_slips import OUT, decide
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_course_folder import edit
+from grader.tests.cli.test_slips import OUT, decide
+from grader.tests.support import term
+from grader.tests.support.moodle_site import OldMoodle
 
 run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 LAB, CHECKOFF, IMPORT = 1, 2, Path("../import.csv")

@@ -18,10 +18,10 @@ from typing import Any
 
 import pytest
 
-from grader.tests import test_course_folder
-from grader.tests.moodle_site import Moodle, OldMoodle
-from grader.tests.term import PEOPLE, Attempt
-from grader.tests.test_slips import OUT
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_slips import OUT
+from grader.tests.support.moodle_site import Moodle, OldMoodle
+from grader.tests.support.term import PEOPLE, Attempt
 
 run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 LAB = 1

@@ -24,9 +24,9 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from grader.tests import test_course_folder
-from grader.tests.test_attempts import interrupted
-from grader.tests.test_course_folder import edit
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_course_folder import edit
+from grader.tests.scores.test_attempts import interrupted
 from tests.support import write_files
 from tests.thorough import sampled
 

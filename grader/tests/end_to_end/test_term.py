@@ -17,13 +17,13 @@ from typing import Any
 import pytest
 
 from grader.cli.parser import main
-from grader.tests import term
+from grader.tests.cli.test_stored_files import change_the_tests
 from grader.tests.conftest import HIDDEN, PUBLIC, Course
-from grader.tests.fake_backend import FakeBackend
-from grader.tests.moodle_site import Moodle, OldMoodle
-from grader.tests.term import DUE, MAXIMUM, PAIR, PEOPLE, Attempt, Platform
-from grader.tests.test_pages import text_of
-from grader.tests.test_stored_files import change_the_tests
+from grader.tests.report.test_pages import text_of
+from grader.tests.support import term
+from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.moodle_site import Moodle, OldMoodle
+from grader.tests.support.term import DUE, MAXIMUM, PAIR, PEOPLE, Attempt, Platform
 from tests.thorough import sampled
 
 POINTS = dict.fromkeys(PUBLIC, 10) | dict.fromkeys(HIDDEN, 20)

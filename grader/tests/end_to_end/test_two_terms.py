@@ -15,7 +15,7 @@ from fractions import Fraction
 from pathlib import Path
 
 from grader.tests.conftest import FAKE_BACKEND
-from grader.tests.scripted_tools import tool_flags, write_tools
+from grader.tests.support.scripted_tools import tool_flags, write_tools
 from labs.course.lab import ROOT, load_lab
 from labs.course.syllabus import Syllabus, chosen
 from tests.support import git

@@ -11,10 +11,11 @@ from grader import __version__
 from grader.report.pages.marks_file import prepare_marks
 from grader.rosters import columns
 from grader.scores import class_results
-from grader.tests import term, test_course_folder
-from grader.tests.moodle_site import Moodle
-from grader.tests.test_course_folder import edit
-from grader.tests.test_slips import GOOD, OUT, decide, grade, roster
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_course_folder import edit
+from grader.tests.cli.test_slips import GOOD, OUT, decide, grade, roster
+from grader.tests.support import term
+from grader.tests.support.moodle_site import Moodle
 from labs.course import course_file
 from labs.course.lab import lab_of
 

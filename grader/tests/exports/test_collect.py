@@ -22,7 +22,7 @@ from grader.intake.find_submissions import find_submissions
 from grader.results.statuses import Status
 from grader.rosters import stored_roster
 from grader.tests.conftest import Course
-from grader.tests.test_outputs import graded
+from grader.tests.exports.test_outputs import graded
 from tests.support import write_files
 
 NAMES = {1: "Ada Okoro", 2: "Bo Berg", 3: "Cy Chen", 4: "Di Lund"}

@@ -9,10 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from grader.tests import test_collect, test_course_folder
-from grader.tests.moodle_site import HEADER
-from grader.tests.test_collect import NAMES, PRIVATE, moodle, worksheet
-from grader.tests.test_slips import BROKEN, GOOD, OUT, grade, roster
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_slips import BROKEN, GOOD, OUT, grade, roster
+from grader.tests.exports import test_collect
+from grader.tests.exports.test_collect import NAMES, PRIVATE, moodle, worksheet
+from grader.tests.support.moodle_site import HEADER
 from tests.support import write_files
 
 class_ = test_collect.class_  # fixtures

@@ -38,10 +38,10 @@ from grader.scores.class_results import read, row
 from grader.scores.entries import Entry, LabResults, Pair, Row
 from grader.scores.visibility import view
 from grader.tests.conftest import HIDDEN, PUBLIC, Course
-from grader.tests.fake_backend import FakeBackend
+from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.golden import GOLDEN
 from labs.course.lab import Lab, all_labs, load_lab
 
-GOLDEN = Path(__file__).parent / "golden"
 EVIL = (
     "\x1b[31mred\x1b[0m \x1b]0;title\x07 <script>alert(1)</script> \x00\x08 "
     "\u202etxt ]]> {{ 7*7 }} é"

@@ -23,7 +23,7 @@ from grader.intake.folder_reader import Refusal
 from grader.intake.read_submission import read_submission
 from grader.sandbox.slot import Level, SlotConfig, detect
 from grader.tests.conftest import Course
-from grader.tests.packing import packed, rar, tarred, zip_of, zipped
+from grader.tests.support.packing import packed, rar, tarred, zip_of, zipped
 from labs.course.lab import Limits
 
 GOOD = b"int ring;\n"

@@ -16,7 +16,7 @@ from grader.intake.gradescope_export import METADATA
 from grader.intake.platforms import TEXT_ONLY
 from grader.intake.read_submission import read_submission
 from grader.tests.conftest import Course
-from grader.tests.packing import zip_of
+from grader.tests.support.packing import zip_of
 from tests.support import write_files
 
 GOOD = b"int ring;\n"

@@ -14,6 +14,7 @@ from grader.intake.file_names import lab_file_names, match_lab_file
 from grader.intake.read_submission import read_submission
 from grader.intake.source_text import canonical_form, decode_source
 from grader.tests.conftest import Course
+from grader.tests.support.golden import GOLDEN
 from labs.course.lab import ROOT, Lab, all_labs, find_lab, load_lab
 from labs.course.starter import starter_of
 from labs.course.syllabus import chosen, parse
@@ -103,7 +104,7 @@ def test_a_modified_file_is_preferred_to_the_starter(
 def test_a_core_starter_from_an_earlier_release_is_recognized(course: Course) -> None:
     """Private identifiers in that starter's provided code have since been renamed."""
     lab = load_lab(find_lab("lab3"))
-    released = (Path(__file__).parent / "golden/released-vclock.c.txt").read_bytes()
+    released = (GOLDEN / "released-vclock.c.txt").read_bytes()
     work = released.replace(b"return DYN_ETODO;", b"return DYN_OK;", 1)
     files = {name: (STARTER / name).read_bytes() for name in lab.files}
     assert submit(course, files | {"vclock.c": released}, lab).untouched

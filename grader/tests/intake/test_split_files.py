@@ -19,9 +19,9 @@ from grader.results.result import load
 from grader.run import scheduler
 from grader.scores.class_results import row
 from grader.scores.visibility import view
-from grader.tests.classes import EXPORT_WRITERS, FakeStudent, zipped
 from grader.tests.conftest import Course
-from grader.tests.test_outputs import graded
+from grader.tests.exports.test_outputs import graded
+from grader.tests.support.classes import EXPORT_WRITERS, FakeStudent, zipped
 from labs.course.lab import ROOT, find_lab, load_lab, with_split
 
 RING = b'#include "ring_walk.h"\nint ring_join(struct ring *r) { return walk(r); }\n'

@@ -20,7 +20,7 @@ from grader.legacy import editions
 from grader.legacy.old_submissions import read_submission
 from grader.results.statuses import Kind
 from grader.tests.conftest import Course, call
-from grader.tests.fake_backend import FakeBackend
+from grader.tests.support.fake_backend import FakeBackend
 from labs.course import frozen, starter
 from labs.course.errors import UserError
 from labs.course.history import as_of

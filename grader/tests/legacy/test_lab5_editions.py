@@ -18,8 +18,10 @@ from pathlib import Path
 import pytest
 
 from grader.legacy import editions, old_starters
-from grader.tests import test_checkoffs, test_course_folder
-from grader.tests.test_course_folder import download
+from grader.tests.checkoffs import test_checkoffs
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_course_folder import download
+from grader.tests.support.golden import GOLDEN
 from labs.course import frozen, history, syllabus
 from labs.course.history import as_of
 from labs.course.lab import EDITION, lab_of, load_lab
@@ -38,7 +40,7 @@ run = test_course_folder.run  # a fixture
 @pytest.fixture(scope="module")
 def released(tmp_path_factory):
     folder = tmp_path_factory.mktemp("released")
-    with tarfile.open(Path(__file__).parent / "golden/lab5-4b852b8.tar.xz") as tar:
+    with tarfile.open(GOLDEN / "lab5-4b852b8.tar.xz") as tar:
         tar.extractall(folder)
     return folder
 
@@ -95,7 +97,7 @@ def test_a_class_without_a_course_keeps_its_points(run, released, selection):
 @pytest.mark.parametrize("track", ["core", "full"])
 @pytest.mark.parametrize("in_course", [False, True])
 def test_a_class_of_edition_4_keeps_its_points_and_days(run, track, in_course):
-    with tarfile.open(Path(__file__).parent / "golden/lab5-9ca8e84b.tar.xz") as tar:
+    with tarfile.open(GOLDEN / "lab5-9ca8e84b.tar.xz") as tar:
         tar.extractall()
     files = {path.name: path.read_text() + WORK for path in Path(track).glob("*.c")}
     out, where = Path("out"), "--out=out"
@@ -203,7 +205,7 @@ def test_a_class_can_switch_to_the_shop(run):
 
 
 def unpack_released_toml_files(folder):
-    path = Path(__file__).with_name("golden") / "lab5-toml-4b852b8.tar.xz"
+    path = GOLDEN / "lab5-toml-4b852b8.tar.xz"
     with tarfile.open(path) as archive:
         archive.extractall(folder)
 

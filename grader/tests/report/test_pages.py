@@ -21,9 +21,9 @@ from grader.report.pages.student_page import student_page
 from grader.results.score import Rerun
 from grader.scores.class_results import row
 from grader.scores.entries import LabResults
+from grader.tests.cli.test_stored_files import grade
 from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
-from grader.tests.test_outputs import graded, lab_results, student_outputs
-from grader.tests.test_stored_files import grade
+from grader.tests.exports.test_outputs import graded, lab_results, student_outputs
 from labs.course.course_file import Course as CourseFile
 from labs.course.lab import lab_of, load_lab
 from tests.support import ROOT, write_files

@@ -6,7 +6,6 @@ import io
 import json
 import pickle
 import re
-from pathlib import Path
 
 import jinja2
 import pytest
@@ -15,9 +14,10 @@ from grader.common.string_enum import StringEnum
 from grader.results import result as results
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from grader.tests.conftest import Course, call
+from grader.tests.support.golden import GOLDEN
 from labs.course.lab import ROOT
 
-GOLDEN = Path(__file__).parent / "golden/result.json"
+RESULT = GOLDEN / "result.json"
 
 
 @pytest.mark.parametrize(
@@ -56,11 +56,11 @@ def test_every_violation_kind_of_the_judge_is_defined() -> None:
 
 
 def test_a_result_with_unknown_values_is_preserved(course: Course) -> None:
-    table = json.loads(GOLDEN.read_text())
+    table = json.loads(RESULT.read_text())
     table["status"], table["build"]["status"] = "withdrawn", "cached"
     table["complete"] = False
     table["tests"][1].update(verdict="skipped", kind="assertion")
-    result = results.parse(table, GOLDEN)
+    result = results.parse(table, RESULT)
     assert result.build is not None and isinstance(result.build.status, BuildStatus)
     assert json.loads(json.dumps(result.json())) == table
     (course.out / "results").mkdir(parents=True)
@@ -70,11 +70,11 @@ def test_a_result_with_unknown_values_is_preserved(course: Course) -> None:
 
 
 def test_the_starter_is_recognized_in_older_results() -> None:
-    table = json.loads(GOLDEN.read_text())
-    assert not results.parse(table, GOLDEN).untouched
+    table = json.loads(RESULT.read_text())
+    assert not results.parse(table, RESULT).untouched
     old_remark = (
         "This is the starter as it was handed out. If that was a mistake, hand in the "
         "file that you have worked on."
     )
-    assert results.parse(table | {"remarks": [old_remark]}, GOLDEN).untouched
-    assert results.parse(table | {"untouched": True}, GOLDEN).untouched
+    assert results.parse(table | {"remarks": [old_remark]}, RESULT).untouched
+    assert results.parse(table | {"untouched": True}, RESULT).untouched

@@ -20,7 +20,7 @@ from grader.results.statuses import Status, Verdict
 from grader.rosters import roster
 from grader.scores.entries import LabResults
 from grader.tests.conftest import Course
-from grader.tests.test_outputs import graded
+from grader.tests.exports.test_outputs import graded
 
 HEADER = (
     "Student,ID,SIS User ID,SIS Login ID,Section,Lab 1: The ring (9001),Final Score"

@@ -9,7 +9,7 @@ import pytest
 from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.run import scheduler
-from grader.tests.real_backend import NeverBusyBackend
+from grader.tests.support.real_backend import NeverBusyBackend
 from labs.course import course_file
 from tests.support import write_files
 from tests.thorough import is_thorough, sampled

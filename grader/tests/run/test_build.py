@@ -17,7 +17,6 @@ from grader.results.statuses import BuildStatus
 from grader.sandbox.command_prefix import BUILD_LIMITS
 from grader.sandbox.slot import Slot, detect
 
-HERE = Path(__file__).resolve().parent
 SCRIPT = """\
 if grep -q FORBIDDEN "$4"; then echo "$4: the word FORBIDDEN is not allowed" >&2
 exit 2; fi

@@ -10,8 +10,8 @@ from grader.run.build import Target, build
 from grader.run.fallbacks import Gradings
 from grader.run.selection import Selection
 from grader.sandbox.slot import Slot, detect
-from grader.tests.build_errors import EDITS, broken
-from grader.tests.test_blame import LABS, independent_files
+from grader.tests.run.build_errors import EDITS, broken
+from grader.tests.run.test_blame import LABS, independent_files
 from labs.course.lab import lab_of
 from labs.course.starter import starter_of
 from tests.thorough import sampled

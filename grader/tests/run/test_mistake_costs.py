@@ -16,7 +16,7 @@ from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.legacy import editions
 from grader.run import scheduler
-from grader.tests.real_backend import NeverBusyBackend
+from grader.tests.support.real_backend import NeverBusyBackend
 from labs.course import frozen
 from labs.course.lab import all_labs, lab_of
 from labs.course.merged_source import whole

@@ -32,14 +32,14 @@ import pytest
 from grader.cli.examples import make_attack
 from grader.common.errors import GraderError
 from grader.common.options import Options
-from grader.run import scheduler
 from grader.intake.find_submissions import find_submissions
 from grader.results.reader import everything
 from grader.results.result import Build, Result
 from grader.results.statuses import BuildStatus
+from grader.run import scheduler
 from grader.sandbox.slot import Level, detect
 from grader.tests.conftest import is_traversable
-from grader.tests.real_backend import NeverBusyBackend
+from grader.tests.support.real_backend import NeverBusyBackend
 from labs.course.attack_source import replaced_files
 from labs.course.attacks import FOLDER, Attack, load_attacks
 from labs.course.jobs import default_jobs
@@ -50,7 +50,6 @@ from tests.thorough import is_thorough
 
 pytestmark = pytest.mark.thorough
 
-HERE = Path(__file__).resolve().parent
 JUDGES = ROOT / "build/judge"
 REFERENCE = ROOT / "build/reference"
 LABS = {lab.id: lab for lab in all_labs()}

@@ -560,7 +560,7 @@ def test_a_private_tmpdir_is_named_as_the_cause(
 def test_this_module_passes_for_an_unprivileged_user(folder: Path) -> None:
     copy = folder / "project"
     shutil.copytree(
-        HERE.parent, copy / "grader", ignore=shutil.ignore_patterns("__pycache__")
+        ROOT / "grader", copy / "grader", ignore=shutil.ignore_patterns("__pycache__")
     )
     shutil.copytree(ROOT / "labs", copy / "labs")
     (copy / "tests").mkdir()
@@ -573,7 +573,7 @@ def test_this_module_passes_for_an_unprivileged_user(folder: Path) -> None:
             *("setpriv", f"--reuid={UNPRIVILEGED_UID}", f"--regid={UNPRIVILEGED_UID}"),
             *("--clear-groups", sys.executable, "-B", "-m", "pytest", "-q"),
             *("-p", "no:cacheprovider", "--rootdir", str(copy)),
-            str(copy / "grader/tests/test_sandbox.py"),
+            str(copy / "grader/tests/sandbox/test_sandbox.py"),
         ],
         cwd=copy,
         capture_output=True,

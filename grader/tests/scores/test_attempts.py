@@ -13,9 +13,8 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.run.scheduler import Grading
-from grader.tests import test_course_folder
-from grader.tests.test_slips import (
-    released_import,
+from grader.tests.cli import test_course_folder
+from grader.tests.cli.test_slips import (
     BROKEN,
     GOOD,
     MIA,
@@ -24,10 +23,12 @@ from grader.tests.test_slips import (
     cells,
     decide,
     grade,
+    released_import,
     roster,
 )
-from grader.tests.test_special_cases import LAB2, archive, grade_lab
-from grader.tests.test_stored_options import TOM, result
+from grader.tests.cli.test_special_cases import LAB2, archive, grade_lab
+from grader.tests.cli.test_stored_options import TOM, result
+from grader.tests.support.golden import GOLDEN
 from tests.support import write_files
 
 run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
@@ -216,7 +217,7 @@ def test_changes_of_the_export_options_are_explained(run, fall):
 def test_a_course_of_version_2_2_keeps_its_grades_and_attempts(run, monkeypatch):
     """Release ea7847a8 wrote this folder and expected.csv. Mia has two uploads, and Tom
     has an upload and an emailed archive with a lower score."""
-    with tarfile.open(Path(__file__).parent / "golden/course-ea7847a8.tar.xz") as tar:
+    with tarfile.open(GOLDEN / "course-ea7847a8.tar.xz") as tar:
         tar.extractall()
     monkeypatch.chdir("fall")
     for command in ("report", "regrade"):
@@ -229,7 +230,7 @@ def test_a_course_of_version_2_2_keeps_its_grades_and_attempts(run, monkeypatch)
 
 
 def test_a_change_since_an_export_of_version_2_2_is_explained(run, monkeypatch):
-    with tarfile.open(Path(__file__).parent / "golden/course-ea7847a8.tar.xz") as tar:
+    with tarfile.open(GOLDEN / "course-ea7847a8.tar.xz") as tar:
         tar.extractall()
     monkeypatch.chdir("fall")
     decide("[marden]\nbonus = -25")

@@ -22,8 +22,8 @@ from grader.results.result import STARTER, load, next_path
 from grader.results.seeds import explicit_seed, implied_seed
 from grader.scores import class_results
 from grader.tests.conftest import Course, call
-from grader.tests.fake_backend import FakeBackend
-from grader.tests.test_outputs import graded
+from grader.tests.exports.test_outputs import graded
+from grader.tests.support.fake_backend import FakeBackend
 from labs.course.lab import ROOT
 
 

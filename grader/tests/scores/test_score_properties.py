@@ -22,7 +22,7 @@ from grader.results.score import Decisions, Outcome, Rerun, Scheme, breakdown, s
 from grader.results.statuses import BuildStatus, Status, Waiver
 from grader.scores.entries import Entry, Row
 from grader.tests.conftest import HIDDEN, PUBLIC, call
-from grader.tests.test_outputs import graded
+from grader.tests.exports.test_outputs import graded
 from labs.course import course_file
 from tests.thorough import sampled
 

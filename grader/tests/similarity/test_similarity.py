@@ -9,10 +9,15 @@ import pytest
 
 from grader.similarity import documents, pairs, sim
 from grader.similarity.documents import Document
+from grader.tests.cli.test_stored_files import grade
 from grader.tests.conftest import Course, call
-from grader.tests.disguises import DISGUISES, alternative, renamed, written_into
-from grader.tests.test_pages import text_of
-from grader.tests.test_stored_files import grade
+from grader.tests.report.test_pages import text_of
+from grader.tests.similarity.disguises import (
+    DISGUISES,
+    alternative,
+    renamed,
+    written_into,
+)
 from labs.course.lab import Lab, lab_of
 from labs.course.merged_source import whole
 from labs.course.syllabus import Syllabus, chosen

@@ -97,6 +97,6 @@ if __name__ == "__main__":
     from grader.cli import main
 
     # Import the class by name, because a worker cannot unpickle it from __main__.
-    from grader.tests import fake_backend
+    from grader.tests.support import fake_backend
 
     sys.exit(main(backend=fake_backend.FakeBackend()))

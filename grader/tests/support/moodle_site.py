@@ -12,7 +12,7 @@ from datetime import datetime, timedelta
 from decimal import ROUND_HALF_UP, Decimal
 from pathlib import Path
 
-from grader.tests.term import DUE, PAIR, PEOPLE, Attempt, Person, Platform
+from grader.tests.support.term import DUE, PAIR, PEOPLE, Attempt, Person, Platform
 
 HEADER = (
     "Identifier,Full name,Email address,Status,Group,Grade,Maximum Grade,Grade can be "

@@ -11,11 +11,11 @@ import json
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from grader.run.build import Built, Target
 from grader.results.statuses import BuildStatus
+from grader.run.build import Built, Target
 from grader.sandbox.slot import Level, Slot, detect
-from grader.tests.fake_backend import FakeBackend
-from grader.tests.replay_judge import key_of
+from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.replay_judge import key_of
 
 
 class ReplayBackend(FakeBackend):

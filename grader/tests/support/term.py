@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from pathlib import Path
 
-from grader.tests.classes import NAMES, canvas_name
+from grader.tests.support.classes import NAMES, canvas_name
 
 MAXIMUM = 20  # the points of each column
 LABS = (1, 2)

@@ -1,9 +1,9 @@
-// check_acknowledged_test.cc: tests the checker for the durability of
+// acknowledged_test.cc: tests the checker for the durability of
 // acknowledged writes.
 #include "consistency/acknowledged.h"
 
 #include "judge/support/contract.h"
-#include "kit/judge/check_histories.h"
+#include "kit/consistency/histories.h"
 
 namespace judge
 {

@@ -1,10 +1,10 @@
-// check_causal_test.cc: tests the checker for lost, invented, duplicated and
+// causal_test.cc: tests the checker for lost, invented, duplicated and
 // obsolete values.
 #include "consistency/causal.h"
 
 #include "judge/support/contract.h"
 #include "judge/support/violation.h"
-#include "kit/judge/check_histories.h"
+#include "kit/consistency/histories.h"
 
 #include <algorithm>
 #include <set>

@@ -1,4 +1,4 @@
-// check_convergence_test.cc: tests that the convergence checker reports
+// convergence_test.cc: tests that the convergence checker reports
 // divergent replicas and their values.
 #include "consistency/convergence.h"
 

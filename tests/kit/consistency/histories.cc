@@ -1,4 +1,4 @@
-#include "kit/judge/check_histories.h"
+#include "kit/consistency/histories.h"
 
 #include "judge/support/contract.h"
 

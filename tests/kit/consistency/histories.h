@@ -1,4 +1,4 @@
-// check_histories.h: helpers that build hand-written and random histories for
+// histories.h: helpers that build hand-written and random histories for
 // the checker tests.
 #pragma once
 

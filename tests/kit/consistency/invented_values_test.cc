@@ -1,8 +1,8 @@
-// check_invented_values_test.cc: tests that the checker reports values that
+// invented_values_test.cc: tests that the checker reports values that
 // were never written, and accepts values that are merely stale.
 #include "consistency/invented_values.h"
 
-#include "kit/judge/check_histories.h"
+#include "kit/consistency/histories.h"
 
 namespace judge
 {

@@ -1,4 +1,4 @@
-// check_linearizable_test.cc: tests the linearizability checker. Every verdict
+// linearizable_test.cc: tests the linearizability checker. Every verdict
 // on a register depends on it, so it is also compared with brute-force
 // implementations.
 #include "consistency/linearizable.h"
@@ -7,7 +7,7 @@
 #include "consistency/key_history.h"
 #include "judge/support/contract.h"
 #include "judge/support/violation.h"
-#include "kit/judge/check_histories.h"
+#include "kit/consistency/histories.h"
 
 #include <algorithm>
 #include <set>

@@ -1,4 +1,4 @@
-// check_quorum_sizes_test.cc: tests that the checker detects every premature
+// quorum_sizes_test.cc: tests that the checker detects every premature
 // reply, and accepts all valid register implementations.
 #include "consistency/quorum_sizes.h"
 

@@ -1,4 +1,4 @@
-// check_safe_test.cc: tests that the checker for safe registers enforces
+// safe_test.cc: tests that the checker for safe registers enforces
 // exactly the guarantees of masking quorums.
 #include "consistency/safe.h"
 
@@ -6,7 +6,7 @@
 #include "consistency/invented_values.h"
 #include "consistency/linearizable.h"
 #include "judge/support/contract.h"
-#include "kit/judge/check_histories.h"
+#include "kit/consistency/histories.h"
 
 namespace judge
 {

@@ -1,4 +1,4 @@
-// check_value_tracking_test.cc: tests the tracking of a missing value through
+// value_tracking_test.cc: tests the tracking of a missing value through
 // the nodes' stores.
 #include "consistency/value_tracking.h"
 

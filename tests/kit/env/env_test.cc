@@ -1,7 +1,7 @@
 // env_test.cc: tests how labs/framework/env records, applies and encodes the
 // effects of handlers.
 #include "judge/support/contract.h"
-#include "kit/judge/slices.h"
+#include "kit/slices.h"
 
 extern "C" {
 #include "env/effects_codec.h"

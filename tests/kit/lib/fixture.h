@@ -1,7 +1,7 @@
 // fixture.h: the fixture for the tests of labs/framework/lib.
 #pragma once
 
-#include "kit/judge/slices.h"
+#include "kit/slices.h"
 
 extern "C" {
 #include "env/effects.h"

@@ -142,6 +142,7 @@ def test_programs_print_the_version(program: str) -> None:
     [
         ("tests/solutions/mechanical --help", "--labs"),
         ("-m pytest --co -q tests/solutions/mutants/test_examples.py", "[lab1-"),
+        ("-m pytest --co -q grader/tests/test_attacks.py", "sandbox/test_attacks.py::"),
     ],
 )
 def test_former_paths_of_checks_work(command: str, expected: str) -> None:

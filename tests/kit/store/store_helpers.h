@@ -2,7 +2,7 @@
 #pragma once
 
 #include "judge/support/contract.h"
-#include "kit/judge/slices.h"
+#include "kit/slices.h"
 
 extern "C" {
 #include "store/wal.h"

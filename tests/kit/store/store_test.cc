@@ -1,6 +1,6 @@
 // store_test.cc: tests the local storage engines (labs/framework/store) against
 // a std::map.
-#include "kit/judge/store_helpers.h"
+#include "kit/store/store_helpers.h"
 
 extern "C" {
 #include "dynamo/prng.h"

@@ -1,6 +1,6 @@
 // wal_test.cc: tests that the write-ahead log recovers from power failures and
 // refuses damaged files.
-#include "kit/judge/store_helpers.h"
+#include "kit/store/store_helpers.h"
 
 extern "C" {
 #include "dynamo/prng.h"

@@ -1,8 +1,8 @@
-// trace_causality_test.cc: tests the links between trace events. A wrong link
+// causality_test.cc: tests the links between trace events. A wrong link
 // would direct the student to an unrelated event.
 #include "trace/causality.h"
 
-#include "kit/judge/trace_sample.h"
+#include "kit/trace/sample.h"
 
 #include <algorithm>
 #include <gtest/gtest.h>

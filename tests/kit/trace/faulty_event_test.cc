@@ -1,7 +1,7 @@
-// trace_faulty_event_test.cc: tests which event a report and a replay open at.
+// faulty_event_test.cc: tests which event a report and a replay open at.
 #include "trace/faulty_event.h"
 
-#include "kit/judge/trace_sample.h"
+#include "kit/trace/sample.h"
 #include "trace/node_replay.h"
 #include "trace/timeline.h"
 #include "trace/violation_event.h"

@@ -1,4 +1,4 @@
-// trace_message_roles_test.cc: tests the labels of messages and timers.
+// message_roles_test.cc: tests the labels of messages and timers.
 #include "simulator/trace_log.h"
 #include "trace/event_text.h"
 #include "trace/message_roles.h"

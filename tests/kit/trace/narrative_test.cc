@@ -1,8 +1,8 @@
-// trace_narrative_test.cc: tests the narrative of trace-tool, which must fit
+// narrative_test.cc: tests the narrative of trace-tool, which must fit
 // the terminal and must always include the events of the violation.
 #include "trace/timeline.h"
 
-#include "kit/judge/trace_sample.h"
+#include "kit/trace/sample.h"
 
 #include <algorithm>
 #include <gtest/gtest.h>

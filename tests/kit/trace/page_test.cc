@@ -1,9 +1,9 @@
-// trace_page_test.cc: tests that text from a node cannot inject markup into the
+// page_test.cc: tests that text from a node cannot inject markup into the
 // page. The page's behaviour is tested in a browser by
 // tests/kit/trace/test_page.py.
 #include "trace/html_page.h"
 
-#include "kit/judge/trace_sample.h"
+#include "kit/trace/sample.h"
 
 #include <fstream>
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// trace_reader_test.cc: tests the trace parser. A trace may come from a run
+// reader_test.cc: tests the trace parser. A trace may come from a run
 // that crashed, so errors must give a line number, and strings must be safe to
 // print on a terminal.
 #include "trace/reader.h"

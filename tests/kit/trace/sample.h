@@ -1,4 +1,4 @@
-// trace_sample.h: shared test data and helpers. In the sample trace, a get
+// sample.h: shared test data and helpers. In the sample trace, a get
 // misses a put that was acknowledged too early.
 #pragma once
 

@@ -1,9 +1,9 @@
-// trace_shiviz_test.cc: tests the ShiViz export, in particular the vector
+// shiviz_test.cc: tests the ShiViz export, in particular the vector
 // clocks from which ShiViz draws its diagram.
 #include "judge/support/regex.h"
 #include "trace/shiviz.h"
 
-#include "kit/judge/trace_sample.h"
+#include "kit/trace/sample.h"
 
 #include <gtest/gtest.h>
 #include <map>

@@ -1,9 +1,9 @@
-// trace_story_test.cc: tests the selection and wording of story steps.
+// story_test.cc: tests the selection and wording of story steps.
 #include "trace/story.h"
 
 #include "judge/output/failure_summary.h"
 #include "judge/support/columns.h"
-#include "kit/judge/trace_sample.h"
+#include "kit/trace/sample.h"
 #include "trace/message_roles.h"
 
 #include <gtest/gtest.h>

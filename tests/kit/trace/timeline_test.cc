@@ -1,7 +1,7 @@
-// failure_timeline_test.cc: tests the list of operations in a failure report.
+// timeline_test.cc: tests the list of operations in a failure report.
 #include "trace/timeline.h"
 
-#include "kit/judge/trace_sample.h"
+#include "kit/trace/sample.h"
 
 #include <algorithm>
 #include <gtest/gtest.h>

@@ -1,7 +1,7 @@
 // wire_test.cc: tests the encoding of messages, requests and replies
 // (labs/framework/wire).
 #include "judge/support/contract.h"
-#include "kit/judge/slices.h"
+#include "kit/slices.h"
 
 extern "C" {
 #include "wire/cursor.h"
