@@ -23,7 +23,7 @@ from grader.report.pages.student_page import student_page
 from grader.results import file_store
 from grader.scores.class_results import row, rows
 from grader.scores.entries import LabResults
-from grader.tests.exports.test_outputs import graded, lab_results, raced
+from grader.tests.support.sample_results import graded, lab_results, raced
 from handouts import build
 from handouts.tools import directives, quotes
 from labs.course.lab import Lab, all_labs

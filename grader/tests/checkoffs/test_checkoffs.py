@@ -12,11 +12,11 @@ from typing import Any
 import pytest
 
 from grader.checkoffs import candidates, class_sheets, folder, printouts, records
-from grader.cli.parser import main
 from grader.legacy import old_starters
 from grader.results.statuses import Kind
 from grader.run.judge_process import Judge
 from grader.scores import class_results
+from grader.tests.support.real_commands import SECRET, grade, run
 from labs.course import marked
 from labs.course.lab import ROOT, Lab, lab_of
 from labs.course.merged_source import whole
@@ -34,7 +34,6 @@ from tests.thorough import is_thorough
 pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("checkoffs")]
 BUILD = ROOT / "build"
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
-SECRET = b"0" * 64  # makes the questions the same in every run of these tests
 EDITION = "/* Package edition 2. Keep this line. */\n"
 MARKUP = "</pre><script>alert(1)</script>"
 ROSTER = f"""\
@@ -59,18 +58,6 @@ def partial_solution() -> str:
 def with_markup(text: str) -> str:
     """Appends a hostile comment to every short statement."""
     return re.sub(r"(?m)^(.{1,50};)$", f"\\1 // {MARKUP}\x1b[2J", text)
-
-
-def run(command: str, lab: str, place: Path, *words: object) -> int:
-    return main([command, f"--lab={lab}", f"--out={place / 'out'}", *map(str, words)])
-
-
-def grade(lab: str, place: Path, files: dict[str, str], *words: object) -> None:
-    for name, text in files.items():
-        (place / "in" / name).parent.mkdir(parents=True, exist_ok=True)
-        (place / "in" / name).write_text(text, "utf-8")
-    assert run("grade", lab, place, place / "in", "--no-report", *words) in (0, 1)
-    (place / "out" / folder.SECRET).write_bytes(SECRET)
 
 
 def contents(root: Path) -> dict[str, bytes]:

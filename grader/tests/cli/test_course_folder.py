@@ -7,62 +7,14 @@ from pathlib import Path
 
 import pytest
 
-from grader.cli import installed
-from grader.cli.parser import main
 from grader.common.options import Options
 from grader.results.version import lab_version
-from grader.tests.support.classes import zipped
-from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.course_folder import download, edit, work
 from grader.tests.support.golden import GOLDEN
-from grader.tests.support.scripted_tools import tool_flags, write_tools
-from labs.course import course_file, frozen, questions, starter, syllabus
+from labs.course import course_file, frozen, questions, syllabus
 from labs.course.lab import ROOT, lab_of
 from labs.course.merged_source import whole
 from tests.support import git, write_files
-
-
-@pytest.fixture
-def run(course, confine, capsys, monkeypatch):
-    """Runs commands in a temporary folder, and returns their output."""
-    write_tools(course.root / "tools", confine, ROOT)
-    monkeypatch.chdir(course.root)
-    monkeypatch.setattr(installed, "packages", lambda *_: None)
-
-    def command(*words, status=0):
-        flags = tool_flags(course.root / "tools", words[0])
-        code = main([*map(str, words), *flags], FakeBackend())
-        output = "".join(capsys.readouterr())
-        assert code == status, output
-        return output
-
-    return command
-
-
-@pytest.fixture
-def fall(run, monkeypatch):
-    """Creates a six-week course, and makes it the current folder."""
-    run("init", "fall", "--course=six-weeks")
-    monkeypatch.chdir("fall")
-    return Path.cwd()
-
-
-def work(lab_id, track="core", parts=""):
-    """Returns the starter files of a package, each with a function added."""
-    lab = syllabus.chosen(lab_of(lab_id), syllabus.parse(track, parts))
-    own = "static int mine(void) { return 1; }\n"
-    return {name: starter.starter_of(lab, name) + own for name in lab.files}
-
-
-def download(name, files):
-    """Writes a download with one folder and one archive."""
-    data = {file: text.encode() for file, text in files.items()}
-    loose = {f"ada/{file}": each for file, each in data.items()}
-    return write_files(Path(name), loose | {"bob.zip": zipped(list(data.items()))})
-
-
-def edit(path, old, new):
-    assert old in path.read_text()
-    path.write_text(path.read_text().replace(old, new, 1))
 
 
 def test_the_default_is_the_core_track_of_all_labs(run):

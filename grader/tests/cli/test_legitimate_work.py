@@ -7,23 +7,22 @@ from pathlib import Path
 import pytest
 
 from grader.legacy import old_starters
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_course_folder import download, work
-from grader.tests.cli.test_slips import (
+from grader.tests.support.classes import zipped
+from grader.tests.support.course_folder import (
     BROKEN,
     GOOD,
     MIA,
     OUT,
     ROSTER,
     cells,
+    download,
     grade,
     roster,
+    work,
 )
-from grader.tests.support.classes import zipped
 from labs.course.lab import ROOT
 from tests.support import git, write_files
 
-run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 SECTION_B = """Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (801)
 Points Possible,,,,,10
 "Dunne, Al",21,S21,adunne,B,

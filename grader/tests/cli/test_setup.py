@@ -12,8 +12,8 @@ from pathlib import Path
 import pytest
 
 from grader.cli import autograder, installed, main
-from grader.tests.conftest import traversable_folder
-from grader.tests.run.test_mistake_costs import files_with
+from grader.tests.support.folders import traversable_folder
+from grader.tests.support.real_submissions import files_with
 from labs.course.lab import ROOT, SUITES, Lab, all_labs, lab_of
 from tests.builds import ccache_variables
 from tests.support import PYTHON, minimal_environment, run, write_files

@@ -1,6 +1,5 @@
 """Tests that an instructor's ordinary slips change no grade unnoticed."""
 
-import csv
 import html
 import json
 import os
@@ -15,51 +14,26 @@ from pathlib import Path
 import pytest
 
 from grader.cli import handout, installed
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_course_folder import download, edit, work
-from grader.tests.conftest import call
+from grader.tests.support.course import call
+from grader.tests.support.course_folder import (
+    BROKEN,
+    GOOD,
+    MIA,
+    OUT,
+    ROSTER,
+    cells,
+    decide,
+    download,
+    edit,
+    grade,
+    released_import,
+    roster,
+    work,
+)
 from grader.tests.support.golden import GOLDEN
 from labs.course import course_file
 from labs.course.lab import ROOT
 from tests.support import write_files
-
-run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
-OUT = Path("grades/lab1")
-ROSTER = """Student,ID,SIS User ID,SIS Login ID,Section,Group,Lab 1 (701)
-Points Possible,,,,,,20
-"Arden, Mia",11,S11,marden,A,Red,
-"Bello, Tom",12,S12,tbello,A,Red,
-"Cole, Ivy",13,S13,icole,A,Blue,
-"""
-GOOD, BROKEN = b"int good;", b"no build"
-MIA = "ardenmia_11_500_ring.c"
-
-
-def grade(run, files, *words, status=0):
-    folder = write_files(Path(f"../in{len(os.listdir('..'))}"), files)
-    return run("grade", folder, "--lab=lab1", "--no-report", *words, status=status)
-
-
-def roster(text=ROSTER):
-    Path("../export.csv").write_text(text)
-    return "--roster=../export.csv"
-
-
-def cells(run, text=ROSTER, *words):
-    run("collect", roster(text), "--to=../import.csv", *words)
-    rows = csv.reader(Path("../import.csv").read_text().splitlines())
-    return [row[-1] for row in rows][2:]
-
-
-def released_import():
-    """Returns an earlier release's import file without the column Group, which Canvas
-    would take for an assignment."""
-    text = Path("../expected.csv").read_text().replace("Possible,,", "Possible,")
-    return re.sub(",(Group|Red|Blue),", ",", text)
-
-
-def decide(text, name="adjustments.toml"):
-    write_files(OUT, {name: text.encode()})
 
 
 def answered(upload, text):

@@ -7,36 +7,26 @@ from pathlib import Path
 import pytest
 
 from grader.results import seeds, settings
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_course_folder import edit
-from grader.tests.cli.test_slips import (
+from grader.tests.support.course_folder import (
     BROKEN,
     GOOD,
+    LAB2,
     MIA,
     OUT,
     ROSTER,
+    TOM,
+    archive,
     cells,
     decide,
+    edit,
     grade,
+    grade_lab,
+    result,
     roster,
+    work,
 )
-from grader.tests.cli.test_stored_options import TOM, result
-from grader.tests.support.classes import zipped
-from tests.support import write_files
 
-run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 SECRET = Path("grades/.checkoff-secret")
-LAB2 = ("ring.c", "quorum.c", "register.c")
-
-
-def archive(names, text=GOOD):
-    return zipped([(name, text) for name in names])
-
-
-def grade_lab(run, lab, files, *words, status=0):
-    shutil.rmtree("../download", ignore_errors=True)
-    folder = write_files(Path("../download"), files)
-    return run("grade", folder, f"--lab={lab}", "--no-report", *words, status=status)
 
 
 def stored_options(out=OUT):
@@ -55,7 +45,7 @@ def test_an_inexact_column_is_neither_added_nor_stored(run, fall):
 
 
 def test_a_corrected_reference_file_replaces_the_old_one(run, fall):
-    files = {"ada.zip": archive(test_course_folder.work("lab3"))}
+    files = {"ada.zip": archive(work("lab3"))}
     for name in ("ring.c", "quorum.c"):
         grade_lab(run, "lab3", files, f"--with-reference={name}")
         assert stored_options("grades/lab3") == {"with_reference": [name]}

@@ -1,6 +1,5 @@
 """Tests that regrading, testing and extracting use the files that were graded."""
 
-import json
 import shutil
 import subprocess
 from dataclasses import replace
@@ -14,31 +13,17 @@ from grader.intake.find_submissions import find_submissions
 from grader.legacy.old_submissions import read_submission
 from grader.results import file_store
 from grader.results.result import next_path
-from grader.tests.conftest import HIDDEN, Course, call
 from grader.tests.support import classes
+from grader.tests.support.course import (
+    HIDDEN,
+    Course,
+    as_earlier_release,
+    call,
+    change_the_tests,
+    grade,
+)
 from labs.course.lab import lab_of
 from tests.support import write_files
-
-
-def grade(course: Course, *words: str, status: int = 0) -> None:
-    assert call(course, "grade", str(course.submissions), *words) == status
-
-
-def change_the_tests(course: Course) -> None:
-    with open(course.root / "kit/allowed-symbols.txt", "a") as file:
-        file.write("memcmp\n")
-
-
-def as_earlier_release(course: Course) -> None:
-    """Removes everything that earlier releases did not store."""
-    shutil.rmtree(course.out / "files")
-    (course.out / "settings.json").unlink()
-    (course.out / "frozen.toml").unlink()
-    for path in (course.out / "results").glob("*.json"):
-        table = json.loads(path.read_text())
-        table.pop("receipt", None)
-        del table["stored"]
-        path.write_text(json.dumps(table))
 
 
 @pytest.mark.parametrize("download", ["replaced", "deleted"])

@@ -1,6 +1,5 @@
 """Tests that a grade depends only on the work and on the course folder."""
 
-import json
 import shutil
 import tarfile
 from pathlib import Path
@@ -10,23 +9,22 @@ import pytest
 from grader.cli import stored_options
 from grader.cli.parser import parser
 from grader.results import seeds
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_slips import (
+from grader.tests.support.course_folder import (
     GOOD,
     MIA,
     OUT,
     ROSTER,
+    TOM,
     cells,
     decide,
     grade,
     released_import,
+    result,
     roster,
 )
 from grader.tests.support.golden import GOLDEN
 from tests.support import write_files
 
-run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
-TOM = "bellotom_12_501_ring.c"
 # The remaining options, grouped by the reason why they need no field in StoredOptions.
 OTHER_OPTIONS = {
     "stored in another file or field": """track parts update roster same-class new-teams
@@ -40,10 +38,6 @@ OTHER_OPTIONS = {
     "affects only the output": """help to no-report codes strict mutants attacks
         every-attack""",
 }
-
-
-def result(name="canvas-11", out=OUT):
-    return json.loads(Path(out, f"results/{name}.json").read_text())
 
 
 def test_every_option_is_stored_or_known_not_to_need_it():

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.tests.conftest import Course, call
+from grader.tests.support.course import Course, call
 from labs.course.lab import load_lab
 
 SOLUTION = """\

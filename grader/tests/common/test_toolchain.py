@@ -10,7 +10,7 @@ from grader.common import toolchain
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.sandbox.slot import Slot, detect
-from grader.tests.conftest import traversable_folder
+from grader.tests.support.folders import traversable_folder
 from labs.course.merged_source import whole
 from tests.support import PYTHON, run, write_files
 

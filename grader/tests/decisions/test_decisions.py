@@ -11,19 +11,20 @@ from grader.cli.parser import main
 from grader.common.errors import GraderError
 from grader.common.paths import IMPLICIT_COURSE
 from grader.decisions import adjustments
-from grader.tests.cli.test_stored_files import (
+from grader.tests.support.course import (
+    HIDDEN,
+    PUBLIC,
+    Course,
     as_earlier_release,
+    call,
     change_the_tests,
     grade,
+    gradebook,
+    page,
+    refuse,
 )
-from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
-from grader.tests.scores.test_grade_lifecycle import gradebook, refuse
 from grader.tests.support.fake_backend import FakeBackend
 from tests.support import write_files
-
-
-def page(course: Course, student: str) -> str:
-    return " ".join((course.out / f"students/{student}.html").read_text().split())
 
 
 def test_adjustments_survive_a_regrade_and_are_shown(course: Course) -> None:

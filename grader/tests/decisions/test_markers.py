@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 
-from grader.tests.conftest import call
+from grader.tests.support.course import call
 from tests.support import write_files
 
 STALE = "Changed since you marked or scored it"

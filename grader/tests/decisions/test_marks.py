@@ -10,10 +10,7 @@ import pytest
 
 from grader.report.pages.marks_table import table_to_paste
 from grader.scores import class_results
-from grader.tests.cli.test_stored_files import grade
-from grader.tests.conftest import Course, call
-from grader.tests.decisions.test_decisions import page
-from grader.tests.scores.test_grade_lifecycle import refuse
+from grader.tests.support.course import Course, call, grade, page, refuse
 from tests.support import write_files
 
 MARKS = """

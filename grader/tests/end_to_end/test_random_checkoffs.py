@@ -14,13 +14,10 @@ from typing import Any
 
 import pytest
 
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_course_folder import edit
-from grader.tests.cli.test_slips import OUT, decide
 from grader.tests.support import term
+from grader.tests.support.course_folder import OUT, decide, edit
 from grader.tests.support.moodle_site import OldMoodle
 
-run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 LAB, CHECKOFF, IMPORT = 1, 2, Path("../import.csv")
 PEOPLE = term.PEOPLE[:4]
 TITLES = "Lab 1 check-off", "Check-off 1", "Oral exam", "Quiz on lab 1", "Lab 1 viva"

@@ -18,12 +18,10 @@ from typing import Any
 
 import pytest
 
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_slips import OUT
+from grader.tests.support.course_folder import OUT
 from grader.tests.support.moodle_site import Moodle, OldMoodle
 from grader.tests.support.term import PEOPLE, Attempt
 
-run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 LAB = 1
 # One student has an apostrophe in his name, and two are namesakes.
 CLASS = [PEOPLE[number] for number in (0, 1, 3, 6, 7)]

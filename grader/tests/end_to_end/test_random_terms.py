@@ -24,13 +24,10 @@ from typing import Any, NamedTuple
 
 import pytest
 
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_course_folder import edit
-from grader.tests.scores.test_attempts import interrupted
+from grader.tests.support.course_folder import edit, interrupted
 from tests.support import write_files
 from tests.thorough import sampled
 
-run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 FILES = {1: ["ring.c"], 2: ["quorum.c", "register.c"]}
 NAMES = ["Arden", "Bello", "Cole", "Dunne"]
 STUDENTS = range(len(NAMES))

@@ -17,11 +17,10 @@ from typing import Any
 import pytest
 
 from grader.cli.parser import main
-from grader.tests.cli.test_stored_files import change_the_tests
-from grader.tests.conftest import HIDDEN, PUBLIC, Course
-from grader.tests.report.test_pages import text_of
 from grader.tests.support import term
+from grader.tests.support.course import HIDDEN, PUBLIC, Course, change_the_tests
 from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.html_text import text_of
 from grader.tests.support.moodle_site import Moodle, OldMoodle
 from grader.tests.support.term import DUE, MAXIMUM, PAIR, PEOPLE, Attempt, Platform
 from tests.thorough import sampled

@@ -14,7 +14,7 @@ from dataclasses import dataclass
 from fractions import Fraction
 from pathlib import Path
 
-from grader.tests.conftest import FAKE_BACKEND
+from grader.tests.support.course import FAKE_BACKEND
 from grader.tests.support.scripted_tools import tool_flags, write_tools
 from labs.course.lab import ROOT, load_lab
 from labs.course.syllabus import Syllabus, chosen

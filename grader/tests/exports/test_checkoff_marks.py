@@ -11,15 +11,12 @@ from grader import __version__
 from grader.report.pages.marks_file import prepare_marks
 from grader.rosters import columns
 from grader.scores import class_results
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_course_folder import edit
-from grader.tests.cli.test_slips import GOOD, OUT, decide, grade, roster
 from grader.tests.support import term
+from grader.tests.support.course_folder import GOOD, OUT, decide, edit, grade, roster
 from grader.tests.support.moodle_site import Moodle
 from labs.course import course_file
 from labs.course.lab import lab_of
 
-run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 SETTINGS, IMPORT = Path("course.toml"), Path("../import.csv")
 MARKS = OUT / "marks/checkoff-lab1.toml"
 HEADER = "Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (77)"

@@ -9,15 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_slips import BROKEN, GOOD, OUT, grade, roster
-from grader.tests.exports import test_collect
-from grader.tests.exports.test_collect import NAMES, PRIVATE, moodle, worksheet
+from grader.tests.exports.stored_class import NAMES, PRIVATE, moodle, worksheet
+from grader.tests.support.course_folder import BROKEN, GOOD, OUT, grade, roster
 from grader.tests.support.moodle_site import HEADER
 from tests.support import write_files
 
-class_ = test_collect.class_  # fixtures
-run, fall = test_course_folder.run, test_course_folder.fall
 FILES = Path(__file__).with_name("moodle_files")
 # The folders of the downloads that belong to these worksheets.
 RESUBMITTED = moodle(

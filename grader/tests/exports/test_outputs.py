@@ -28,69 +28,30 @@ from grader.report.pages import class_statistics, leaderboard, overview, report
 from grader.report.pages.student_page import student_page
 from grader.results import result as results
 from grader.results.reader import everything
-from grader.results.result import Build, Measure, Need, Result, TestResult, load
+from grader.results.result import Build, Measure, Need, Result, load
 from grader.results.score import Scheme
 from grader.results.seeds import Seeds
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from grader.run.judge_check import check_judges
 from grader.run.progress import remark
 from grader.scores.class_results import read, row
-from grader.scores.entries import Entry, LabResults, Pair, Row
+from grader.scores.entries import Entry, LabResults, Row
 from grader.scores.visibility import view
-from grader.tests.conftest import HIDDEN, PUBLIC, Course
+from grader.tests.support.course import HIDDEN, PUBLIC, Course
 from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.support.golden import GOLDEN
-from labs.course.lab import Lab, all_labs, load_lab
+from grader.tests.support.sample_results import (
+    graded,
+    lab_results,
+    raced,
+    student_outputs,
+)
+from labs.course.lab import all_labs, load_lab
 
 EVIL = (
     "\x1b[31mred\x1b[0m \x1b]0;title\x07 <script>alert(1)</script> \x00\x08 "
     "\u202etxt ]]> {{ 7*7 }} é"
 )
-
-
-def graded(
-    lab: Lab,
-    fail: dict[str, str] | None = None,
-    name: str = "Ada",
-    kind: Kind = Kind.EXPECTATION,
-) -> Result:
-    """Returns a complete result that does not depend on this machine."""
-    result = Result(
-        lab=lab.id,
-        student=Student(name, "ada", "17", "ada@example.edu", ""),
-        submission="a" * 64,
-        grader="1.0+test",
-        lab_version="b" * 64,
-        seed="0x0000000000000007",
-        max=lab.points,
-        level="full",
-        build=Build(BuildStatus.OK, "ring.c:3: warning: unused", 812),
-        spent_ms=2_345,
-    )
-    for test in lab.tests:
-        message = (fail or {}).get(test.name)
-        passed = message is None
-        result.add(
-            TestResult(
-                test.name,
-                test.part,
-                test.suite,
-                test.points if passed else 0,
-                test.points,
-                Verdict.PASSED if passed else Verdict.FAILED,
-                Kind.NONE if passed else kind,
-                message or "",
-                5,
-            ),
-            lab,
-        )
-    result.settle(lab)
-    return replace(result, graded_at="2024-01-31T12:00:00+00:00")
-
-
-def lab_results(lab: Lab, *several: Result) -> LabResults:
-    pairs: list[Pair] = [(result, None) for result in several]
-    return LabResults(lab, pairs, folder=lab.path.parent / "out")
 
 
 def _as(result: Result, file: str) -> Result:
@@ -127,15 +88,6 @@ def test_golden_files(course: Course) -> None:
     )
     golden("gradebook.csv", gradebook.to_csv([lab_results(course.lab, result)]))
     golden("junit.xml", junit.to_xml([row(course.lab, result)]).decode())
-
-
-def student_outputs(result: Result, lab: Lab) -> list[str]:
-    return [
-        student_page(row(lab, result)),
-        gradescope_results.dump(
-            gradescope_results.results_json(row(lab, result))
-        ).decode(),
-    ]
 
 
 @pytest.mark.parametrize("kind", ["expectation", "crash", "build", "time", "hang"])
@@ -285,17 +237,6 @@ def test_gradescope_limits(course: Course) -> None:
     assert len(table["output"]) <= 100_000
     assert table["score"] == sum(t["score"] for t in table["tests"]) == 60
     assert {t["status"] for t in table["tests"]} == {"passed", "failed"}
-
-
-def raced(lab: Lab, name: str, ms: float, rate: float, letter: str) -> Result:
-    """Returns a result whose first test measured the given latency and throughput."""
-    result = replace(graded(lab, name=name), submission=letter * 64)
-    result.student = replace(result.student, file=name)
-    result.tests[0].measures = (
-        Measure("99.9th percentile", "ms", ms, "least"),
-        Measure("Throughput", "gets/s", rate, "most"),
-    )
-    return result
 
 
 def test_the_lab_with_a_race_is_found(course: Course, capsys: Any) -> None:

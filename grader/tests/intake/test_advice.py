@@ -10,7 +10,7 @@ import pytest
 from grader.common.students import Source, person
 from grader.common.submission import Submission
 from grader.intake.read_submission import read_submission
-from grader.tests.conftest import Course
+from grader.tests.support.course import Course
 
 WORK = {
     "ring.c": b'#include "ring_walk.h"\nint ring_open(void) { return walk(); }\n',

@@ -16,9 +16,8 @@ from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
 from grader.intake.unpack_main import DEPTH_MAX
 from grader.scores.stored_answers import answers_of, attachments_of
-from grader.tests.cli.test_stored_files import change_the_tests, grade
-from grader.tests.conftest import Course, call
-from grader.tests.intake.test_platforms import GOOD, both_forms
+from grader.tests.intake.downloads import GOOD, both_forms
+from grader.tests.support.course import Course, call, change_the_tests, grade
 from grader.tests.support.packing import packed, tarred, zip_of, zipped
 from labs.course.lab import (
     ATTACHMENT_KB,

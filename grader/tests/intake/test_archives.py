@@ -22,7 +22,7 @@ from grader.intake.archives import Packed, Unpacked
 from grader.intake.folder_reader import Refusal
 from grader.intake.read_submission import read_submission
 from grader.sandbox.slot import Level, SlotConfig, detect
-from grader.tests.conftest import Course
+from grader.tests.support.course import Course
 from grader.tests.support.packing import packed, rar, tarred, zip_of, zipped
 from labs.course.lab import Limits
 

@@ -8,9 +8,9 @@ import pytest
 
 from grader.intake import earlier_files
 from grader.results.statuses import Status
-from grader.tests.conftest import Course
-from grader.tests.intake.test_split_files import submit
+from grader.tests.intake.downloads import submit
 from grader.tests.support.classes import zipped
+from grader.tests.support.course import Course
 
 OWN = {"quorum.c": b"int q;"}
 

@@ -19,7 +19,7 @@ from grader.common.submission import Submission
 from grader.intake.find_submissions import find_submissions
 from grader.intake.gradescope_export import METADATA
 from grader.intake.read_submission import read_submission
-from grader.tests.conftest import Course
+from grader.tests.support.course import Course
 from grader.tests.support.packing import packed, tarred, zipped
 from labs.course.lab import ROOT, Limits
 

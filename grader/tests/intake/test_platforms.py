@@ -15,17 +15,10 @@ from grader.intake.find_submissions import find_submissions
 from grader.intake.gradescope_export import METADATA
 from grader.intake.platforms import TEXT_ONLY
 from grader.intake.read_submission import read_submission
-from grader.tests.conftest import Course
+from grader.tests.intake.downloads import GOOD, both_forms
+from grader.tests.support.course import Course
 from grader.tests.support.packing import zip_of
 from tests.support import write_files
-
-GOOD = b"int ring;\n"
-
-
-def both_forms(course: Course, files: dict[str, bytes]) -> tuple[Path, Path]:
-    """Writes a download as a folder and as a zip file."""
-    (course.root / "download.zip").write_bytes(zip_of(files))
-    return write_files(course.root / "download", files), course.root / "download.zip"
 
 
 def found(place: Path) -> dict[str, Source]:

@@ -13,7 +13,7 @@ from grader.common.submission import Submission
 from grader.intake.file_names import lab_file_names, match_lab_file
 from grader.intake.read_submission import read_submission
 from grader.intake.source_text import canonical_form, decode_source
-from grader.tests.conftest import Course
+from grader.tests.support.course import Course
 from grader.tests.support.golden import GOLDEN
 from labs.course.lab import ROOT, Lab, all_labs, find_lab, load_lab
 from labs.course.starter import starter_of

@@ -11,7 +11,6 @@ import pytest
 
 from grader.cli.autograder import files_of_package
 from grader.common.options import Options
-from grader.common.submission import Submission
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
 from grader.intake.source_text import functions
@@ -19,9 +18,10 @@ from grader.results.result import load
 from grader.run import scheduler
 from grader.scores.class_results import row
 from grader.scores.visibility import view
-from grader.tests.conftest import Course
-from grader.tests.exports.test_outputs import graded
+from grader.tests.intake.downloads import submit
 from grader.tests.support.classes import EXPORT_WRITERS, FakeStudent, zipped
+from grader.tests.support.course import Course
+from grader.tests.support.sample_results import graded
 from labs.course.lab import ROOT, find_lab, load_lab, with_split
 
 RING = b'#include "ring_walk.h"\nint ring_join(struct ring *r) { return walk(r); }\n'
@@ -31,16 +31,6 @@ SPLIT = {
     "ring_walk.c": b'#include "ring_walk.h"\nint walk(struct ring *r) { return 0; }\n',
 }
 OWN = {"notes.h": b"", "walk.c": b"int other;", "quorum_x.c": b"int other;"}
-
-
-def submit(course: Course, works: dict[str, bytes], **more: Any) -> Submission:
-    shutil.rmtree(course.submissions, ignore_errors=True)
-    for name, data in works.items():
-        path = course.submissions / "ada" / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(data)
-    (ada,) = find_submissions(course.submissions).sources
-    return read_submission(ada, replace(course.lab, **more))
 
 
 def test_helper_files_are_accepted(course: Course) -> None:

@@ -19,7 +19,7 @@ from grader.intake.source_text import canonical_form
 from grader.legacy import editions
 from grader.legacy.old_submissions import read_submission
 from grader.results.statuses import Kind
-from grader.tests.conftest import Course, call
+from grader.tests.support.course import Course, call
 from grader.tests.support.fake_backend import FakeBackend
 from labs.course import frozen, starter
 from labs.course.errors import UserError

@@ -18,9 +18,8 @@ from pathlib import Path
 import pytest
 
 from grader.legacy import editions, old_starters
-from grader.tests.checkoffs import test_checkoffs
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_course_folder import download
+from grader.tests.support import real_commands
+from grader.tests.support.course_folder import download
 from grader.tests.support.golden import GOLDEN
 from labs.course import frozen, history, syllabus
 from labs.course.history import as_of
@@ -34,7 +33,6 @@ SELECTIONS = ["core-all", "full-all", "core-A,B,D,H", "full-A,B,D,H", "core-A,C,
 CLASSES = [f"{each}-{n}" for each, n in itertools.product(SELECTIONS, (1, 2, 3))]
 COMMENT = "/* Package edition 3. Keep this line. */\n"
 WORK = "static int mine(void) { return 1; }\n"
-run = test_course_folder.run  # a fixture
 
 
 @pytest.fixture(scope="module")
@@ -158,7 +156,7 @@ def test_files_that_define_every_function_get_full_marks(released, tmp_path, is_
             f"{own} {{ return next(client, at_us); }}\n"
         )
     submitted = {f"ada/{name}": text for name, text in files.items()}
-    test_checkoffs.grade("lab5", tmp_path, submitted, "--track=core", "--parts=A,C,D")
+    real_commands.grade("lab5", tmp_path, submitted, "--track=core", "--parts=A,C,D")
     result = json.loads((tmp_path / "out/results/ada.json").read_text())
     assert (result["score"], result["edition"]) == (100, 3), result["build"]
     assert "client_polling" not in result["build"]["log"]
@@ -233,7 +231,7 @@ def test_an_instructors_copy_of_lab_toml_builds(tmp_path, edition, part):
     write_files(copy.parent, {copy.name: source.read_bytes()})
     lab = syllabus.chosen(as_of(KIT, edition), syllabus.Syllabus())
     files = {f"ada/{name}": whole(name) for name in lab.files}
-    test_checkoffs.grade(str(copy), tmp_path, files, "--", "-k", "Fanout")
+    real_commands.grade(str(copy), tmp_path, files, "--", "-k", "Fanout")
     result = json.loads((tmp_path / "out/results/ada.json").read_text())
     assert {test["verdict"] for test in result["tests"]} == {"passed"}
     assert stored(tmp_path / "out").parts == (*"ABCDEFG", part)

@@ -10,8 +10,7 @@ from grader.common.students import safe_name
 from grader.intake.find_submissions import find_by_file_name
 from grader.results.result import next_path
 from grader.scores import class_results
-from grader.tests.cli.test_stored_files import change_the_tests
-from grader.tests.conftest import Course, call
+from grader.tests.support.course import Course, call, change_the_tests
 from tests.support import write_files
 
 CANVAS = "lovelaceada_1001_90001_lab1"

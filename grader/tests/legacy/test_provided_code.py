@@ -8,7 +8,7 @@ import pytest
 from grader.checkoffs.candidates import ranked
 from grader.legacy import old_starters
 from grader.similarity.documents import Document, own_code
-from grader.tests.checkoffs.test_checkoffs import run
+from grader.tests.support.real_commands import run
 from labs.course.lab import ROOT, lab_of
 from labs.course.starter import PROVIDED, provided_files
 from labs.course.syllabus import Syllabus, chosen

@@ -16,10 +16,9 @@ from grader.report.pages import answers_page
 from grader.results import file_store
 from grader.results.score import Scheme
 from grader.scores.entries import Entry, LabResults, Row
-from grader.tests.cli.test_stored_files import grade
-from grader.tests.conftest import Course, call
-from grader.tests.exports.test_outputs import graded
-from grader.tests.report.test_pages import text_of
+from grader.tests.support.course import Course, call, grade
+from grader.tests.support.html_text import text_of
+from grader.tests.support.sample_results import graded
 from labs.course import questions
 from labs.course.lab import Lab, lab_of
 from labs.course.questions import filled_file

@@ -1,6 +1,5 @@
 """Tests the order and the contents of the overview and of a student's page."""
 
-import html
 import re
 import shutil
 import zipfile
@@ -21,9 +20,9 @@ from grader.report.pages.student_page import student_page
 from grader.results.score import Rerun
 from grader.scores.class_results import row
 from grader.scores.entries import LabResults
-from grader.tests.cli.test_stored_files import grade
-from grader.tests.conftest import HIDDEN, PUBLIC, Course, call
-from grader.tests.exports.test_outputs import graded, lab_results, student_outputs
+from grader.tests.support.course import HIDDEN, PUBLIC, Course, call, grade
+from grader.tests.support.html_text import text_of, titles
+from grader.tests.support.sample_results import graded, lab_results, student_outputs
 from labs.course.course_file import Course as CourseFile
 from labs.course.lab import lab_of, load_lab
 from tests.support import ROOT, write_files
@@ -43,16 +42,6 @@ CANVAS = """Student,ID,SIS Login ID,Section,Lab 1
 "Berg, Bo",502,bo,S,
 "Chen, Cy",503,cy,S,
 """
-
-
-def text_of(page: str | Path) -> str:
-    page = page.read_text() if isinstance(page, Path) else page
-    page = re.sub(r"(?s)<style.*?</style>|<wbr>", "", page)
-    return " ".join(html.unescape(re.sub(r"<[^>]+>", " ", page)).split())
-
-
-def titles(page: str) -> list[str]:
-    return [text_of(title) for title in re.findall(r"(?s)<h3>.*?</h3>", page)]
 
 
 def test_failures_come_first_and_are_grouped_by_cause(course: Course) -> None:

@@ -11,7 +11,7 @@ import pytest
 from grader.legacy import editions
 from grader.results.reader import results_in
 from grader.results.score import Deduction, Outcome, Scheme, breakdown
-from grader.tests.conftest import HIDDEN, Course, call
+from grader.tests.support.course import HIDDEN, Course, call
 from labs.course import frozen
 from labs.course.errors import UserError
 from labs.course.lab import Lab, lab_of, load_lab

@@ -15,7 +15,7 @@ from grader.results.result import Measure, Result, TestResult, load
 from grader.results.statuses import Kind, Status, Verdict
 from grader.scores.class_results import row
 from grader.scores.visibility import view
-from grader.tests.conftest import Course
+from grader.tests.support.course import Course
 from labs.course.lab import Lab
 
 MESSAGES = ("", "wrong", "é\n   \U0001f600", "x" * 3000, ',\n   "ms": 1\n  }')

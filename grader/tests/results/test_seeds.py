@@ -8,7 +8,7 @@ from grader.report.pages import leaderboard
 from grader.results import seeds
 from grader.results.result import Measure
 from grader.scores.class_results import row
-from grader.tests.conftest import Course
+from grader.tests.support.course import Course
 
 GIVEN = "0x0000000000000007"
 

@@ -13,7 +13,7 @@ import pytest
 from grader.common.string_enum import StringEnum
 from grader.results import result as results
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
-from grader.tests.conftest import Course, call
+from grader.tests.support.course import Course, call
 from grader.tests.support.golden import GOLDEN
 from labs.course.lab import ROOT
 

@@ -19,8 +19,8 @@ from grader.results.settings import StoredOptions
 from grader.results.statuses import Status, Verdict
 from grader.rosters import roster
 from grader.scores.entries import LabResults
-from grader.tests.conftest import Course
-from grader.tests.exports.test_outputs import graded
+from grader.tests.support.course import Course
+from grader.tests.support.sample_results import graded
 
 HEADER = (
     "Student,ID,SIS User ID,SIS Login ID,Section,Lab 1: The ring (9001),Final Score"

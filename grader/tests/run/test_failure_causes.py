@@ -10,17 +10,10 @@ from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.results.statuses import Status
 from grader.run import scheduler, time_budget
+from grader.tests.support.real_submissions import broken
 from labs.course.lab import lab_of
-from labs.course.merged_source import whole
 from tests.support import write_files
 from tests.verdicts import workbench
-
-
-def broken(file, function, statement):
-    """Returns a reference file in which a function starts with `statement`."""
-    text = whole(file)
-    body = text.index("\n{", text.index(f"\nint {function}(")) + 2
-    return (text[:body] + statement + text[body:]).encode()
 
 
 @pytest.mark.parametrize(("failed_by_reference", "score"), [(7, 70), (8, 60)])

@@ -21,8 +21,8 @@ from grader.results.statuses import BuildStatus, Status
 from grader.run import builder, selection
 from grader.run.build import Built
 from grader.scores.class_results import row
-from grader.tests.report.test_pages import text_of, titles
 from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.html_text import text_of, titles
 from labs.course.lab import Part, Test, lab_of
 
 POINTS = {"A.1": 4, "A.2": 16, "B.1": 2, "B.2": 18, "B.3": 20}

@@ -21,8 +21,8 @@ from grader.results.statuses import BuildStatus
 from grader.run import scheduler
 from grader.run.backend import Backend
 from grader.run.build import Built
-from grader.tests.conftest import traversable_folder
-from grader.tests.run.test_failure_causes import broken
+from grader.tests.support.folders import traversable_folder
+from grader.tests.support.real_submissions import broken
 from labs.course.lab import ROOT, Lab, lab_of
 from tests.support import PYTHON, run, write_files
 from tests.thorough import is_thorough

@@ -16,18 +16,17 @@ from typing import Any, cast
 import pytest
 
 from grader.common.errors import GraderError
+from grader.results.statuses import BuildStatus, Fault, Verdict
 from grader.run import machine_faults, scheduler
 from grader.run.build import LARGE_MB, Built, Target, build
 from grader.run.judge_process import judge_memory_mb
-from grader.results.statuses import BuildStatus, Fault, Verdict
 from grader.sandbox import command_prefix
 from grader.sandbox.command_prefix import BUILD_LIMITS, host_limits
 from grader.sandbox.process import Completed
 from grader.sandbox.slot import LEVELS, Slot, detect
-from grader.tests.conftest import Course
+from grader.tests.support.course import Course
 from labs.course.jobs import quota_cores
-from tests.support import command_lines
-from tests.support import write_files
+from tests.support import command_lines, write_files
 
 KIT = """\
 gcc -c "$4" -o "$2/part.o" || exit 1

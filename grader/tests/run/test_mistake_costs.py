@@ -17,10 +17,10 @@ from grader.intake.find_submissions import find_submissions
 from grader.legacy import editions
 from grader.run import scheduler
 from grader.tests.support.real_backend import NeverBusyBackend
+from grader.tests.support.real_submissions import files_with
 from labs.course import frozen
 from labs.course.lab import all_labs, lab_of
-from labs.course.merged_source import whole
-from labs.course.starter import starter_of, to_write
+from labs.course.starter import to_write
 from labs.course.syllabus import Syllabus, chosen
 from tests.support import write_files
 from tests.thorough import is_thorough
@@ -34,31 +34,6 @@ if not is_thorough():
         t for t in LAB.tests if any(fnmatchcase(t.name, p) for p in QUICK.split())
     )
     LAB = LAB.with_tests(selected).with_divided_points()
-
-DECISION = "    if (quorum->yes >= quorum->needed)"
-TIE_BREAK = "    return (a.writer > b.writer) - (a.writer < b.writer);"
-EMPTY_COPY = "char *none = NULL; __builtin_memmove(&none, none, (size_t)none);\n"
-# Each mistake is a file, a string in it, and its replacement.
-MISTAKES = {
-    "old-leak": ("ring.c", "    free(ring->members.items);", ""),
-    "leak": ("quorum.c", "    free(quorum);", "(void)quorum;"),
-    "undefined": ("quorum.c", DECISION, EMPTY_COPY + DECISION),
-    "off-by-one": ("quorum.c", DECISION, DECISION.replace(">=", ">")),
-    "no-tie-break": ("register.c", TIE_BREAK, "return 0;"),
-}
-
-
-def files_with(lab, mistakes):
-    """A mistake is a key of MISTAKES, or the name of a file that is left unwritten."""
-    texts = {name: whole(name) for name in lab.sources if name not in lab.given}
-    for mistake in mistakes:
-        if mistake in texts:
-            texts[mistake] = starter_of(lab, mistake)
-            continue
-        name, old, new = MISTAKES[mistake]
-        assert old in texts[name], mistake
-        texts[name] = texts[name].replace(old, new)
-    return {name: text.encode() for name, text in texts.items()}
 
 
 @pytest.fixture(scope="module")

@@ -3,7 +3,7 @@
 import json
 import xml.etree.ElementTree as xml
 
-from grader.tests.conftest import Course
+from grader.tests.support.course import Course
 
 
 def test_pytest_grades_a_submission(course: Course) -> None:

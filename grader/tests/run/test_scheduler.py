@@ -22,8 +22,8 @@ from grader.run import scheduler
 from grader.run.progress import summary
 from grader.scores.class_results import rows as rows_of
 from grader.scores.entries import LabResults
-from grader.tests.conftest import HIDDEN, PUBLIC, Course
-from grader.tests.conftest import call as main_call
+from grader.tests.support.course import HIDDEN, PUBLIC, Course
+from grader.tests.support.course import call as main_call
 from labs.course.lab import ROOT
 from tests.support import command_lines
 

@@ -8,7 +8,7 @@ import random
 import pytest
 
 from grader.tests.run.build_errors import EDITS, broken
-from grader.tests.run.test_blame import LABS, grade, without_real_clusters
+from grader.tests.support.real_submissions import LABS, grade, without_real_clusters
 from labs.course.starter import starter_of
 from tests.thorough import sampled
 from tests.verdicts.mutants import mutant

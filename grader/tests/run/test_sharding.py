@@ -13,10 +13,10 @@ from typing import Any
 import pytest
 
 from grader.common.errors import GraderError
-from grader.run import sharding
 from grader.results.folders import out_folder
 from grader.results.result import load, next_path
-from grader.tests.conftest import FAKE_BACKEND, Course, call
+from grader.run import sharding
+from grader.tests.support.course import FAKE_BACKEND, Course, call
 from labs.course.lab import ROOT
 
 STUDENTS = ("ada", "bob", "carl", "dora", "eve")

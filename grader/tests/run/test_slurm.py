@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.tests.conftest import FAKE_BACKEND, Course, call
+from grader.tests.support.course import FAKE_BACKEND, Course, call
 from labs.course.lab import ROOT
 
 NEEDED = ("munged", "slurmctld", "slurmd", "sbatch")

@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from grader.run.time_budget import Budget, cpu_time_s
-from grader.tests.conftest import Course
+from grader.tests.support.course import Course
 from grader.tests.support.fake_backend import FakeBackend
 
 # Uses one second of CPU time in a child that exits, then waits for stdin to close.

@@ -38,7 +38,7 @@ from grader.results.result import Build, Result
 from grader.results.statuses import BuildStatus
 from grader.run import scheduler
 from grader.sandbox.slot import Level, detect
-from grader.tests.conftest import is_traversable
+from grader.tests.support.folders import is_traversable
 from grader.tests.support.real_backend import NeverBusyBackend
 from labs.course.attack_source import replaced_files
 from labs.course.attacks import FOLDER, Attack, load_attacks

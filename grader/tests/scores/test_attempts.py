@@ -1,53 +1,36 @@
 """Tests which of a student's attempts counts, and that changed cells are explained."""
 
-import itertools
 import re
 import shutil
 import tarfile
 import zipfile
-from contextlib import contextmanager
 from pathlib import Path
-from unittest import mock
 
 import pytest
 
-from grader.common.errors import GraderError
-from grader.run.scheduler import Grading
-from grader.tests.cli import test_course_folder
-from grader.tests.cli.test_slips import (
+from grader.tests.support.course_folder import (
     BROKEN,
     GOOD,
+    LAB2,
     MIA,
     OUT,
     ROSTER,
+    TOM,
+    archive,
     cells,
     decide,
     grade,
+    grade_lab,
+    interrupted,
     released_import,
+    result,
     roster,
 )
-from grader.tests.cli.test_special_cases import LAB2, archive, grade_lab
-from grader.tests.cli.test_stored_options import TOM, result
 from grader.tests.support.golden import GOLDEN
 from tests.support import write_files
 
-run, fall = test_course_folder.run, test_course_folder.fall  # fixtures
 LATE, NEWEST = "ardenmia_LATE_11_600_ring.c", "ardenmia_LATE_11_700_ring.c"
 CHOOSE = "--only=marden", "--again"
-
-
-@contextmanager
-def interrupted(after):
-    """Aborts a run after the given number of submissions."""
-    original, count = Grading._grade, itertools.count()
-
-    def grade_or_stop(*arguments):
-        if next(count) >= after:
-            raise GraderError("stopped")
-        original(*arguments)
-
-    with mock.patch.object(Grading, "_grade", grade_or_stop):
-        yield
 
 
 def email(run, name, data, *words, status=0):

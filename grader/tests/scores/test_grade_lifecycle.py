@@ -1,6 +1,5 @@
 """Tests how refused, late and outdated submissions affect grades and reports."""
 
-import csv
 import json
 import os
 import re
@@ -21,22 +20,10 @@ from grader.results import result as results
 from grader.results.result import STARTER, load, next_path
 from grader.results.seeds import explicit_seed, implied_seed
 from grader.scores import class_results
-from grader.tests.conftest import Course, call
-from grader.tests.exports.test_outputs import graded
+from grader.tests.support.course import Course, call, gradebook, refuse
 from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.sample_results import graded
 from labs.course.lab import ROOT
-
-
-def refuse(course: Course, student: str) -> None:
-    """Replaces the student's submission with a damaged archive."""
-    shutil.rmtree(course.submissions / student, ignore_errors=True)
-    course.submissions.mkdir(exist_ok=True)
-    (course.submissions / f"{student}.zip").write_bytes(b"PK but no zip")
-
-
-def gradebook(course: Course) -> dict[str, str]:
-    with open(course.out / "gradebook.csv", encoding="utf-8", newline="") as file:
-        return {line[0]: line[5] for line in csv.reader(file)}
 
 
 def test_a_refused_submission_has_no_grade(course: Course, capsys: Any) -> None:

@@ -21,8 +21,8 @@ from grader.results.result import Build, Result
 from grader.results.score import Decisions, Outcome, Rerun, Scheme, breakdown, scaled
 from grader.results.statuses import BuildStatus, Status, Waiver
 from grader.scores.entries import Entry, Row
-from grader.tests.conftest import HIDDEN, PUBLIC, call
-from grader.tests.exports.test_outputs import graded
+from grader.tests.support.course import HIDDEN, PUBLIC, call
+from grader.tests.support.sample_results import graded
 from labs.course import course_file
 from tests.thorough import sampled
 

@@ -9,15 +9,14 @@ import pytest
 
 from grader.similarity import documents, pairs, sim
 from grader.similarity.documents import Document
-from grader.tests.cli.test_stored_files import grade
-from grader.tests.conftest import Course, call
-from grader.tests.report.test_pages import text_of
 from grader.tests.similarity.disguises import (
     DISGUISES,
     alternative,
     renamed,
     written_into,
 )
+from grader.tests.support.course import Course, call, grade
+from grader.tests.support.html_text import text_of
 from labs.course.lab import Lab, lab_of
 from labs.course.merged_source import whole
 from labs.course.syllabus import Syllabus, chosen
