@@ -21,7 +21,7 @@ _read_on_import: set[Path] = set()
 
 def is_thorough() -> bool:
     """Returns whether to run the checks that are too slow for `make test-all`."""
-    # Test modules import each other, so only the innermost one has read the setting.
+    # Find the test module that is being imported, if any.
     for frame, _ in traceback.walk_stack(inspect.currentframe()):
         path = Path(frame.f_code.co_filename)
         if frame.f_code.co_name == "<module>" and path.match("test_*.py"):

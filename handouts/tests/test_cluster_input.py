@@ -11,7 +11,7 @@ import pytest
 from handouts.tests.course_packages import class_folder
 from labs.course.file_url import file_url
 from tests.kit.real_store import free_ports
-from tests.kit.runtime.test_scenarios import REGISTER, run
+from tests.kit.runtime.scenario_runs import REGISTER, run
 from tests.support import ROOT, make
 
 

@@ -3,7 +3,6 @@ modifies the tests."""
 
 from __future__ import annotations
 
-import os
 import platform
 import re
 import shutil
@@ -12,43 +11,14 @@ from pathlib import Path
 
 import pytest
 
-from handouts.tests.course_packages import unpack
+from handouts.tests.solved_package import CALLED, make, unpacked
 from handouts.tools import package
 from handouts.tools.directives import HandoutError
-from labs.course.lab import lab_of, with_split
+from labs.course.lab import lab_of
 from labs.course.syllabus import chosen, parse
-from tests.support import ROOT, minimal_environment
+from tests.support import ROOT
 
 MACHINE = platform.machine()
-CALLED = "A C++ compiler was called"
-
-
-def unpacked(lab_id: str, folder: Path, track: str = "full") -> Path:
-    """Unpacks a package, and installs the reference solution in it."""
-    lab = chosen(lab_of(lab_id), parse(track, None))
-    home = unpack(lab, folder).home
-    for path in with_split(ROOT / "solution", lab.files).values():
-        shutil.copy(path, home / "starter")
-    # Simulate a machine without a C++ compiler.
-    (folder / "bin").mkdir()
-    for tool in ("g++", "c++"):
-        (folder / "bin" / tool).write_text(f"#!/bin/sh\necho '{CALLED}'\nexit 1\n")
-        (folder / "bin" / tool).chmod(0o755)
-    return home
-
-
-def make(home: Path, *words: str) -> tuple[int, str]:
-    """Runs make without a C++ compiler. Returns the exit status and the output."""
-    path = f"{home.parent}/bin:{os.environ['PATH']}"
-    result = subprocess.run(
-        ["make", *words],
-        cwd=home,
-        env=minimal_environment(PATH=path, HOME="/nowhere"),
-        stdout=subprocess.PIPE,
-        stderr=subprocess.STDOUT,
-        text=True,
-    )
-    return result.returncode, result.stdout
 
 
 def test_a_student_needs_no_cpp_compiler(tmp_path: Path) -> None:

@@ -4,10 +4,7 @@ from __future__ import annotations
 
 import re
 import shutil
-import socket
 import subprocess
-from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -19,6 +16,7 @@ from handouts.tests.course_packages import (
     self_study_folder,
     solve,
 )
+from handouts.tests.exported_store import assert_serves, cluster, redis
 from handouts.tools import package
 from labs.course.lab import all_labs
 from labs.framework.export import repository
@@ -27,7 +25,7 @@ from labs.framework.export.stores import STORES
 from tests.builds import cached_make, copy_objects
 from tests.kit.real_store import free_ports
 from tests.support import ROOT, wait_until
-from tests.verdicts.optimised.test_undefined_behaviour import FILLS_LOCALS, TOLERATED
+from tests.verdicts.optimised.tolerated import FILLS_LOCALS, TOLERATED
 
 pytestmark = pytest.mark.xdist_group("export")
 
@@ -50,42 +48,6 @@ def names(folder: Path) -> set[str]:
     return {path.name for path in folder.iterdir()}
 
 
-@contextmanager
-def cluster(export: Path, nodes: int) -> Iterator[str]:
-    """Runs `make cluster` and yields its output once `nodes` nodes are ready."""
-    command = ["timeout", "300", "make", "-s", "cluster"]
-    with subprocess.Popen(
-        command, cwd=export, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
-    ) as process:
-        try:
-            log = ""
-            while log.count("is ready") < nodes or "Ctrl-C" not in log:
-                assert process.stdout and (line := process.stdout.readline()), log
-                log += line
-            yield log
-        finally:
-            process.terminate()
-            process.communicate(timeout=60)
-
-
-def assert_serves(export: Path) -> int:
-    """Builds and starts a cluster, writes to the first node and reads from the last.
-    Returns the first node's port."""
-    cached_make(export, "-j2")
-    port, settings = free_ports(10), export / "cluster.conf"
-    text = settings.read_text()
-    for i, node in enumerate("abcde"):
-        text = re.sub(rf"(node {node} \S+) \d+", rf"\1 {port + i} {port + i + 5}", text)
-    settings.write_text(text)
-    with cluster(export, 5):
-        assert redis(port, "SET", "tea", "green") == "OK"
-        wait_until(lambda: redis(port + 4, "GET", "tea") == "green")
-        wait_until(lambda: "peers_up:4" in redis(port, "INFO"))
-    with pytest.raises(ConnectionRefusedError):
-        socket.create_connection(("127.0.0.1", port))
-    return port
-
-
 def assert_refills_a_lost_folder(export: Path, port: int) -> None:
     shutil.rmtree(export / "data/b")
     with cluster(export, 4) as log:
@@ -97,16 +59,6 @@ def assert_refills_a_lost_folder(export: Path, port: int) -> None:
                 wait_until(lambda: redis(port + 1, "GET", "tea") == "green")
             finally:
                 node.terminate()
-
-
-def redis(port: int, *words: str) -> str:
-    """Retries while the nodes are still connecting to each other."""
-    for _ in range(20):
-        command = ["redis-cli", "-p", str(port), *words]
-        reply = subprocess.check_output(command, text=True, timeout=60).strip()
-        if "UNAVAILABLE" not in reply:
-            break
-    return reply
 
 
 def test_a_finished_course_becomes_a_working_store(home: Path, tmp_path: Path) -> None:

@@ -14,7 +14,7 @@ from typing import NamedTuple
 import pytest
 
 from handouts.tools.tour import LINK_DEFINITION
-from tests.kit.runtime.test_scenarios import run as run_scenario
+from tests.kit.runtime.scenario_runs import run as run_scenario
 from tests.support import ROOT, run
 
 pytestmark = pytest.mark.xdist_group("tour")

@@ -12,9 +12,9 @@ import shutil
 import pytest
 
 from handouts.build import self_study_labs
+from handouts.tests.exported_store import assert_serves
 from handouts.tests.package_commands import fewer_trials
 from handouts.tests.sessions import free_ports
-from handouts.tests.test_export import assert_serves
 from labs.course.short_path import side_trips
 from labs.course.starter import partly_solved, to_write
 from tests.builds import ccache_variables, copy_objects

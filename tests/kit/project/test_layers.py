@@ -165,6 +165,19 @@ def cycle(edges):
     return []
 
 
+def imported_tests(edges):
+    """Returns the edges that lead to a test module or to a conftest.py."""
+    pattern = r"(.*/)?(test_\w+|conftest)\.py"
+    return [edge for edge in edges if re.fullmatch(pattern, edge[1])]
+
+
+def test_nothing_imports_a_test_module():
+    for text in ("from . import test_help", "from tests.conftest import MOVED"):
+        assert imported_tests(uses("tests/kit/project/sample.py", text))
+    advice = "move what these files share into a module, or into a fixture"
+    assert imported_tests(all_uses()) == [], advice
+
+
 def test_dependencies_point_to_lower_layers():
     assert (f"{F}/consistency/history.cc", f"{F}/consistency/history.h") in all_uses()
     assert upward(all_uses()) == []

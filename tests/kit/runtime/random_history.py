@@ -22,6 +22,7 @@ import redis
 from tests.kit.real_store import NODE
 from tests.kit.runtime.faulty_cluster import FaultyCluster, members_of
 from tests.support import TIMEOUT_S
+from tests.thorough import is_thorough
 
 STEPS = 20
 POLL_S = 0.1
@@ -139,6 +140,11 @@ class History:
                 print("recover")
                 self.recover()
         self.recover()
+
+
+def history_seeds() -> range:
+    """Returns the seeds that the tests run."""
+    return range(1, 31 if is_thorough() else 3)
 
 
 def run_history(folder: Path, seed: int, programs: Sequence[Path]) -> float:

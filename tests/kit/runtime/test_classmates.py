@@ -8,16 +8,16 @@ import pytest
 
 from tests.builds import cached_make
 from tests.kit.real_store import NODE
-from tests.kit.runtime import test_safe_disks, test_standalone
+from tests.kit.runtime import standalone_cluster
 from tests.kit.runtime.faulty_cluster import FaultyCluster
-from tests.kit.runtime.random_history import run_history
+from tests.kit.runtime.random_history import history_seeds, run_history
 from tests.kit.runtime.refill import refill
 from tests.support import ROOT, wait_until
 from tests.thorough import is_thorough
 
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
 KEYS = [f"k{i}" for i in range(10_000 if is_thorough() else 700)]
-cluster = test_standalone.cluster  # a fixture
+cluster = standalone_cluster.cluster  # a fixture
 pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("classmates")]
 
 
@@ -138,7 +138,7 @@ def test_writes_through_a_wrong_ring_survive_its_correction(tmp_path, nodes):
         assert all(cluster.client(1).get(key) for key in KEYS[:200])
 
 
-@pytest.mark.parametrize("seed", test_safe_disks.SEEDS)
+@pytest.mark.parametrize("seed", history_seeds())
 def test_a_random_history_of_a_mixed_cluster_has_no_false_yes(tmp_path, nodes, seed):
     authors = ("reference", "opaque", "deep")
     run_history(tmp_path, 1000 + seed, [nodes[author][0] for author in authors])

@@ -7,7 +7,7 @@ import re
 
 import pytest
 
-from tests.kit.runtime.test_scenarios import run
+from tests.kit.runtime.scenario_runs import run
 
 CLUSTER = "cluster program dynamo nodes 5"
 # The preference list of the key "milk" is 1, 2, 4, 3, 5.

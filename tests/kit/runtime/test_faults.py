@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.kit.runtime.test_operations import single_node
+from tests.kit.runtime.redis_clients import single_node
 from tests.support import ROOT
 
 NODE = [str(ROOT / "build/dynamo-node"), "--program=register", "--members=1", "--id=1"]

@@ -5,42 +5,13 @@ import re
 import shutil
 import socket
 import subprocess
-import sys
 
 import pytest
 
-from tests.kit.real_store import Store, free_ports
+from tests.kit.real_store import Store
+from tests.kit.runtime.launcher import FAST_RESTART, launch
+from tests.kit.runtime.redis_clients import put, redis, versions
 from tests.support import ROOT, TIMEOUT_S
-
-redis = pytest.importorskip("redis")
-FAST_RESTART = "--again-after=0.2"
-
-
-def launch(folder, *flags):
-    """Runs a launcher that is expected to fail, and returns its error output."""
-    done = subprocess.run(
-        [
-            sys.executable,
-            ROOT / "labs/framework/runtime/cluster.py",
-            f"--data={folder / 'stores'}",
-        ]
-        + [f"--port={free_ports(5)}", *flags],
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        timeout=TIMEOUT_S,
-    )
-    assert done.returncode == 1, done.stdout
-    return done.stderr
-
-
-def versions(store, node, key):
-    client = redis.Redis(port=store.ports[node - 1])
-    return sorted(client.execute_command("DYN.GET", key)[1])
-
-
-def put(store, node, key, value):
-    redis.Redis(port=store.ports[node - 1]).execute_command("DYN.PUT", key, "", value)
 
 
 def remove_folder(folder):

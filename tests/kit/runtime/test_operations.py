@@ -13,12 +13,11 @@ from contextlib import closing, contextmanager
 import pytest
 
 from tests.kit.real_store import NODE, Store
-from tests.kit.runtime.test_lost_stores import FAST_RESTART, launch, put, versions
+from tests.kit.runtime.launcher import FAST_RESTART, launch
+from tests.kit.runtime.redis_clients import put, redis, single_node, versions
 from tests.measure.bench_scale import heap_mb
-from tests.measure.servers import Cluster, kill_process, read_ports
+from tests.measure.servers import Cluster
 from tests.support import ROOT, TIMEOUT_S, wait_until
-
-redis = pytest.importorskip("redis")
 
 
 @contextmanager
@@ -29,25 +28,6 @@ def running(folder, *flags, nodes=3):
         yield store
     finally:
         store.stop()
-
-
-@contextmanager
-def single_node(*flags, **options):
-    """Yields a node that was started by hand, its peer port and a client."""
-    node = subprocess.Popen(
-        [NODE, "--program=dvv", "--members=1", "--id=1", *flags],
-        stdin=subprocess.PIPE,
-        stdout=subprocess.PIPE,
-        stderr=subprocess.PIPE,
-        text=True,
-        **options,
-    )
-    try:
-        peer_port, client_port = read_ports(node)
-        yield node, peer_port, redis.Redis(port=client_port, socket_timeout=TIMEOUT_S)
-    finally:
-        kill_process(node)
-        node.stderr.close()
 
 
 def replace(folder, source):

@@ -12,7 +12,7 @@ from contextlib import ExitStack, closing
 import pytest
 
 from tests.kit.real_store import NODE
-from tests.kit.runtime.test_operations import redis
+from tests.kit.runtime.redis_clients import redis
 from tests.measure.servers import Cluster
 from tests.support import TIMEOUT_S, wait_until
 

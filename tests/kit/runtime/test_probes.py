@@ -1,6 +1,6 @@
 """Tests that a lab 4 node sends probes when its failure detector schedules them."""
 
-from tests.kit.runtime.test_scenarios import events, run
+from tests.kit.runtime.scenario_runs import events, run
 
 
 def test_a_long_outage_does_not_delay_the_probes_of_another_node(tmp_path):

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 
 from tests.kit.real_store import Store, free_ports
-from tests.kit.runtime.test_scenarios import BOTH, run
-from tests.kit.runtime.test_sessions import launch_error
+from tests.kit.runtime.launcher import launch_error
+from tests.kit.runtime.scenario_runs import BOTH, run
 from tests.support import ROOT
 
 KEYS = [f"key{i}" for i in range(12)]

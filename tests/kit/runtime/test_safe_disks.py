@@ -12,15 +12,13 @@ pytest.importorskip("lmdb")
 
 from tests.kit.real_store import NODE, Store  # noqa: E402
 from tests.kit.runtime.faulty_cluster import FaultyCluster  # noqa: E402
-from tests.kit.runtime.random_history import run_history  # noqa: E402
+from tests.kit.runtime.random_history import history_seeds, run_history  # noqa: E402
 from tests.kit.runtime.standalone import Node  # noqa: E402
 from tests.support import ROOT, TIMEOUT_S, wait_until  # noqa: E402
-from tests.thorough import is_thorough  # noqa: E402
 
 pytestmark = pytest.mark.thorough
 
 KEYS = [f"k{i}" for i in range(200)]
-SEEDS = range(1, 31 if is_thorough() else 3)
 # Long timeouts prevent spurious hints and keep anti-entropy from running.
 QUIET = ("retry-ms 1000", "give-up-ms 60000", "sync-ms 3600000")
 
@@ -58,7 +56,7 @@ def assert_stays_unsafe(cluster):
         wait_until(lambda: received(node) > before + 3 * len(cluster.running))
 
 
-@pytest.mark.parametrize("seed", SEEDS)
+@pytest.mark.parametrize("seed", history_seeds())
 def test_a_random_history_has_no_false_yes(tmp_path, seed):
     run_history(tmp_path, seed, [NODE])
 

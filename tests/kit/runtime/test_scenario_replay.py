@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from handouts.tests.sessions import Terminal, free_ports
-from tests.kit.runtime.test_scenarios import events, run
+from tests.kit.runtime.scenario_runs import events, run
 from tests.support import ROOT
 
 SEEDS = range(int(os.environ.get("SCENARIO_SEEDS", "7")))

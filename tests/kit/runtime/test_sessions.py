@@ -9,7 +9,6 @@ from __future__ import annotations
 import random
 import re
 import subprocess
-import sys
 import threading
 from collections.abc import Iterator
 from pathlib import Path
@@ -18,6 +17,7 @@ from typing import Any
 import pytest
 
 from tests.kit.real_store import NODE, Store, free_ports
+from tests.kit.runtime.launcher import launch_error
 from tests.support import ROOT, TIMEOUT_S
 
 NODES = 5
@@ -157,24 +157,6 @@ def test_nodes_can_join_the_initial_members(tmp_path: Path) -> None:
     store.stop()
     assert store.process.returncode == 0
     assert "DYN.JOIN 5" in store.output()
-
-
-def launch_error(*flags: str) -> str:
-    command = [
-        sys.executable,
-        str(ROOT / "labs/framework/runtime/cluster.py"),
-        f"--node={NODE}",
-    ]
-    done = subprocess.run(
-        command + list(flags),
-        stdin=subprocess.DEVNULL,
-        capture_output=True,
-        text=True,
-        timeout=TIMEOUT_S,
-    )
-    assert done.returncode == 1
-    assert done.stderr.count("\n") == 1, done.stderr
-    return done.stderr
 
 
 def test_launch_errors_name_their_cause(store: Store, tmp_path: Path) -> None:

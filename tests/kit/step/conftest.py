@@ -3,17 +3,16 @@
 from __future__ import annotations
 
 import shutil
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
 import pytest
 from selenium.webdriver import Chrome
 
-from handouts.tests.test_compiled import unpacked
+from handouts.tests.solved_package import unpacked
 from tests.kit.browser import headless_chromium
-
-Unpack = Callable[[str], Path]
+from tests.kit.step.driver import Unpack
 
 
 @pytest.fixture(scope="session")

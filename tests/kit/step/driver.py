@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import signal
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -15,6 +15,8 @@ from selenium.webdriver.support.wait import WebDriverWait
 
 from tests.kit.browser import set_viewport
 from tests.support import minimal_environment
+
+Unpack = Callable[[str], Path]
 
 
 @contextmanager

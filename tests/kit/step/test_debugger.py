@@ -11,10 +11,9 @@ import pytest
 from selenium.webdriver import Chrome, Keys
 from selenium.webdriver.common.by import By
 
-from handouts.tests.test_compiled import make
+from handouts.tests.solved_package import make
 from tests.kit.browser import clipped, set_viewport
-from tests.kit.step.conftest import Unpack
-from tests.kit.step.driver import Page, serving
+from tests.kit.step.driver import Page, Unpack, serving
 from tests.support import ROOT
 from tests.thorough import is_thorough
 from tests.verdicts.mutants import mutant

@@ -12,9 +12,8 @@ from urllib.parse import urlsplit
 
 import pytest
 
-from handouts.tests.test_compiled import make
-from tests.kit.step.conftest import Unpack
-from tests.kit.step.driver import serving
+from handouts.tests.solved_package import make
+from tests.kit.step.driver import Unpack, serving
 from tests.verdicts.mutants import mutant
 from tests.verdicts.workbench import SEED
 

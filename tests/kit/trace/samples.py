@@ -10,6 +10,14 @@ from functools import cache
 from pathlib import Path
 
 from labs.course.lab import ROOT
+from tests.kit.trace.tool import HERE
+
+STALE_GET = (HERE / "stale-get.jsonl").read_text(encoding="utf-8")
+FIGURES = ROOT / "handouts/diagrams"
+NO_WRITE_BACK = (FIGURES / "lab2-no-write-back.jsonl").read_text(encoding="utf-8")
+HOSTILE = (
+    "</script><script>window.hacked=1</script><img src=x onerror=hacked=1><!--\u2028"
+)
 
 
 def simulate(scenario: str) -> str:

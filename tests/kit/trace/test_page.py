@@ -13,17 +13,18 @@ from selenium.webdriver import Chrome, Keys
 from selenium.webdriver.common.by import By
 
 from tests.kit.browser import clipped, set_viewport
-from tests.kit.trace.conftest import HERE, MakePage, events_of, run_tool
-from tests.kit.trace.samples import busy_trace, long_failing_trace
+from tests.kit.trace.samples import (
+    FIGURES,
+    HOSTILE,
+    NO_WRITE_BACK,
+    STALE_GET,
+    busy_trace,
+    long_failing_trace,
+)
+from tests.kit.trace.tool import HERE, MakePage, events_of, run_tool
 from tests.support import ROOT
 
-STALE_GET = (HERE / "stale-get.jsonl").read_text(encoding="utf-8")
-FIGURES = ROOT / "handouts/diagrams"
-NO_WRITE_BACK = (FIGURES / "lab2-no-write-back.jsonl").read_text(encoding="utf-8")
 SAMPLES = [HERE / "stale-get.jsonl", FIGURES / "lab2-no-write-back.jsonl"]
-HOSTILE = (
-    "</script><script>window.hacked=1</script><img src=x onerror=hacked=1><!--\u2028"
-)
 
 
 class Page:

@@ -13,8 +13,8 @@ from selenium.webdriver.remote.webelement import WebElement
 from selenium.webdriver.support.wait import WebDriverWait
 
 from tests.kit.browser import clipped, set_viewport
-from tests.kit.trace.conftest import MakePage
-from tests.kit.trace.test_page import HOSTILE, NO_WRITE_BACK, STALE_GET
+from tests.kit.trace.samples import HOSTILE, NO_WRITE_BACK, STALE_GET
+from tests.kit.trace.tool import MakePage
 
 Step = dict[str, object]
 LONG = ('Client 1 puts "b" at node 2. Only node 3 receives it. ' * 4)[:190]

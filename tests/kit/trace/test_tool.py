@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.kit.trace.conftest import HERE, run_tool
+from tests.kit.trace.tool import HERE, run_tool
 
 STALE_GET = (HERE / "stale-get.jsonl").read_text(encoding="utf-8")
 KINDS = ["page", "narrative", "shiviz"]

@@ -1,16 +1,15 @@
 """Checks that reports of crash recovery bugs show the crash and its consequences."""
 
-import json
 import subprocess
 from pathlib import Path
 
 import pytest
 
-from labs.course.lab import ROOT, Lab
-from tests.kit.step_session import Reply, events, reference_hosts, session
+from labs.course.lab import ROOT
+from tests.kit.step_session import events, reference_hosts, session
 from tests.verdicts import workbench
 from tests.verdicts.mutants import mutant
-from tests.verdicts.mutants.test_failure_steps import build, outline
+from tests.verdicts.mutants.failure_traces import build, outline, trace_of
 
 # For each mutant: the kind of the faulty message, whether it is sent after the crash,
 # and the kind of the restarted node's message that exposes the bug.
@@ -22,20 +21,6 @@ DEMOS = {
     "lab3-monitor-numbers-stored-after-forwarding": ("forward", True, "forward"),
     "lab3-monitor-stores-only-the-first-forward-number": ("merge", True, "merge"),
 }
-
-
-def trace_of(lab: Lab, test: str, out: Path) -> list[Reply]:
-    """Runs a test that fails on the host in `out`, and returns the reported events."""
-    path = out / f"{test}.jsonl"
-    path.unlink(missing_ok=True)
-    subprocess.run(
-        [str(workbench.judge_of(lab, "public")), f"--lab={lab.path}"]
-        + [f"--host={out}/host", f"--steps={out}", f"--gtest_filter={test}"]
-        + [f"--seed={workbench.SEED}", "--shrink-s=0"],
-        cwd=ROOT,
-        capture_output=True,
-    )
-    return [json.loads(line) for line in path.read_text().splitlines()[1:]]
 
 
 @pytest.mark.parametrize("name", DEMOS)

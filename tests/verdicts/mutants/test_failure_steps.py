@@ -7,10 +7,11 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import ROOT, Lab, lab_of
-from tests.kit.step_session import Reply, events, launch, reference_hosts, session
+from labs.course.lab import ROOT, lab_of
+from tests.kit.step_session import events, launch, reference_hosts, session
 from tests.verdicts import workbench
 from tests.verdicts.mutants import mutant
+from tests.verdicts.mutants.failure_traces import build, outline
 
 FAILURES = {
     "lab2-register-no-write-back": "Register.GetPerformsWriteBack",
@@ -43,21 +44,6 @@ carol get x at 3
 drop read? from 3 to 1
 finish carol
 """
-
-
-def build(lab: Lab, texts: dict[str, str], out: Path) -> dict[str, Path]:
-    texts = {file: mutant.NO_ASSERTIONS + text for file, text in texts.items()}
-    status, output = workbench.build_texts(lab, texts, out)
-    assert status == 0, output
-    return {lab.id: out / "host"}
-
-
-def outline(trace: list[Reply]) -> list[tuple[object, ...]]:
-    """Summarizes a trace without message numbers and times, which may differ in a
-    replay."""
-    kinds = "open", "recv", "fire", "send", "put", "crash", "return"
-    fields = "e", "n", "from", "to", "kind", "key", "value", "versions", "values"
-    return [tuple(map(event.get, fields)) for event in trace if event["e"] in kinds]
 
 
 @pytest.mark.parametrize("name, test", FAILURES.items())

@@ -7,8 +7,7 @@ import pytest
 
 from tests.kit.step_session import Reply
 from tests.verdicts.mutants import mutant
-from tests.verdicts.mutants.test_crash_demos import trace_of
-from tests.verdicts.mutants.test_failure_steps import build
+from tests.verdicts.mutants.failure_traces import build, trace_of
 
 
 def failure(name: str, test: str, out: Path) -> list[Reply]:

@@ -14,13 +14,12 @@ from labs.course.merged_source import whole
 from tests.builds import build_host
 from tests.support import ROOT, run
 from tests.verdicts import workbench
+from tests.verdicts.optimised.tolerated import FILLS_LOCALS, TOLERATED
 
 pytestmark = pytest.mark.thorough
 
 LAB = lab_of("lab1")
 TEST = "RingLeave.RejectsNonMembers"
-TOLERATED = Path(__file__).with_name("tolerated.c").read_text()
-FILLS_LOCALS = int(run("gcc", "-dumpversion").split(".")[0]) >= 12
 fills_locals = pytest.mark.skipif(
     not FILLS_LOCALS, reason="-ftrivial-auto-var-init needs gcc 12"
 )

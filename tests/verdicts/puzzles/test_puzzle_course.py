@@ -8,7 +8,7 @@ import pytest
 
 from grader.common.students import Source, Student
 from grader.legacy.old_submissions import read_submission
-from handouts.tests.test_compiled import make, unpacked
+from handouts.tests.solved_package import make, unpacked
 from labs.course import puzzles
 from labs.course.lab import ROOT, lab_of
 from tests.kit.browser import headless_chromium

@@ -4,8 +4,7 @@ from dataclasses import dataclass, field
 
 import pytest
 
-from tests.verdicts.shops import designs
-from tests.verdicts.shops.test_rules import REFERENCE, edited
+from tests.verdicts.shops.edited_shops import NO_BUDGET, play
 
 pytestmark = pytest.mark.thorough
 
@@ -15,11 +14,6 @@ ONLY_REPLICAS = {"return shop->view->nodes[i];": "break;"}
 NO_HEDGES = {"env_timer(env, HEDGE_MS, 0, tag)": "0"}
 LATE_HEDGES = {"env_timer(env, HEDGE_MS, 0, tag)": "env_timer(env, 350, 0, tag)"}
 IGNORES_LOAD = {"shop->in_flight[node] < shop->in_flight[best]": "false"}
-NO_BUDGET = {
-    "HEDGE_COST = 5": "HEDGE_COST = 0",
-    "shop->credit < HEDGE_COST": "false",
-    "shop->credit < CREDIT_MAX": "false",
-}
 HASTY = {"HEDGE_MS = 40": "HEDGE_MS = 10"}
 STALE_TIMER = {"    env_cancel(env, task->timer);\n    *task =": "    *task ="}
 FULL_QUORUM = {"settings->r = 2": "settings->r = 3"}
@@ -61,11 +55,6 @@ FLAWS = {
     "charged retries": Flaw("outage", CHARGED_RETRIES, "untried", "needs no credit"),
     "wrong timer arg": Flaw("stalls", WRONG_TIMER_ARG, "paused", "the timer's arg"),
 }
-
-
-def play(name, edits, day):
-    design = designs.Design(f"hints {name}", {"shop.c": edited(REFERENCE, edits)})
-    return designs.play(designs.build(design), 1, day)
 
 
 @pytest.mark.parametrize("name", FLAWS)

@@ -9,8 +9,7 @@ from labs.course.lab import ROOT
 from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.shops.designs import LAB
-from tests.verdicts.shops.test_hints import NO_BUDGET, play
-from tests.verdicts.shops.test_rules import REFERENCE, edited
+from tests.verdicts.shops.edited_shops import NO_BUDGET, REFERENCE, edited, play
 
 pytestmark = pytest.mark.thorough
 

@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from tests.thorough import is_thorough
-from tests.verdicts.shops.test_rules import REFERENCE, build, edited, judge, text_of
+from tests.verdicts.shops.edited_shops import REFERENCE, build, edited, judge, text_of
 
 pytestmark = pytest.mark.thorough
 

@@ -9,47 +9,16 @@ from pathlib import Path
 import pytest
 
 from labs.course.lab import ROOT
-from labs.course.merged_source import whole
 from tests import support
-from tests.verdicts import workbench
 from tests.verdicts.shops import designs
-from tests.verdicts.workbench import Result
+from tests.verdicts.shops.edited_shops import REFERENCE, build, edited, judge, text_of
 
-REFERENCE = whole("shop.c")
 DRAW = "env_random(env, 1 << 30)"
 STALLS, DISKS = "MeetsTheGoalWhileNodesStall", "SurvivesTheLossOfDisks"
 
 
-def edited(source: str, edits: dict[str, str]) -> str:
-    for find, replace in edits.items():
-        assert source.count(find) == 1, find
-        source = source.replace(find, replace)
-    return source
-
-
 def tuned(**choices: int) -> str:
     return designs.tuned(choices).files["shop.c"]
-
-
-def build(name: str, source: str) -> Path:
-    design = designs.Design(f"rules {name}", {"shop.c": source})
-    designs.build(design)
-    return ROOT / designs.FOLDER / design.slug / "out"
-
-
-def judge(out: Path, test: str, *flags: str, secret: int = 0) -> Result:
-    """Runs a test as a student would, or as the grader would if `secret` is given."""
-    if secret:
-        (out / "secret").write_text(str(secret))
-        flags += (f"--race={out / 'secret'}", f"--seed={secret + 100}")
-    workbench.clear_results(out)
-    flags += (f"--gtest_filter=Shop.{test}", "--shrink-s=0")
-    workbench.run_judge(designs.LAB, "public", out, *flags)
-    return workbench.read_results(out)[f"Shop.{test}"]
-
-
-def text_of(result: Result) -> str:
-    return " ".join(result.message.split())
 
 
 CACHE_HIT = "order->carts[i] = visible_items(shop->cache[key->partition]);"

@@ -1,0 +1,66 @@
+"""A cluster of three standalone nodes that a test starts one by one."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Iterator
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.kit.runtime.standalone import (
+    NONCE_SIZE,
+    PASSWORD,
+    SECRET,
+    Node,
+    greeting,
+    receive,
+    reserve_port,
+    write_cluster,
+)
+from tests.support import TIMEOUT_S
+
+redis = pytest.importorskip("redis")
+
+
+class Cluster:
+    """The nodes a, b and c. Each has its own copy of the cluster file."""
+
+    def __init__(self, stack: ExitStack, folder: Path) -> None:
+        self.stack, self.folder = stack, folder
+        self.ports = {name: reserve_port(stack) for name in "abc"}
+        self.peer_ports = {name: reserve_port(stack) for name in "abc"}
+        self.text = "cluster test\nprogram register\n" + "".join(
+            f"node {name} 127.0.0.1 {self.ports[name]} {self.peer_ports[name]}\n"
+            for name in "abc"
+        )
+
+    def start(
+        self, name: str, *flags: str, secret: bytes | None = SECRET, **options: Any
+    ) -> Node:
+        file = write_cluster(self.folder / name, self.text, secret)
+        return Node(self.stack, file, name, *flags, **options)
+
+    def client(self, name: str, password: str | None = PASSWORD) -> Any:
+        return redis.Redis(
+            "127.0.0.1", self.ports[name], password=password, socket_timeout=TIMEOUT_S
+        )
+
+    def connect(self, port: int, source: str = "127.0.0.1") -> socket.socket:
+        return self.stack.enter_context(
+            socket.create_connection(("127.0.0.1", port), TIMEOUT_S, (source, 0))
+        )
+
+    def greet(self) -> tuple[socket.socket, bytes]:
+        """Connects to node a as node b. Returns the connection and a's nonce."""
+        peer = self.connect(self.peer_ports["a"])
+        peer.sendall(greeting(2, 1))
+        return peer, receive(peer, NONCE_SIZE)
+
+
+@pytest.fixture
+def cluster(tmp_path: Path) -> Iterator[Cluster]:
+    with ExitStack() as stack:
+        yield Cluster(stack, tmp_path)
