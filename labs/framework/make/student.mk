@@ -6,7 +6,7 @@ handin_lab := $(firstword $(labs))
 
 .PHONY: progress handin handin-host add-lab
 progress: $(B)/deps-student ## show how many tests pass in each lab; with CHECK=1, fail unless they all pass
-	@$(call student_script,progress) $(SRC) $(call quoted,$(CHECK)) $(all_labs)
+	@$(call flag,GTEST_OUTPUT=,$(GTEST_OUTPUT)) $(call student_script,progress) $(SRC) $(call quoted,$(CHECK)) $(all_labs)
 handin: $(KIT)/stamp ## check your files, and write the archive to submit
 	@$(call student_script,handin) $(handin_lab) $(SRC) '$(files_$(handin_lab))' '$(needs_$(handin_lab))' $(H)/$(handin_lab)
 	@$(call next_step,handin,$(handin_lab))

@@ -74,7 +74,7 @@ if ! is_requested_run "$run" && { [ -n "$seed$case$nemesis" ] || [ ! -f "$run.gd
     rm -f "$run.gdb" "$run.calls" "$run.html"
     target=test-$lab
     ! grep -qsF "HUNT(${test%%.*}, ${test#*.}," tests/"$lab"-*/hunts_test.cc || target=search-$lab
-    run_make "$target" T="$test" CASE="$case" NEMESIS="$nemesis" || failed=1
+    run_make "$target" T="$test" CASE="$case" NEMESIS="$nemesis" GTEST_OUTPUT= || failed=1
 fi
 [ ! -f "$run.calls" ] || replay_node "$run"
 if [ ! -f "$run.gdb" ]; then

@@ -8,6 +8,7 @@
 #
 # Optional environment variables:
 #     JUDGE_BRIEF     see judge/output/verdict_printer.h
+#     RUN_REPORT      FORMAT:FILE, for one GoogleTest report on the tests of all judges
 #     RUN_SCENARIOS   the command that tests the student's saved scenarios
 #     RUN_BLAME       the command that looks for a failure's cause in earlier labs
 set -u
@@ -22,7 +23,8 @@ shift
 run=$(mktemp -d) || exit 3
 trap 'rm -rf "$run"' EXIT
 trap 'exit 130' HUP INT PIPE TERM
-worst=0 ran=0
+worst=0 ran=0 report=${RUN_REPORT-}
+unset RUN_REPORT
 for judge in $judges; do
     if [ ! -x "$judge" ]; then
         echo "Programs cannot run from this folder, probably because its disk is mounted with" \
@@ -35,7 +37,7 @@ for judge in $judges; do
     fi
     ran=1
     : >"$run/summary" # in case this judge dies, which would make the totals wrong
-    JUDGE_RUN=$run "$judge" "$@"
+    JUDGE_RUN=$run "$judge" "$@" ${report:+"--gtest_output=${report%%:*}:$run/report"}
     status=$?
     [ $status -gt $worst ] && worst=$status
 done
@@ -45,6 +47,15 @@ if [ $ran -eq 0 ]; then
         "$judge" --gtest_list_tests
     done | awk '/^[^ ]/ { suite = $1 } /^  / { print "  " suite $1 }' >&2
     exit 1
+fi
+
+# Each judge's report includes the earlier judges' tests, so it is incomplete if one died.
+if [ -n "$report" ] && [ $worst -lt 3 ]; then
+    file=${report#*:}
+    if ! { mkdir -p -- "$(dirname -- "$file")" && cat "$run/report" >"$file"; } 2>/dev/null; then
+        printf 'Cannot write the test report to %s. Set GTEST_OUTPUT to a writable path.\n' "$file" >&2
+        worst=3
+    fi
 fi
 
 # Whatever failed is printed last. After a hang, the student's code does not run again.

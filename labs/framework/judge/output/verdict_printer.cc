@@ -25,6 +25,7 @@ struct PrinterState {
     bool is_stopped = false; // whether a hang has ended the run
     std::string run_folder;  // empty unless run-judges.sh started this judge
     int reports = 0;         // failure reports so far
+    std::vector<Verdict> verdicts;
 };
 
 RunTally tally;
@@ -274,6 +275,7 @@ void PrintSummary()
 std::string CountVerdict(const Verdict &v, bool shown)
 {
     printer.is_stopped |= !v.skipped && v.Hung() && IsReadByPerson();
+    printer.verdicts.push_back(v);
     return tally.Add(v, shown);
 }
 
@@ -330,6 +332,11 @@ bool IsBlocked(const std::string &next)
                               GradedAs(next).Stage() == test.Stage();
 
     return !test.is_side_trip && !is_undecided;
+}
+
+const std::vector<Verdict> &RecordedVerdicts()
+{
+    return printer.verdicts;
 }
 
 bool PrintsReportOf(const Verdict &v)

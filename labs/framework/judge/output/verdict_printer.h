@@ -14,6 +14,7 @@
 #include "judge/output/verdict.h"
 
 #include <string>
+#include <vector>
 
 namespace judge
 {
@@ -24,6 +25,9 @@ void OpenReport();
 // Counts a verdict, appends it to the results, and prints it if `shown` is
 // true. Returns false if the output or the results cannot be written.
 [[nodiscard]] bool Record(const Verdict &verdict, bool shown);
+
+// Returns all verdicts so far, including those of earlier judges.
+const std::vector<Verdict> &RecordedVerdicts();
 
 // Returns whether Record would print this verdict's report.
 bool PrintsReportOf(const Verdict &verdict);

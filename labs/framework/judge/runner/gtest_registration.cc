@@ -1,9 +1,9 @@
 // gtest_registration.cc: registers graded tests with GoogleTest.
 #include "judge/api/graded_test.h"
 #include "judge/output/verdict_printer.h"
+#include "judge/runner/gtest_report.h"
 #include "judge/runner/runner.h"
 #include "judge/runner/workers.h"
-#include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 
 #include <gtest/gtest.h>
@@ -15,7 +15,8 @@ namespace
 
 void RunAndRecord(const TrialInfo &info, TrialBody body)
 {
-    if (DeferToWorkers(info, body))
+    if (ReplayVerdict(std::string(info.suite) + "." + info.name) ||
+        DeferToWorkers(info, body))
         return;
     if (TheOptions().explore) {
         RunAsExplorer(info, body);
@@ -29,8 +30,7 @@ void RunAndRecord(const TrialInfo &info, TrialBody body)
 
     RecordOrExit(verdict);
     // The report is already printed, so GoogleTest only needs the outcome.
-    if (!verdict.Succeeded() &&
-        !(verdict.unimplemented && GradedAs(verdict.test).is_side_trip))
+    if (CountsAsFailure(verdict))
         ADD_FAILURE() << verdict.KindText();
 }
 

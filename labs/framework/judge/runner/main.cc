@@ -6,6 +6,7 @@
 #include "judge/calls/shell_limits.h"
 #include "judge/output/verdict_printer.h"
 #include "judge/runner/cpu_affinity.h"
+#include "judge/runner/gtest_report.h"
 #include "judge/runner/workers.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
@@ -76,6 +77,12 @@ int main(int argc, char **argv)
     if (judge::RunIfHostedNode != nullptr)
         judge::RunIfHostedNode(argc, argv);
     testing::InitGoogleTest(&argc, argv);
+    judge::HoldGtestReport();
+    for (int i = 1; i < argc; i++)
+        if (argv[i] == std::string("--help") || argv[i] == std::string("-h")) {
+            judge::PrintUsage(argv[0]);
+            return 0;
+        }
     judge::ParseOptions(&argc, argv);
     std::signal(SIGPIPE, SIG_IGN);
     // Keep large freed blocks for reuse. Otherwise each large message would be
@@ -131,5 +138,8 @@ int main(int argc, char **argv)
     }
     const int status = judge::CloseReport();
     // A failure outside any graded test indicates a bug in the judge.
-    return status == 0 && gtest_status != 0 ? 3 : status;
+    if (status == 0 && gtest_status != 0)
+        return 3;
+    judge::WriteGtestReport();
+    return status;
 }

@@ -3,6 +3,7 @@
 #include "judge/calls/host_pool.h"
 #include "judge/output/verdict_printer.h"
 #include "judge/runner/cpu_affinity.h"
+#include "judge/runner/gtest_report.h"
 #include "judge/runner/previous_results.h"
 #include "judge/runner/runner.h"
 #include "judge/support/lab_file.h"
@@ -143,9 +144,10 @@ void CompleteReport(Verdict *verdict)
                             int verdicts)
 {
     // One mistake can fail dozens of tests, but few reports are printed.
-    const Reporting reporting = IsReadByPerson() && plan.size() > 1
-                                    ? Reporting::Deferred
-                                    : Reporting::Full;
+    const Reporting reporting =
+        IsReadByPerson() && !WantsGtestReport() && plan.size() > 1
+            ? Reporting::Deferred
+            : Reporting::Full;
 
     PinToOneCore();
     for (const size_t at : order) {

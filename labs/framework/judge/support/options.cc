@@ -14,6 +14,46 @@ namespace
 
 Options options;
 
+constexpr char kOptionsHelp[] = R"(
+Selecting tests and cases:
+  --gtest_filter=PATTERN   run only the matching tests
+  --gtest_list_tests       list the tests instead of running them
+  --seed=N                 draw random cases from this seed
+  --standard-cases         run the cases that are graded, even with --seed
+  --case=N                 run only this case
+  --cases=N                run this many cases of each test
+  --nemesis=FILE           inject the faults in this script
+  --peers=HOST             run every second simulated node in this host
+  --unmonitored=NAME       disable a protocol monitor (repeatable)
+  --direct=EXPLORER        try more cases in this explorer
+  --jobs=N                 run the tests in N worker processes
+
+Output:
+  --gtest_output=xml:FILE  write a JUnit report (or json:FILE)
+  --results=FILE           append each verdict as a line of JSON
+  --steps=FOLDER           save failures here (default: build/failures)
+  --trace=FILE             with --case, write the run's trace
+  --source=FOLDER          show this as SRC= in printed commands
+  --shrink-s=SECONDS       limit the time for shrinking a failure (default: 20)
+  --verdicts-only          do not shrink or replay failures
+  --changes                print only failures and results that changed
+  --quiet                  print nothing
+
+Used by the grader:
+  --wrap=WORD              prefix the host's command with this word (repeatable)
+  --symbolizer=WORD        one word of the symbolizer's command (repeatable)
+  --race=FILE              read the secret seed of races from this file
+  --edition=N              apply the rules of this edition
+  --no-boundary-cases      skip the cases with extreme choices
+  --classify-minor-errors  after a minor error, check whether the rest passes
+
+Used between the judge's own processes:
+  --explore, --first=N, --ignore-minor-errors
+
+The exit status is 0 if the tests passed, 1 if a test failed, 2 if a test could
+not be run, and 3 if the judge itself failed or an option is invalid.
+)";
+
 [[noreturn]] void ExitWithUsageError(const std::string &message)
 {
     std::fprintf(stderr, "judge: %s\n", message.c_str());
@@ -47,6 +87,15 @@ uint64_t NumberFromFile(const std::string &flag, const std::string &path)
 const Options &TheOptions()
 {
     return options;
+}
+
+void PrintUsage(const char *program)
+{
+    std::printf("\nUsage: %s --lab=LAB_TOML --host=HOST [OPTION...]\n\n"
+                "Runs a lab's tests against HOST, the executable that contains "
+                "the code under\ntest. `make test-labN` builds the host and "
+                "runs this program.\n%s",
+                program, kOptionsHelp);
 }
 
 std::optional<uint64_t> ReadNumber(const std::string &text)

@@ -61,6 +61,9 @@ struct Options {
 
 const Options &TheOptions();
 
+// Prints the text for --help.
+void PrintUsage(const char *program);
+
 // Parses a number such as "42" or "0x2a". Returns nullopt if `text` is not a
 // valid number.
 std::optional<uint64_t> ReadNumber(const std::string &text);
