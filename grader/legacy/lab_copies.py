@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import replace
 
 from grader.legacy import editions
+from labs.course.errors import UserError
 from labs.course.lab import ROOT, Lab, load_lab
 
 
@@ -14,6 +15,10 @@ def completed(lab: Lab) -> Lab:
     the optional parts are removed and the reference supplies their files too."""
     path = ROOT / "labs" / lab.slug / "lab.toml"
     kit = load_lab(path) if path != lab.path and path.is_file() else lab
+    # Without this file, the judge would drop all messages and fail correct work.
+    messages = path.with_name("messages.h")
+    if messages.is_file() and not lab.path.with_name(messages.name).is_file():
+        raise UserError(f"{lab.path} needs its lab's messages; copy {messages} there")
     given = []
     if editions.new_files(kit) - set(lab.sources):
         given += [name for name in kit.sources if name not in lab.sources]

@@ -167,6 +167,8 @@ def lab_toml(lab: Lab) -> str:
     lines += toml_table(
         {n: getattr(lab.limits, n) for n in Limits.__dataclass_fields__}
     )
+    for program in lab.programs:
+        lines += ["", "[[program]]", *toml_table(asdict(program))]
     for part in lab.parts:
         lines += ["", "[[part]]", *toml_table(asdict(part) | {"weight": None})]
     for test in lab.tests:

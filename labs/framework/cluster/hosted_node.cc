@@ -10,8 +10,10 @@
 #include "judge/support/options.h"
 #include "simulator/node_host.h"
 #include "simulator/node_hosts/open_failure.h"
+#include "simulator/owned_message.h"
 #include "simulator/requests.h"
 #include "simulator/trace_log.h"
+#include "trace/format.h"
 
 extern "C" {
 #include "runtime/node_main.h"
@@ -22,6 +24,7 @@ extern "C" {
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
+#include <set>
 #include <unistd.h>
 
 namespace judge
@@ -156,6 +159,8 @@ class HostedProgram
                 Note(env, View(effects.list[i].bytes));
             else if (IsValid(effects.list[i], sender))
                 env_replay(env, &effects.list[i]);
+            else
+                ReportDropped(env, effects.list[i].bytes);
         }
     }
 
@@ -202,9 +207,20 @@ class HostedProgram
         return message_decode(&message, effect.bytes) == DYN_OK;
     }
 
+    void ReportDropped(env *env, slice message)
+    {
+        const std::string note = kNotSent + ProblemOf(message);
+
+        Note(env, note);
+        // Retransmissions would repeat the line.
+        if (budget_bytes == 0 && reported_drops_.insert(note).second)
+            std::fprintf(stderr, "node %u: %s\n", setup_.self, note.c_str());
+    }
+
     NodeSetup setup_;
     std::unique_ptr<NodeHost> host_;
     ReceivedRequests received_;
+    std::set<std::string> reported_drops_;
     size_t debug_bytes_ = 0;
     size_t spent_bytes_ = 0;
     Clock::duration unchecked_time_{0};

@@ -651,6 +651,8 @@ std::string RealCluster::Trace(const std::string &head)
                                      {"program", setup.program},
                                      {"nodes", state_->nodes}};
 
+    for (const auto &[name, value] : TracedFacts(setup.program))
+        header[name] = value;
 #define CONFIG_VALUE(name, least, most, usual, text) header[#name] = setup.name;
 #define CONFIG_VALUE_LAB4(name, least, most, usual, text)
 #include "dynamo/config.def"

@@ -18,9 +18,9 @@
 #include "cluster/workspace.h"
 #include "judge/support/config_values.h"
 #include "judge/support/contract.h"
+#include "judge/support/program_facts.h"
 
 extern "C" {
-#include "runtime/programs.h"
 }
 
 #include <map>
@@ -63,11 +63,11 @@ struct RealSetup : ConfigValues {
 
     bool HasContexts() const
     {
-        return program_has_contexts(program.c_str());
+        return protocol_has_contexts(FactsOf(program).protocol);
     }
     bool HasHints() const
     {
-        return program_is_dynamo(program.c_str());
+        return Speaks(program, PROTOCOL_DYNAMO);
     }
 };
 

@@ -203,6 +203,23 @@ static void call_open(struct reader *in, struct writer *out)
     free(members);
 }
 
+/* node_open_with_kinds([number, required fields, optional fields, ...], the
+ *     arguments of node_open), for a lab that declares kinds of message */
+static void call_open_with_kinds(struct reader *in, struct writer *out)
+{
+    for (uint32_t left = read_array(in); left >= 3; left -= 3) {
+        const uint64_t number = read_uint(in);
+        struct message_schema kind = {.label = "unnamed"};
+
+        if (number < LAB_KIND_FIRST || number > LAB_KIND_LAST)
+            host_fail("malformed call: the kind of message is not reserved");
+        kind.has = read_uint(in);
+        kind.may = read_uint(in);
+        lab_kinds[number - LAB_KIND_FIRST] = kind;
+    }
+    call_open(in, out);
+}
+
 /* node_partitions([member, ...], [weight, ...], strategy, tokens, partitions,
  *     seed) -> [code, [the owner of each partition, ...]] */
 static void call_partitions(struct reader *in, struct writer *out)
@@ -319,6 +336,7 @@ enum {
 
 const struct call event_calls[] = {
     {"node_open", NODE_OPEN_ARGUMENTS, call_open},
+    {"node_open_with_kinds", 1 + NODE_OPEN_ARGUMENTS, call_open_with_kinds},
     {"node_partitions", 6, call_partitions},
     {"node_request", 3, call_request},
     {"node_message", 3, call_message},

@@ -23,7 +23,7 @@ lab_of_test = $(if $(PART)$(T),$(call prefer_current,$(shell \
     sh $(F)/scripts/labs-with-test.sh $(call quoted,$(PART)) $(call quoted,$(T)))))
 # Lab 5 runs the stores of labs 3 and 4 (see cluster.mk).
 program_labs := ring:lab1 ping:lab2 register:lab2 masking:lab2 vclock:lab3-lab5 dvv:lab3-lab5 \
-    dynamo:lab4-lab5 failure:lab4-lab5
+    dynamo:lab4-lab5 failure:lab4-lab5 $(declared_programs)
 lab_of_program = $(call prefer_current,$(call labs_in,$(subst :, ,$(filter $(firstword $1):%,$(program_labs)))))
 
 named_lab := $(or $(call labs_in,$(MAKECMDGOALS)),$(lab_of_target),$(call labs_in,$(LAB)),$(lab_of_puzzle), \

@@ -9,7 +9,8 @@ kit_c := $(wildcard $(F)/host/*.c) $(node_c) $(lib_c)
 lab_objects = $(call objects,$(KIT)/obj,$(filter labs/$1-%,$(lab_c)))
 kit_o := $(call objects,$(KIT)/obj,$(kit_c) $(lab_c))
 kit_files := $(patsubst labs/include/%,$(KIT)/include/%,$(wildcard labs/include/*/*)) \
-    $(patsubst $(F)/host/compile/%,$(KIT)/%,$(wildcard $(F)/host/compile/*))
+    $(patsubst $(F)/host/compile/%,$(KIT)/%,$(wildcard $(F)/host/compile/*)) \
+    $(patsubst labs/%,$(KIT)/%,$(wildcard labs/lab*/messages.h))
 
 .PHONY: kit
 kit: $(KIT)/stamp $(kit_o)
@@ -23,6 +24,9 @@ $(KIT)/declared-symbols: $(F)/host/compile/c-tokens.awk $(F)/scripts/list-symbol
 	@mkdir -p $(@D) && text=$$(gcc -std=c11 -w -E -Ilabs/include $(addprefix -include ,$(filter %.h,$^)) -x c /dev/null) && \
 	    printf '%s\n' "$$text" | LC_ALL=C awk $(addprefix -f ,$(filter %.awk,$^)) >$@.$$$$ && mv $@.$$$$ $@
 $(KIT)/include/%: labs/include/%
+	@mkdir -p $(@D) && cp $< $@
+# A contract includes its lab's messages as "../lab6-name/messages.h".
+$(KIT)/%/messages.h: labs/%/messages.h
 	@mkdir -p $(@D) && cp $< $@
 $(KIT)/%: $(F)/host/compile/%
 	@mkdir -p $(@D) && cp $< $@

@@ -10,7 +10,9 @@
 #   edition_lab2 := 6                    in a package, the edition of the class
 #   store_lab5 := lab4                   for a lab without nodes, the store that it runs
 #   added_files += outage.c              files that earlier packages did not ask for
+#   declared_programs += chain:lab6      the names in its [[program]] tables
 labs :=
+declared_programs :=
 added_files :=
 # Skip this for install and uninstall, so that sudo leaves no root-owned files in
 # build/.

@@ -1,9 +1,9 @@
 #define _GNU_SOURCE
 #include "runtime/handshake.h"
 
+#include "base/programs.h"
 #include "dynamo/bytes.h"
 #include "runtime/log.h"
-#include "runtime/programs.h"
 
 #include <openssl/crypto.h>
 #include <stdarg.h>
@@ -183,7 +183,7 @@ static bool check_disk(struct handshake *handshake, node_id node,
                       options->file.nodes[node - 1].name);
     if (disk.number > known.number)
         return true;
-    if (program_is_dynamo(options->program))
+    if (program_named(options->program)->protocol == PROTOCOL_DYNAMO)
         snprintf(fix, sizeof fix, "start it with an empty folder and --disk=%u",
                  known.number + 1);
     return refuse(handshake,

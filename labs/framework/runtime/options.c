@@ -1,10 +1,10 @@
 #define _GNU_SOURCE
 #include "runtime/options.h"
 
+#include "base/programs.h"
 #include "runtime/address.h"
 #include "runtime/frame.h"
 #include "runtime/number_option.h"
-#include "runtime/programs.h"
 #include "runtime/utf8.h"
 #include "store/wal.h"
 
@@ -500,7 +500,7 @@ static void read_file(struct argp_state *state)
     }
     config->members = options->members;
     config->member_count = file->node_count;
-    if (strcmp(options->program, "ring") == 0)
+    if (program_named(options->program)->protocol == PROTOCOL_RING)
         set_default(parse_state, &config->n, 1);
     if (config->first > 0)
         set_default(parse_state, &config->gossip_ms, GOSSIP_MS);
@@ -563,7 +563,8 @@ static void configure_standalone(struct argp_state *state)
         print_password(&options->file);
     select_node(options);
     parse_state->has_id = true;
-    if (options->config.disk > 1 && !program_is_dynamo(options->program))
+    if (options->config.disk > 1 &&
+        program_named(options->program)->protocol != PROTOCOL_DYNAMO)
         cluster_file_fail(&options->file, 0,
                           "--disk requires 'program dynamo', because the other "
                           "programs cannot recover a lost store");

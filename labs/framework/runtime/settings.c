@@ -1,8 +1,8 @@
 #include "runtime/settings.h"
 
+#include "base/programs.h"
 #include "dynamo/bytes.h"
 #include "dynamo/hash.h"
-#include "runtime/programs.h"
 #include "store/wal_format.h"
 
 #include <ctype.h>
@@ -50,10 +50,12 @@ void settings_format(const struct node_options *options,
 {
     const struct config *const config = &options->config;
     const struct ring_config *const ring = &config->ring;
+    /* Resolves an alias, so that nodes of different releases agree. */
+    const char *const known_name = program_named(options->program)->name;
 
     memset(text, 0, SETTINGS_SIZE);
     append(text, "cluster %s\nprogram %s\n", options->cluster,
-           program_is_dynamo(options->program) ? "dynamo" : options->program);
+           *known_name != '\0' ? known_name : options->program);
     append_nodes(text, &options->file);
     append(text, "n %u\nfirst %u\ngossip-ms %s\n", config->n, config->first,
            config->gossip_ms > 0 ? "above 0" : "0");

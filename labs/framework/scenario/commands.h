@@ -55,12 +55,6 @@ struct CommandScope {
     bool lab2 = false;
 };
 
-// Returns whether Byzantine nodes can imitate the program's protocol.
-inline bool HasByzantineNodes(const std::string &program)
-{
-    return program == "register" || program == "masking";
-}
-
 // Lists all commands or, if `topic` is set, the forms of that command. Throws a
 // NemesisError if there is no such command.
 std::string CommandHelp(const CommandScope &scope,

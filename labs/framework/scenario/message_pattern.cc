@@ -1,5 +1,11 @@
 #include "scenario/message_pattern.h"
 
+#include "judge/support/lab_file.h"
+
+extern "C" {
+#include "wire/wire.h"
+}
+
 #include <algorithm>
 
 namespace judge
@@ -7,22 +13,22 @@ namespace judge
 
 std::string KindWord(int kind)
 {
-    std::string word = "malformed";
+    std::string word = message_label(message_kind(kind));
 
-#define MESSAGE_KIND(number, name, label, fields, text)                        \
-    if (kind == (number))                                                      \
-        word = label;
-#include "dynamo/message.def"
     std::replace(word.begin(), word.end(), ' ', '-');
-    return word;
+    return word == "?" ? "malformed" : word;
 }
 
 std::vector<std::string> KindWords()
 {
-    return {
+    std::vector<std::string> words = {
 #define MESSAGE_KIND(number, name, label, fields, text) KindWord(number),
 #include "dynamo/message.def"
         KindWord(0)};
+
+    // A scenario is parsed before its `cluster` line selects a lab.
+    words.insert(words.end(), DeclaredLabels().begin(), DeclaredLabels().end());
+    return words;
 }
 
 std::string OrdinalWord(size_t position)

@@ -10,8 +10,8 @@
 namespace judge
 {
 
-// Returns the label of a kind in message.def, with hyphens for spaces, or
-// "malformed" if there is no such kind.
+// Returns the label of a kind, with hyphens for spaces, or "malformed" if there
+// is no such kind.
 std::string KindWord(int kind);
 std::vector<std::string> KindWords();
 

@@ -9,7 +9,7 @@
 # before it was first copied, the edited version serves until the file is restored.
 set -u
 originals=$1
-sums=$(grep -hE '  labs/(include|provided|framework/lib)/' labs/*/checksums | sort -u)
+sums=$(grep -hE '  labs/((include|provided|framework/lib)/|lab[^/]*/messages[.]h$)' labs/*/checksums | sort -u)
 files=$(echo "$sums" | cut -d ' ' -f 3 | sort -u)
 
 # Prints the files in the folder $1 that match no package's checksum.

@@ -28,7 +28,14 @@ FNR == 1 {
     gsub(/^[^=]*=|#.*|[][",]/, " ", added)
     printf "added_files +=%s\n", added
 }
-/^\[/ { key = "done" }
+/^\[/ {
+    key = "done"
+    in_program = /^\[\[ *program *\]\]/
+}
+in_program && /^name *=/ {
+    split($0, quoted, "\"")
+    printf "declared_programs += %s:%s\n", quoted[2], lab
+}
 key == "done" { next }
 /^store *=/ {
     split($0, quoted, "\"")

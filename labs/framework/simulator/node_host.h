@@ -9,6 +9,7 @@
 
 #include "judge/support/config_values.h"
 #include "judge/support/contract.h"
+#include "judge/support/program_facts.h"
 #include "judge/support/violation.h"
 
 extern "C" {

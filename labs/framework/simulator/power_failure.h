@@ -60,7 +60,8 @@ inline void ExpectEveryKeySurvivesPowerFailure(Trial &t,
     const int read = GetValues(&world, Node(1), "overwritten", {"old"},
                                setup.give_up_ms, rule);
     for (const auto &[key, value] : entries) {
-        const bool overwrites = puts.empty() && program != "register";
+        const bool overwrites =
+            puts.empty() && !Speaks(program, PROTOCOL_REGISTER);
 
         puts.push_back(PutValue(&world, Node(1), key, value,
                                 overwrites ? read : kWithoutContext,

@@ -172,7 +172,9 @@ function askSettings() {
   showForm({
     title: "Rerun the steps on another cluster",
     fields: Object.fromEntries(pairs.map(([, name, value]) => [name, value])),
-    hint: "The program is register in lab 2, vclock or dvv in lab 3, and dynamo in lab 4.",
+    hint: hasQuorums()
+      ? "The program is register in lab 2, vclock or dvv in lab 3, and dynamo in lab 4."
+      : "",
     submit: "Rerun",
     action: async (values) =>
       notify(await rerun(`cluster ${Object.entries(values).flat().join(" ")}`)),

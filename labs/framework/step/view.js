@@ -17,11 +17,13 @@ function toggleFolding() {
   renderDiagram();
 }
 
+const hasQuorums = () => links.protocol !== "own";
+
 // Explains why a surprising result may not count as a violation.
 function caveat() {
-  if (run.program === "ping") return "";
+  if (!hasQuorums() || links.protocol === "ping") return "";
   if (run.r + run.w <= run.n) return "With R + W ≤ N, stale reads are allowed.";
-  if (run.program === "dynamo") return "To check for lost writes, heal and verify.";
+  if (links.protocol === "dynamo") return "To check for lost writes, heal and verify.";
   return "";
 }
 
@@ -107,8 +109,9 @@ function render() {
   chosen.index = none;
   selectedNumber = null;
   document.title = element("title").textContent = session.title;
+  const quorums = hasQuorums() ? `, N=${run.n} R=${run.r} W=${run.w}` : "";
   element("settings").textContent = run.program
-    ? `${run.program}, ${nodes.length} nodes, N=${run.n} R=${run.r} W=${run.w}`
+    ? `${run.program}, ${nodes.length} nodes${quorums}`
     : "Settings";
   updateLiveRegion("verdict", verdictBox());
   document.body.classList.toggle("violated", showsViolation());

@@ -89,6 +89,11 @@ struct Linker {
 
             is_response = cause.kind == "recv" && cause.from == event.to &&
                           event.to != event.n;
+            // An unknown protocol may pass a request along several nodes.
+            if (const size_t received = links.events[link.handler].send;
+                trace.run.HasOwnProtocol() && received != kNoEvent)
+                is_response |=
+                    trace.events[received].operation == event.operation;
         }
         if (is_response)
             return;

@@ -316,11 +316,14 @@ struct EventFormatter {
         if (kind == "cancel")
             return "cancels " + DescribeTimer(event);
         if (kind == "put")
-            return "local store: " + DescribeStoreKey(*event.key) + " = " +
+            return "local store: " +
+                   DescribeStoreKey(*event.key, trace.run.HasOwnProtocol()) +
+                   " = " +
                    (event.holds ? *event.holds
                                 : DescribeStoredValue(trace.run, *event.value));
         if (kind == "delete")
-            return "local store: " + DescribeStoreKey(*event.key) +
+            return "local store: " +
+                   DescribeStoreKey(*event.key, trace.run.HasOwnProtocol()) +
                    " is deleted";
         if (kind == "sync")
             return "local store is synced";
@@ -480,6 +483,8 @@ std::string DescribeMessage(const TraceEvent &send)
 {
     std::string result = *send.label;
 
+    if (send.invalid)
+        return *send.invalid + " (dropped)";
     if (send.key)
         result += " " + DescribeKey(*send.key);
     if (!VersionOf(send).empty())
@@ -534,8 +539,7 @@ std::string DescribeStoredValue(const TraceRun &run, const std::string &value)
 
     if (const auto number = StoredInteger(bytes))
         return std::to_string(*number);
-    if ((run.program != "register" && run.program != "masking") ||
-        bytes.size() < kVersionBytes)
+    if (run.facts.protocol != PROTOCOL_REGISTER || bytes.size() < kVersionBytes)
         return Quoted(value);
     const uint64_t writer = FromBigEndian(bytes.substr(8, 4));
 
@@ -546,31 +550,43 @@ std::string DescribeStoredValue(const TraceRun &run, const std::string &value)
            Quoted(AfterBytes(value, kVersionBytes));
 }
 
-StoreKey ParseStoreKey(const std::string &key,
-                       const std::optional<std::string> &handled)
+// Recognises the keys that the library and lab 4 use for their own records.
+// register_node.h and coordinator_node.h list the library's keys.
+static std::optional<StoreKey> ParseKitKey(const std::string &key)
 {
     const std::string bytes = Unescaped(key);
     const auto prefix = static_cast<uint8_t>(bytes[0]);
     const auto node = [&] { return FromBigEndian(bytes.substr(1, 4)); };
 
-    // register_node.h and coordinator_node.h list the library's keys.
     if (key == "n" || key == "noperations")
-        return {"its operation number limit", StoreKey::kOperationLimit};
+        return StoreKey{"its operation number limit",
+                        StoreKey::kOperationLimit};
     if (key == "ncounter")
-        return {"its counter"};
-    if (key == "f")
-        return {"its storage format"};
+        return StoreKey{"its counter"};
     if (bytes.size() == 5 && prefix == 'o' && bytes[1] == '\0')
-        return {"the highest put number forwarded by " + NodeName(node())};
+        return StoreKey{"the highest put number forwarded by " +
+                        NodeName(node())};
     if (bytes.size() == 1 && prefix == NAME_KEY)
-        return {"the number of retired actor IDs", StoreKey::kGeneration};
+        return StoreKey{"the number of retired actor IDs",
+                        StoreKey::kGeneration};
     if (bytes.size() == 1 && prefix == GOSSIP_VIEW_KEY)
-        return {"the view", StoreKey::kView};
+        return StoreKey{"the view", StoreKey::kView};
     if (bytes.size() > 5 && prefix == HINT_PREFIX)
-        return {"the hint for " + NodeName(node()) + " (key " +
-                    DescribeKey(AfterBytes(key, 5)) + ")",
-                StoreKey::kData, AfterBytes(key, 5), node()};
-    if (bytes.size() > 1 && prefix == 'k' && key != handled)
+        return StoreKey{"the hint for " + NodeName(node()) + " (key " +
+                            DescribeKey(AfterBytes(key, 5)) + ")",
+                        StoreKey::kData, AfterBytes(key, 5), node()};
+    return std::nullopt;
+}
+
+StoreKey ParseStoreKey(const std::string &key,
+                       const std::optional<std::string> &handled,
+                       bool is_own_layout)
+{
+    if (const auto known = is_own_layout ? std::nullopt : ParseKitKey(key))
+        return *known;
+    if (key == "f") // see setup_store
+        return {"its storage format"};
+    if (key.size() > 1 && key[0] == 'k' && key != handled && !is_own_layout)
         return {"key " + DescribeKey(key.substr(1)), StoreKey::kData,
                 key.substr(1)};
     if (handled && key.size() >= handled->size() &&
@@ -579,9 +595,9 @@ StoreKey ParseStoreKey(const std::string &key,
     return {DescribeKey(key)};
 }
 
-std::string DescribeStoreKey(const std::string &key)
+std::string DescribeStoreKey(const std::string &key, bool is_own_layout)
 {
-    return ParseStoreKey(key).name;
+    return ParseStoreKey(key, {}, is_own_layout).name;
 }
 
 std::string DescribeRelation(const MessageRelation &relation)
@@ -722,7 +738,7 @@ std::string DescribeSetup(const TraceRun &run)
     result += " on " + std::to_string(run.nodes.size()) +
               (run.nodes.size() == 1 ? " node" : " nodes");
 #define CONFIG_VALUE(name, min, max, fallback, text)                           \
-    if (run.name > 0)                                                          \
+    if (run.name > 0 && !(run.HasOwnProtocol() && PaperName(#name) != #name))  \
         result += ", " + PaperName(#name) + "=" + std::to_string(run.name);
 #define CONFIG_VALUE_LAB4(name, min, max, fallback, text)
 #include "dynamo/config.def"

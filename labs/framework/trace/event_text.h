@@ -74,10 +74,13 @@ struct StoreKey {
 
 // `key` is escaped as in the trace. `handled` is the client key that the node
 // was processing. To support custom key layouts, an unrecognised store key that
-// ends with `handled` is assumed to hold that key's data.
+// ends with `handled` is assumed to hold that key's data. `is_own_layout` means
+// that the program does not use the store keys of labs 2 to 4.
 StoreKey ParseStoreKey(const std::string &key,
-                       const std::optional<std::string> &handled = {});
-std::string DescribeStoreKey(const std::string &key);
+                       const std::optional<std::string> &handled = {},
+                       bool is_own_layout = false);
+std::string DescribeStoreKey(const std::string &key,
+                             bool is_own_layout = false);
 
 // Returns a field of TraceEvent::others. A string is returned without quotes.
 std::optional<std::string> OtherField(const TraceEvent &event,

@@ -108,7 +108,7 @@ StopPoint StopInHandler(const Recording &recording, const Trace &trace,
                 continue;
             StopPoint stop = {&node, i};
 
-            if (trace.run.program == "dynamo" || trace.run.program == "failure")
+            if (trace.run.facts.protocol == PROTOCOL_DYNAMO)
                 stop.functions = Lab4Functions(trace, links, handler);
             stop.explanation = "Replayed " + NodeName(node.id) +
                                " from its start at #" +

@@ -48,6 +48,7 @@ const std::map<std::string, Member> &Members()
         {"key", &TraceEvent::key},
         {"value", &TraceEvent::value},
         {"version", &TraceEvent::version},
+        {"invalid", &TraceEvent::invalid},
         {"why", &TraceEvent::why},
         {"text", &TraceEvent::text},
         {"rule", &TraceEvent::rule},
@@ -226,6 +227,10 @@ TraceRun ParseRunHeader(const json &object)
                                      {"page", &run.page}})
         if (object.contains(name))
             *text = ParseString(1, name, object[name]);
+    run.facts = FactsOf(run.program);
+    for (int i = 0; i < PROTOCOL_COUNT; i++)
+        if (object.value("protocol", json()) == protocol_names[i])
+            run.facts.protocol = protocol(i);
 #define CONFIG_VALUE(name, min, max, fallback, text)                           \
     if (object.contains(#name))                                                \
         run.name = ParseUnsigned(1, #name, object[#name]);

@@ -1,6 +1,8 @@
 // reader.h: parses and validates a trace (labs/framework/trace/schema.md).
 #pragma once
 
+#include "judge/support/program_facts.h"
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -14,6 +16,8 @@ namespace judge
 // empty or 0.
 struct TraceRun {
     std::string world, test, seed, program, lab, page;
+    // The program's row from the kit's table, or the facts that its lab declared.
+    program_facts facts = FactsOf("");
     std::optional<uint64_t> case_number;
     std::vector<uint64_t> nodes;
     // The only node whose handlers are traced, if the test drives it directly.
@@ -23,6 +27,17 @@ struct TraceRun {
 #define CONFIG_VALUE(name, min, max, fallback, text) uint64_t name = 0;
 #define CONFIG_VALUE_LAB4(name, min, max, fallback, text)
 #include "dynamo/config.def"
+
+    // Reports about such a program mention no quorums and no replica protocol.
+    bool HasOwnProtocol() const
+    {
+        return facts.protocol == PROTOCOL_OWN;
+    }
+    // Returns whether it is a register whose gets write their result back.
+    bool WritesBack() const
+    {
+        return facts.protocol == PROTOCOL_REGISTER && !facts.masks_faults;
+    }
 };
 
 // One event. The fields that the schema requires for its kind are always set.
@@ -39,7 +54,7 @@ struct TraceEvent {
     std::optional<std::string> label;  // a message's `kind` field
     std::optional<std::string> action; // the `do` field: get or put
     std::optional<std::string> key, value, holds, version, why, text, rule,
-        name;
+        name, invalid;
     std::vector<std::string> values;
     std::vector<uint64_t> ops;
     bool symptom = false; // `at` revealed the violation, but may be correct

@@ -206,7 +206,7 @@ std::string StorySetting(const StoryScope &scope)
         text += ", as seen by " + NodesPhrase({*run.tested});
     for (const auto &[name, value] :
          {std::pair{"N", run.n}, {"R", run.r}, {"W", run.w}, {"f", run.f}})
-        if (value > 0)
+        if (value > 0 && !run.HasOwnProtocol())
             text += std::string(", ") + name + "=" + std::to_string(value);
     if (scope.keys.size() == 1)
         text += ", key " + DescribeKey(*scope.keys.begin());
@@ -306,6 +306,12 @@ Story BuildStory(const Trace &trace, const TraceLinks &links)
     AppendSentence(
         &story.sentence,
         InStoryTerms(scope, story, Abbreviated(*scope.violation.text)));
+    if (scope.invalid_send != kNoEvent)
+        AppendSentence(&story.sentence,
+                       NodesPhrase({*trace.events[scope.invalid_send].n}) +
+                           " had sent " +
+                           *trace.events[scope.invalid_send].invalid +
+                           ", and such a message is dropped");
     return story;
 }
 

@@ -14,7 +14,7 @@ namespace
 
 // The events of one step.
 struct EventGroup {
-    enum Kind { kOperation, kChange, kFault, kHandler } kind;
+    enum Kind { kOperation, kChange, kFault, kNetwork, kHandler } kind;
     std::optional<uint64_t> op;
     std::vector<size_t> events;
 };
@@ -43,6 +43,8 @@ class ClusterNarrator
         for (const EventGroup &group : groups_)
             if (group.kind == EventGroup::kFault) {
                 steps.push_back(FaultStep(scope_, group.events));
+            } else if (group.kind == EventGroup::kNetwork) {
+                steps.push_back(NetworkFaultStep(scope_, group.events[0]));
             } else if (group.kind == EventGroup::kHandler) {
                 AddHandlerStep(group.events[0], &steps);
             } else if (group.kind == EventGroup::kChange) {
@@ -149,6 +151,8 @@ class ClusterNarrator
         if (scope_.handlers.count(index) > 0 ||
             (event.kind == "note" && event.request))
             groups_.push_back({EventGroup::kHandler, {}, {index}});
+        else if (scope_.network_faults.count(index) > 0)
+            groups_.push_back({EventGroup::kNetwork, {}, {index}});
         else if (faults_.count(index) > 0)
             Append(EventGroup::kFault, index);
         else if (scope_.handlers.count(links_.events[index].handler) > 0)
@@ -315,9 +319,13 @@ class ClusterNarrator
             else if (events_[i].timer)
                 timers.erase(*events_[i].timer);
         for (const auto &[timer, index] : timers) {
-            const std::string name = TimerName(*events_[index].timer_kind);
+            const int64_t kind = *events_[index].timer_kind;
+            const std::string name = TimerName(kind);
 
-            names.insert(name.empty() ? "custom" : name);
+            names.insert(!name.empty() ? name
+                         : scope_.trace.run.HasOwnProtocol()
+                             ? "kind " + std::to_string(kind)
+                             : "custom");
             step.events.push_back(index);
         }
         AppendSentence(&step.text, OperationPhrase(scope_, op) +

@@ -190,6 +190,23 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
     return faults;
 }
 
+StoryStep NetworkFaultStep(const StoryScope &scope, size_t index)
+{
+    const std::string &kind = scope.trace.events[index].kind;
+    const size_t send = kind == "send" ? index : scope.links.events[index].send;
+    const TraceEvent &message = scope.trace.events[send];
+    StoryStep step = {"message", message.n, "", {index}};
+
+    AppendSentence(&step.text, "a message " + MessagePhrase(scope, send) +
+                                   " from " + NodesPhrase({*message.n}) +
+                                   " to " + NodesPhrase({*message.to}) +
+                                   (kind == "lose"   ? " is lost"
+                                    : kind == "copy" ? " is duplicated"
+                                                     : " is delayed"));
+    step.rank = StoryStep::kEvidence;
+    return step;
+}
+
 StoryStep FaultStep(const StoryScope &scope, const std::vector<size_t> &events)
 {
     const std::vector<TraceEvent> &all = scope.trace.events;

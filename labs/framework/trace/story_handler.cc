@@ -55,6 +55,9 @@ std::string DeliveryRemark(const StoryScope &scope, size_t recv)
     if (request != kNoEvent && scope.trace.run.tested &&
         IsSuperseded(scope.trace, request, recv))
         return " (a reply to an older request)";
+    if (scope.network_faults.count(link.send) > 0 &&
+        link.relation.kind != MessageRelation::kNetworkDuplicate)
+        return " (the delayed message)";
     switch (link.relation.kind) {
     case MessageRelation::kNetworkDuplicate:
     case MessageRelation::kDuplicateRequest:
@@ -179,6 +182,8 @@ std::vector<std::string> EffectPredicates(const StoryScope &scope,
                            recipients.size() == 1
                        ? "replies " + text
                        : "sends " + text + " to " + NodesPhrase(recipients);
+            if (effect.invalid)
+                text += ", which is dropped";
         } else if (effect.key && scope.StoreKeyOf(index).client_key) {
             step->holds[*effect.n] = HoldsPhrase(scope, index);
         }

@@ -191,9 +191,9 @@ class OperationWriter
         const std::string repeated = "stores " + Value();
         std::string text = WritePhrase(scope_, index);
 
-        if (!is_put_)
+        if (!is_put_ && !scope_.trace.run.HasOwnProtocol())
             text += events_[index].holds ? " by read repair" : " by write-back";
-        else if (name_.empty() && reads_.empty() &&
+        else if (is_put_ && name_.empty() && reads_.empty() &&
                  text.rfind(repeated, 0) == 0 &&
                  text.find('"', repeated.size()) == std::string::npos)
             text.replace(0, repeated.size(), "stores it");
@@ -289,7 +289,7 @@ class OperationWriter
         std::set<uint64_t> replied;
 
         // A monitor names the faulty event itself.
-        if (!scope_.violation.symptom || scope_.trace.run.program != "register")
+        if (!scope_.violation.symptom || !scope_.trace.run.WritesBack())
             return kNoEvent;
         for (size_t i = operation_.invoke; i < scope_.end; i++) {
             const TraceEvent *reply = scope_.MessageOf(i);

@@ -205,6 +205,8 @@ std::string MessagePhrase(const StoryScope &scope, size_t send)
     const std::string payload = DescribePayload(message).name;
     std::vector<std::string> fields;
 
+    if (message.invalid)
+        return *message.invalid;
     if (const std::string values = ValuesPhrase(scope, message);
         !values.empty())
         fields.push_back(values);

@@ -5,6 +5,7 @@
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/format.h"
+#include "trace/network_faults.h"
 
 #include <algorithm>
 
@@ -26,7 +27,7 @@ StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
 
     shows_versions = !Match(text, "version [(0-9]|<[0-9]+[:/]|actor").empty();
     // A register's wrong result cannot be explained without the versions.
-    shows_versions |= violation.symptom && trace.run.program == "register";
+    shows_versions |= violation.symptom && trace.run.WritesBack();
     shows_numbers =
         !Match(text,
                "(as |with |\\()operation [0-9]|number[^=]|(no|the) counter")
@@ -39,6 +40,7 @@ StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
             effects_[links.events[i].handler].push_back(i);
     FindOperations();
     FindHandlers();
+    FindMessages();
     FindKeys();
 }
 
@@ -75,7 +77,8 @@ StoreKey StoryScope::StoreKeyOf(size_t write) const
 
     return ParseStoreKey(*trace.events[write].key,
                          handler == kNoEvent ? std::nullopt
-                                             : links.events[handler].key);
+                                             : links.events[handler].key,
+                         trace.run.HasOwnProtocol());
 }
 
 const std::vector<size_t> &StoryScope::EffectsOf(size_t handler) const
@@ -132,6 +135,26 @@ void StoryScope::FindHandlers()
     else if (faulty != kNoEvent)
         FindCrashDemo();
     handlers.erase(handlers.lower_bound(end), handlers.end());
+}
+
+void StoryScope::FindMessages()
+{
+    // A test sends invalid messages on purpose.
+    for (size_t i = 0; i < end; i++)
+        if (trace.events[i].invalid && links.events[i].handler != kNoEvent)
+            invalid_send = i;
+    if (invalid_send != kNoEvent)
+        handlers.insert(links.events[invalid_send].handler);
+    // The stories of the kit's protocols explain a failure by its replies.
+    if (!trace.run.HasOwnProtocol() || trace.run.tested)
+        return;
+    network_faults = NetworkFaults(trace, links, std::min(faulty, end));
+    for (const size_t fault : network_faults) {
+        const size_t arrival = links.messages.at(*trace.events[fault].m).end;
+
+        if (arrival < end && trace.events[arrival].kind == "recv")
+            handlers.insert(arrival);
+    }
 }
 
 // A monitor may crash and restart the faulty node at the end of the run,

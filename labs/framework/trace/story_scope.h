@@ -37,6 +37,9 @@ struct StoryScope {
     std::set<size_t> handlers;
     // Replies that may have been counted towards the wrong operation.
     std::set<size_t> stray_replies;
+    // The last message that a node sent although it was invalid.
+    size_t invalid_send = kNoEvent;
+    std::set<size_t> network_faults; // see NetworkFaults
     // These details are shown only if the violation mentions them.
     bool shows_versions = false, shows_numbers = false, shows_timers = false;
     bool is_about_forwarding = false;
@@ -44,6 +47,7 @@ struct StoryScope {
   private:
     void FindOperations();
     void FindHandlers();
+    void FindMessages();
     void FindCrashDemo();
     void FindStrayReplies(uint64_t op);
     void FindKeys();

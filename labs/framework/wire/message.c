@@ -4,48 +4,46 @@
 #include "wire/fields.h"
 #include "wire/wire.h"
 
+#include <inttypes.h>
 #include <msgpuck.h>
+#include <stdio.h>
 
 enum field {
 #define MESSAGE_FIELD(number, type, name, text) FIELD_##name = number,
 #include "dynamo/message.def"
-    FIELDS_MAX = 64 /* all field numbers are less than this */
+    FIELDS_MAX = 32 /* all field numbers are less than this */
 };
 
 #define BIT(number) ((uint64_t)1 << (number))
 
-/* The label and the bit set of required fields for each message kind. */
-static const struct kind {
-    const char *label;
-    uint64_t has;
-} kinds[] = {
+/* Each entry of message.def is a constant expression for two bit sets. The low
+ * half has the required fields, and the high half the optional ones. */
+static const struct message_schema kit_kinds[] = {
 #define HAS(name) | BIT(FIELD_##name)
+#define MAY(name) | BIT(FIELD_##name + FIELDS_MAX)
 #define MESSAGE_KIND(number, name, label, fields, text)                        \
-    [number] = {label, 0 fields},
+    [number] = {label, (uint32_t)(0 fields), (0 fields) >> FIELDS_MAX},
 #include "dynamo/message.def"
 #undef HAS
 };
 
-/* The bit set of optional fields for each message kind. */
-static const uint64_t optional[] = {
-#define HAS(name)
-#define MAY(name) | BIT(FIELD_##name)
-#define MESSAGE_KIND(number, name, label, fields, text) [number] = 0 fields,
-#include "dynamo/message.def"
-#undef HAS
-};
+struct message_schema lab_kinds[LAB_KIND_COUNT];
 
 /* Returns NULL for an unknown kind. */
-static const struct kind *find_kind(uint64_t number)
+static const struct message_schema *find_kind(uint64_t number)
 {
-    if (number >= sizeof kinds / sizeof *kinds || kinds[number].label == NULL)
-        return NULL;
-    return &kinds[number];
+    const struct message_schema *kind = NULL;
+
+    if (number < sizeof kit_kinds / sizeof *kit_kinds)
+        kind = &kit_kinds[number];
+    else if (number >= LAB_KIND_FIRST && number <= LAB_KIND_LAST)
+        kind = &lab_kinds[number - LAB_KIND_FIRST];
+    return kind != NULL && kind->label != NULL ? kind : NULL;
 }
 
 const char *message_label(enum message_kind kind)
 {
-    const struct kind *found = find_kind((unsigned)kind);
+    const struct message_schema *found = find_kind((unsigned)kind);
 
     return found != NULL ? found->label : "?";
 }
@@ -116,7 +114,7 @@ static char *node_write(char *at, node_id value)
 
 uint64_t message_fields(const struct message *message)
 {
-    const struct kind *kind = find_kind((unsigned)message->kind);
+    const struct message_schema *kind = find_kind((unsigned)message->kind);
     uint64_t nonzero = 0;
 
     if (kind == NULL)
@@ -124,7 +122,7 @@ uint64_t message_fields(const struct message *message)
 #define MESSAGE_FIELD(number, type, name, text)                                \
     nonzero |= IS_SET_##type(message->name) ? BIT(number) : 0;
 #include "dynamo/message.def"
-    return kind->has | (optional[message->kind] & nonzero);
+    return kind->has | (kind->may & nonzero);
 }
 
 static size_t encoded_size(const struct message *message, uint64_t has)
@@ -225,14 +223,14 @@ int message_decode(struct message *message, struct slice bytes)
 {
     struct message found = {0};
     struct fields fields;
-    const struct kind *kind;
+    const struct message_schema *kind;
     uint64_t number, has, may, seen = 0;
 
     if (!fields_begin(&fields, bytes) || !cursor_uint(&fields.in, &number))
         return DYN_ECORRUPT;
     kind = find_kind(number);
     has = kind != NULL ? kind->has : 0;
-    may = kind != NULL ? optional[number] : 0;
+    may = kind != NULL ? kind->may : 0;
     while (fields_next(&fields)) {
         /* Skip unknown fields, which a newer version may have added. */
         if (fields.number >= FIELDS_MAX || !((has | may) & BIT(fields.number)))
@@ -249,4 +247,61 @@ int message_decode(struct message *message, struct slice bytes)
     found.kind = (enum message_kind)number;
     *message = found;
     return DYN_OK;
+}
+
+/* ---- Explaining why a message is dropped ---- */
+
+static const char *field_name(uint64_t wanted)
+{
+#define MESSAGE_FIELD(number, type, name, text)                                \
+    if (wanted == (number))                                                    \
+        return #name;
+#include "dynamo/message.def"
+    return "?";
+}
+
+/* Describes the first byte string of an invalid size, if there is one. */
+static void describe_size(struct fields *fields,
+                          const struct message_schema *kind, char *text)
+{
+    while (fields_next(fields)) {
+        struct cursor copy = fields->in;
+        struct message ignored;
+        struct slice value;
+
+        if (fields->number < FIELDS_MAX &&
+            ((kind->has | kind->may) & BIT(fields->number)) &&
+            cursor_bytes(&copy, &value)) {
+            copy = fields->in;
+            if (!read_field(&copy, fields->number, &ignored)) {
+                snprintf(text, MESSAGE_PROBLEM_SIZE,
+                         "a \"%s\" message whose %s is %s", kind->label,
+                         field_name(fields->number),
+                         value.size == 0 ? "empty" : "too long");
+                return;
+            }
+        }
+        fields->malformed = !cursor_skip(&fields->in);
+    }
+}
+
+bool message_problem(struct slice bytes, char text[MESSAGE_PROBLEM_SIZE])
+{
+    struct message ignored;
+    struct fields fields;
+    uint64_t number;
+
+    if (message_decode(&ignored, bytes) == DYN_OK)
+        return false;
+    snprintf(text, MESSAGE_PROBLEM_SIZE, "a malformed message");
+    if (!fields_begin(&fields, bytes) || !cursor_uint(&fields.in, &number))
+        return true;
+    if (find_kind(number) != NULL)
+        describe_size(&fields, find_kind(number), text);
+    else if (number == 0)
+        snprintf(text, MESSAGE_PROBLEM_SIZE, "a message whose kind is not set");
+    else
+        snprintf(text, MESSAGE_PROBLEM_SIZE,
+                 "a message of the undeclared kind %" PRIu64, number);
+    return true;
 }

@@ -17,6 +17,8 @@
 #include "dynamo/err.h"
 #include "dynamo/message.h"
 
+#include <stdbool.h>
+
 /* Each encoder returns the encoded length, and writes to `buf` only if the
  * encoding fits in `capacity`. `buf` may be NULL if `capacity` is 0.
  *
@@ -50,8 +52,29 @@ size_t reply_decode_excess(struct slice *values, struct slice bytes);
  * fields of the message's kind, and its optional fields that are nonzero. */
 uint64_t message_fields(const struct message *message);
 
-/* Returns the name of a message kind as a static string, such as "store", or
- * "?" for an unknown kind. */
+/* Returns the name of a message kind, such as "store", or "?" for an
+ * unknown kind. */
 const char *message_label(enum message_kind kind);
+
+/* If message_decode rejects `bytes`, describes them in `text`, as in: a "value"
+ * message whose key is empty. Otherwise returns false. */
+enum { MESSAGE_PROBLEM_SIZE = 120 };
+bool message_problem(struct slice bytes, char text[MESSAGE_PROBLEM_SIZE]);
+
+/* The label of a kind, and bit sets of its required and optional fields. */
+struct message_schema {
+    const char *label; /* NULL if the kind is not declared */
+    uint64_t has, may;
+};
+
+enum {
+    LAB_KIND_FIRST = MESSAGE_100,
+    LAB_KIND_LAST = MESSAGE_119,
+    LAB_KIND_COUNT = LAB_KIND_LAST - LAB_KIND_FIRST + 1
+};
+
+/* The kinds that this process's lab declares, from LAB_KIND_FIRST on. The judge
+ * fills in the table, and passes it to its hosts. */
+extern struct message_schema lab_kinds[LAB_KIND_COUNT];
 
 #endif

@@ -29,7 +29,18 @@ struct version {
 enum message_kind {
 #define MESSAGE_KIND(number, name, label, fields, text) name = number,
 #include "dynamo/message.def"
+    /* The numbers that are reserved for a lab's own messages. */
+    /* clang-format off */
+    MESSAGE_100 = 100, MESSAGE_101, MESSAGE_102, MESSAGE_103, MESSAGE_104,
+    MESSAGE_105, MESSAGE_106, MESSAGE_107, MESSAGE_108, MESSAGE_109,
+    MESSAGE_110, MESSAGE_111, MESSAGE_112, MESSAGE_113, MESSAGE_114,
+    MESSAGE_115, MESSAGE_116, MESSAGE_117, MESSAGE_118, MESSAGE_119
+    /* clang-format on */
 };
+
+/* Declares a kind of message in the messages.h of a lab's folder, which the
+ * judge also reads. `label` and `fields` are as in message.def. */
+#define LAB_MESSAGE(number, label, fields) MESSAGE_##number
 
 struct message {
     enum message_kind kind;

@@ -183,8 +183,9 @@ std::set<std::string> FieldsOf(message_kind kind)
         return {fields};
 #include "dynamo/message.def"
 #undef HAS
+    default:
+        return {};
     }
-    return {};
 }
 
 // Returns a message with all fields of its kind set and the other fields

@@ -49,17 +49,26 @@ RealSetup ChaosCluster(const LaunchOptions &options)
                                                options.hosts.count("lab2") > 0
                                            ? "register"
                                            : "dvv");
-    if (setup.program == "masking" || setup.program == "vclock")
+    const program_facts &program = FactsOf(setup.program);
+    const guarantee checked =
+        setup.HasContexts() ? GUARANTEE_NO_LOST_WRITES : GUARANTEE_LINEARIZABLE;
+
+    if (program.masks_faults || program.plain_clocks)
         throw UsageError(
             setup.program +
             " does not provide the guarantees that break-nodes checks; use " +
-            FormatOption("program",
-                         setup.program == "vclock" ? "dvv" : "register"));
-    setup.node = options.Text("node");
+            FormatOption("program", program.plain_clocks ? "dvv" : "register"));
+    if (program.is_declared && program.guarantee != checked)
+        throw UsageError(std::string("this command checks the guarantee '") +
+                         guarantee_names[checked] + "', which " +
+                         setup.program +
+                         " does not declare; inject faults by hand with make "
+                         "cluster instead");
+    setup.node = LinkedNodeOf(options, setup.program);
     setup.wrap = options.wrap;
     setup.retry_ms = 50;
     setup.give_up_ms = 500;
-    if (setup.program == "ring")
+    if (program.protocol == PROTOCOL_RING)
         setup.n = setup.r = setup.w = 1;
     if (setup.HasHints())
         setup = MakeLab4Setup(setup);

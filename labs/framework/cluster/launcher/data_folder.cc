@@ -243,8 +243,8 @@ void DataFolder::Load()
         found = nlohmann::json::parse(
             std::ifstream(settings_file_),
             [](int depth, auto, auto &) { return depth < 10; });
-        if (program_is_dynamo(found.at("program").get<std::string>().c_str()))
-            found["program"] = "dynamo";
+        if (const char *name = FactsOf(found.at("program")).name; *name != '\0')
+            found["program"] = name; // resolves an alias
         disks_ = found.value("disks", disks_);
         found.erase("disks");
         options = FormatOption("nodes", found.at("nodes").dump()) + " " +

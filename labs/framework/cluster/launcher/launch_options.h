@@ -27,6 +27,8 @@ struct LaunchOptions {
     std::map<std::string, std::string> values;
     // The path of each lab's host program, by lab name, such as "lab3".
     std::map<std::string, std::string> hosts;
+    // The lab.toml of each of those labs that declares programs.
+    std::map<std::string, std::string> lab_files;
     std::vector<std::string> wrap; // command prefix for real nodes
     // The judge's --wrap and --symbolizer options (judge/support/options.h).
     std::vector<std::string> host_wrap, symbolizer;
@@ -74,6 +76,15 @@ RingSettings(const RealSetup &setup);
 
 // Returns a scenario `cluster` line that recreates this cluster.
 std::string ClusterLine(const RealSetup &setup);
+
+// Returns `prefix` followed by "N=3 R=2 W=2", or an empty string for a program
+// with its own protocol.
+std::string QuorumText(const RealSetup &setup, const std::string &prefix);
+
+// Returns the path of dynamo-node, or an empty string if the program must run
+// in a host. dynamo-node contains only the kit's reference programs.
+std::string LinkedNodeOf(const LaunchOptions &options,
+                         const std::string &program);
 
 // Returns the lab that a program belongs to, such as "lab3", or an empty string
 // if the program is unknown.

@@ -92,7 +92,7 @@ class Prompt
     CommandScope Scope() const
     {
         return {IsSimulated(), setup_.HasHints(), false,
-                HasByzantineNodes(setup_.program)};
+                Speaks(setup_.program, PROTOCOL_REGISTER)};
     }
 
     // ---- Starting and restarting ----
@@ -162,9 +162,7 @@ class Prompt
 
         Print("Your store (" + setup_.program + ") is running on " +
               Count(setup_.nodes, IsSimulated() ? "simulated node" : "node") +
-              ", with N=" + std::to_string(setup_.n) + " R=" +
-              std::to_string(setup_.r) + " W=" + std::to_string(setup_.w) +
-              ". " + access + ". Type help.\n");
+              QuorumText(setup_, ", with ") + ". " + access + ". Type help.\n");
         if (HasOldData())
             Print("It still has the data of an earlier run, in " +
                   setup_.data.string() + ". Type reset to start empty.\n");

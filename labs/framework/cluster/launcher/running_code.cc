@@ -53,7 +53,8 @@ bool RunCancellable(const char *const *argv, const std::function<void()> &wait)
 
 RunningCode::RunningCode(LaunchOptions options, const std::string &program)
     : source_(options.Text("source")), command_(options.Text("rebuild")),
-      node_(options.Text("node")), built_(ReadSources()), seen_(built_)
+      node_(LinkedNodeOf(options, program)), built_(ReadSources()),
+      seen_(built_)
 {
     const auto host = options.hosts.find(LabOf(program));
 

@@ -69,10 +69,21 @@ void SessionState::AddProgress(json *reply)
                 (*reply)["cuts"].push_back({from, to});
 }
 
+void SessionState::ListRawEntries()
+{
+    for (const node_id node : run_.stage.Nodes()) {
+        stores_[node] = {};
+        for (const auto &[key, value] : RawEntriesAt(run_.stage, node))
+            stores_[node].entries.push_back({{"key", key}, {"text", value}});
+    }
+}
+
 void SessionState::Decode()
 {
     const std::vector<std::string> keys = run_.interpreter.Keys();
 
+    if (!CanInspectReplicas(run_.stage))
+        return ListRawEntries();
     for (const std::string &key : keys)
         owners_[TraceBytes(key)] = OwnersOf(run_.stage, key);
     for (const node_id node : run_.stage.Nodes()) {

@@ -32,6 +32,7 @@ class SessionState
     void AddEvents(nlohmann::json *reply);
     nlohmann::json PendingOperations() const;
     nlohmann::json DescribeNode(node_id node);
+    void ListRawEntries();
     void Decode();
 
     SimulatedRun &run_;

@@ -26,10 +26,8 @@ std::string Banner(RealCluster &cluster)
     };
     const std::string indent(25, ' ');
     std::string text = std::to_string(setup.nodes) + " nodes running " +
-                       setup.program + ", N=" + std::to_string(setup.n) +
-                       " R=" + std::to_string(setup.r) +
-                       " W=" + std::to_string(setup.w) + ", stores in " +
-                       setup.data.string() + "\n";
+                       setup.program + QuorumText(setup, ", ") +
+                       ", stores in " + setup.data.string() + "\n";
 
     for (const node_id node : cluster.Nodes())
         text +=

@@ -8,11 +8,11 @@
 #include "simulator/node_hosts/student_placement.h"
 #include "simulator/set_text.h"
 #include "simulator/single_node.h"
+#include "trace/event_text.h"
 #include "trace/reader.h"
 
 extern "C" {
 #include "dynamo/handoff.h"
-#include "runtime/programs.h"
 }
 
 #include <map>
@@ -27,7 +27,7 @@ constexpr size_t kHintHeaderSize = 5; // HINT_PREFIX and the owner's ID
 
 bool IsHint(const NodeSetup &setup, const std::string &store_key)
 {
-    return program_is_dynamo(setup.program.c_str()) &&
+    return Speaks(setup.program, PROTOCOL_DYNAMO) &&
            store_key.size() > kHintHeaderSize &&
            static_cast<uint8_t>(store_key[0]) == HINT_PREFIX;
 }
@@ -80,7 +80,7 @@ Placement CurrentPlacement(Stage &stage, const std::vector<node_id> &live)
 {
     NodeSetup setup = stage.SetupOf(1);
 
-    if (setup.gossip_ms == 0 || !program_is_dynamo(setup.program.c_str()))
+    if (setup.gossip_ms == 0 || !Speaks(setup.program, PROTOCOL_DYNAMO))
         return PlacementOf(setup);
     // Under strategy 3, the owners depend on the order of joins and leaves.
     if (setup.ring.strategy == RING_PARTITIONS)
@@ -95,13 +95,36 @@ Placement CurrentPlacement(Stage &stage, const std::vector<node_id> &live)
 
 } // namespace
 
+bool CanInspectReplicas(Stage &stage)
+{
+    return !Speaks(stage.SetupOf(1).program, PROTOCOL_OWN);
+}
+
+std::vector<std::pair<std::string, std::string>>
+RawEntriesAt(Stage &stage, node_id node, const std::string &suffix)
+{
+    constexpr size_t kMaxEntries = 20;
+    std::vector<std::pair<std::string, std::string>> entries;
+    size_t count = 0;
+
+    for (const auto &[key, value] : stage.Stored(node))
+        if (key.size() >= suffix.size() &&
+            key.substr(key.size() - suffix.size()) == suffix &&
+            ++count <= kMaxEntries)
+            entries.emplace_back(TraceBytes(key),
+                                 DescribeStoredValue({}, TraceBytes(value)));
+    if (count > kMaxEntries)
+        entries.emplace_back("...", Count(count - kMaxEntries, "more key"));
+    return entries;
+}
+
 std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
                                 const std::vector<std::string> &keys)
 {
     const KeyCopy unknown = {"", "", {}, /*is_unknown=*/true};
     std::vector<KeyCopy> replicas;
 
-    if (setup.program == "ring") {
+    if (Speaks(setup.program, PROTOCOL_RING)) {
         // labs/lab1-ring/store.c stores values without any encoding.
         for (const std::string &key : keys)
             if (const auto found = stored.find(key); found != stored.end())
@@ -110,7 +133,7 @@ std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
                                     {found->second}});
             else
                 replicas.emplace_back();
-    } else if (!program_has_contexts(setup.program.c_str())) {
+    } else if (!protocol_has_contexts(FactsOf(setup.program).protocol)) {
         for (const auto &reply :
              RepliesOfCopy(setup, stored, keys, MESSAGE_READ))
             replicas.push_back(reply ? CopyFromRegister(*reply) : unknown);
@@ -188,8 +211,8 @@ ReplicaDifference FindDifference(Stage &stage,
 {
     const NodeSetup setup = stage.SetupOf(1);
     const Placement placement = CurrentPlacement(stage, live);
-    const bool keeps_sets =
-        setup.program != "register" && setup.program != "masking";
+    const program_facts &program = FactsOf(setup.program);
+    const bool keeps_sets = program.protocol != PROTOCOL_REGISTER;
     std::map<node_id, std::vector<KeyCopy>> replicas;
 
     for (const node_id node : live.empty() ? setup.members : live)
@@ -211,7 +234,7 @@ ReplicaDifference FindDifference(Stage &stage,
             if (other.encoded != first.encoded)
                 return {keys[i], keeps_sets
                                      ? DescribeStaleReplica(
-                                           keys[i], setup.program != "vclock",
+                                           keys[i], !program.plain_clocks,
                                            {{owners[0], first.encoded},
                                             {owner, other.encoded}},
                                            owner)
@@ -232,7 +255,7 @@ std::string Divergence(Stage &stage, const std::vector<std::string> &keys,
 
 void CheckCoordinator(Stage &stage, node_id node)
 {
-    if (program_is_dynamo(stage.SetupOf(node).program.c_str()) &&
+    if (Speaks(stage.SetupOf(node).program, PROTOCOL_DYNAMO) &&
         !StatusList(stage, node, "lab3-coordinator").empty())
         throw Violation{
             ViolationKind::Expectation, "",

@@ -25,6 +25,15 @@ struct StoredHint {
     KeyCopy replica;
 };
 
+// Returns false if the program has its own protocol. The tools then know neither
+// its owners nor how to query it, and can show only RawEntriesAt.
+bool CanInspectReplicas(Stage &stage);
+
+// Returns the printable keys and values of a node's first few store entries
+// whose key ends with `suffix`.
+std::vector<std::pair<std::string, std::string>>
+RawEntriesAt(Stage &stage, node_id node, const std::string &suffix = "");
+
 // Returns the copies of `keys` in a node's store, excluding hints. From lab 2
 // on, this opens a temporary instance of the node on `stored` and queries that
 // instance, so the running node is not disturbed.

@@ -157,7 +157,7 @@ std::vector<std::string> LocateLastStep(const Session &session)
 
     if (!ShowsSourceLines() ||
         std::none_of(steps.begin(), steps.end(), [](const Step &step) {
-            return step.function == "node_open";
+            return step.function.rfind("node_open", 0) == 0;
         }))
         return {};
     for (size_t at = 0; at < script.size(); at += size) {

@@ -1,6 +1,11 @@
 #include "judge/support/lab_file.h"
 
 #include "judge/support/options.h"
+#include "judge/support/regex.h"
+
+extern "C" {
+#include "wire/wire.h"
+}
 
 #include <algorithm>
 #include <cmath>
@@ -16,6 +21,7 @@ namespace
 {
 
 LabFile the_lab;
+std::set<std::string> declared_labels;
 
 std::string RequiredString(const toml::table &table, const char *key,
                            const std::string &path)
@@ -96,6 +102,50 @@ void ReadSteps(const toml::array &tables, const std::string &path, LabFile *lab)
             if (test.step == step.anchor)
                 test.step_number = lab->steps.size();
     }
+}
+
+// Returns the value among `allowed` whose name is the value of `key`. The first
+// of them is the default.
+template <typename Enum>
+Enum OneOf(const toml::table &table, const char *key, const char *const names[],
+           const std::vector<Enum> &allowed, const std::string &path)
+{
+    std::string list;
+
+    for (const Enum value : allowed) {
+        if (!table.contains(key) || table[key] == names[value])
+            return value;
+        list += (list.empty() ? "" : ", ") + std::string(names[value]);
+    }
+    throw std::runtime_error(path + ": the '" + key +
+                             "' of a [[program]] must be one of: " + list);
+}
+
+LabProgram ReadProgram(const toml::table &table, const std::string &path)
+{
+    const std::string name = RequiredString(table, "name", path);
+    const program_facts &known = FactsOf(name);
+
+    for (const auto &entry : table)
+        if (const std::string key(entry.first);
+            key != "name" && key != "protocol" && key != "guarantee")
+            throw std::runtime_error(
+                path + ": a [[program]] has the unknown key '" + key +
+                "'; use only name, protocol and guarantee");
+    if (Match(name, "^[a-z][a-z0-9_]*$").empty() ||
+        (*known.name != '\0' && !known.is_declared))
+        throw std::runtime_error(path + ": the program name '" + name +
+                                 "' must be a lowercase word that none of the "
+                                 "kit's programs uses");
+    return {name,
+            OneOf<protocol>(
+                table, "protocol", protocol_names,
+                {PROTOCOL_OWN, PROTOCOL_REGISTER, PROTOCOL_VERSIONS}, path),
+            OneOf<guarantee>(table, "guarantee", guarantee_names,
+                             {GUARANTEE_NONE, GUARANTEE_NO_INVENTED_VALUES,
+                              GUARANTEE_SAFE, GUARANTEE_LINEARIZABLE,
+                              GUARANTEE_NO_LOST_WRITES},
+                             path)};
 }
 
 // Rounds the parts' points exactly as labs/course/points.py does.
@@ -186,7 +236,7 @@ LabFile LoadLab(const std::string &path)
     limit("hang_s", &lab.limits.hang_s);
     limit("heap_mb", &lab.limits.heap_mb);
     limit("output_kb", &lab.limits.output_kb);
-    for (const char *key : {"part", "test", "step"})
+    for (const char *key : {"part", "test", "step", "program"})
         if (root.contains(key) && !root[key].is_array_of_tables())
             throw std::runtime_error(path + ": '" + key +
                                      "' must be an array of tables; use [[" +
@@ -251,13 +301,49 @@ LabFile LoadLab(const std::string &path)
         ReadSteps(*tables, path, &lab);
     if (const toml::array *names = root["side_trips"].as_array())
         MarkSideTrips(*names, &lab);
+    if (const toml::array *tables = root["program"].as_array())
+        for (const toml::node &node : *tables)
+            lab.programs.push_back(ReadProgram(*node.as_table(), path));
+    lab.messages = ReadLabMessages(
+        std::filesystem::path(path).replace_filename("messages.h"));
     return lab;
+}
+
+void Declare(const LabFile &lab)
+{
+    static std::set<std::string> names; // the table points to these strings
+
+    for (const LabProgram &program : lab.programs) {
+        program_facts row = {};
+
+        if (FactsOf(program.name).is_declared)
+            continue;
+        row.name = names.insert(program.name).first->c_str();
+        row.lab = names.insert(lab.id).first->c_str();
+        row.protocol = program.speaks;
+        row.guarantee = program.promises;
+        if (!program_declare(row))
+            throw std::runtime_error("the labs declare too many programs; "
+                                     "remove some [[program]] tables");
+    }
+    for (const LabMessage &kind : lab.messages)
+        declared_labels.insert(kind.label);
+}
+
+const std::set<std::string> &DeclaredLabels()
+{
+    return declared_labels;
 }
 
 void LoadTheLab()
 {
     the_lab = LoadLab(TheOptions().lab);
     the_lab.edition = TheOptions().edition.value_or(the_lab.edition);
+    Declare(the_lab);
+    std::fill_n(lab_kinds, LAB_KIND_COUNT, message_schema{});
+    for (const LabMessage &kind : the_lab.messages)
+        lab_kinds[kind.number - LAB_KIND_FIRST] = {kind.label.c_str(), kind.has,
+                                                   kind.may};
 }
 
 const LabFile &TheLab()

@@ -3,9 +3,12 @@
 #pragma once
 
 #include "judge/support/host_limits.h"
+#include "judge/support/lab_messages.h"
+#include "judge/support/program_facts.h"
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -48,12 +51,21 @@ struct HandoutStep {
     std::vector<std::string> rules; // the monitors' rules that it teaches
 };
 
+// A [[program]] table.
+struct LabProgram {
+    std::string name;
+    protocol speaks;
+    guarantee promises;
+};
+
 struct LabFile {
     std::string id, title, handout;
     HostLimits limits;
     std::vector<Part> parts;
     std::map<std::string, GradedTest> tests; // keyed by "Suite.Name"
     std::vector<HandoutStep> steps;
+    std::vector<LabProgram> programs;
+    std::vector<LabMessage> messages; // from the messages.h next to lab.toml
     // Maps the former names of tests to their replacements; see history.toml.
     std::map<std::string, std::string> renamed;
     // True if a course has selected only some of the lab's tests.
@@ -70,8 +82,13 @@ struct LabFile {
 // that names the file and the problem.
 LabFile LoadLab(const std::string &path);
 
-// Loads the file named by --lab, which TheLab() then returns. Throws the same
-// errors as LoadLab.
+// Adds a lab's programs to the table of programs, and its messages' labels to
+// DeclaredLabels(). If two labs declare the same program, the first one counts.
+void Declare(const LabFile &lab);
+const std::set<std::string> &DeclaredLabels();
+
+// Loads and declares the file named by --lab, which TheLab() then returns. The
+// codec then accepts that lab's messages. Throws the same errors as LoadLab.
 void LoadTheLab();
 const LabFile &TheLab();
 

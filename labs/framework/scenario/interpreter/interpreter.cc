@@ -5,10 +5,6 @@
 #include "scenario/fault_interpreter.h"
 #include "simulator/world.h"
 
-extern "C" {
-#include "runtime/programs.h"
-}
-
 #include <nlohmann/json.hpp>
 #include <sstream>
 
@@ -50,11 +46,17 @@ void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
     const std::string noun =
         command.kind == CommandKind::Fault ? "this fault" : "this command";
 
-    if (command.Has(kLab4Only) && !program_is_dynamo(setup.program.c_str()))
+    if ((command.Has(kLab4Only) || command.Has(kLab2Only)) &&
+        Speaks(setup.program, PROTOCOL_OWN))
+        throw CommandError(QuoteWord(command.names[0]) +
+                           " relies on the messages of lab " +
+                           (command.Has(kLab4Only) ? "4" : "2") +
+                           ", which this program does not use");
+    if (command.Has(kLab4Only) && !Speaks(setup.program, PROTOCOL_DYNAMO))
         throw CommandError(QuoteWord(command.names[0]) +
                            " is for lab 4; this store has a fixed membership "
                            "and no background repair");
-    if (command.Has(kLab2Only) && !HasByzantineNodes(setup.program))
+    if (command.Has(kLab2Only) && !Speaks(setup.program, PROTOCOL_REGISTER))
         throw CommandError(QuoteWord(command.names[0]) +
                            " is for lab 2's programs, register and masking");
     if (line.highest_node > setup.members.size())

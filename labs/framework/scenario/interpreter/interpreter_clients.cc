@@ -1,5 +1,6 @@
 // interpreter_clients.cc: named clients, their gets and puts, `expect` and
 // `load`.
+#include "cluster/stage/replicas.h"
 #include "judge/output/stub_finder.h"
 #include "judge/support/printable.h"
 #include "scenario/interpreter/interpreter.h"
@@ -228,7 +229,7 @@ std::string Interpreter::Describe(const Operation &operation)
                                                 : ": " + node + " is down");
     if (operation.code != DYN_OK)
         return DescribeError(operation.code);
-    if (operation.is_put && IsHeld())
+    if (operation.is_put && (IsHeld() || !CanInspectReplicas(stage_)))
         return "OK";
     return operation.is_put ? "OK, " + ShowPutLocations(stage_, operation)
                             : DescribeValues(operation.values);

@@ -119,7 +119,8 @@ bool Interpreter::ReadEverywhere(const NemesisLine &line)
             while (!IsFinished(op));
             const Operation get = stage_.Operations()[size_t(op)];
             // A masking read may fail forever after an interrupted put.
-            if (Succeeded(get) || stage_.SetupOf(1).program == "masking")
+            if (Succeeded(get) ||
+                FactsOf(stage_.SetupOf(1).program).masks_faults)
                 continue;
             Fail(line.number,
                  DescribeOperation(get) +
@@ -148,7 +149,7 @@ void Interpreter::RunVerify(const NemesisLine &line)
                                   " never got a reply");
     }
     // The first round of reads triggers read repair.
-    const bool converged = stage_.SetupOf(1).program == "dynamo" &&
+    const bool converged = Speaks(stage_.SetupOf(1).program, PROTOCOL_DYNAMO) &&
                            AwaitRepairs(line) && ReadEverywhere(line);
     const uint64_t position = stage_.Simulator()->Trace().Next();
 

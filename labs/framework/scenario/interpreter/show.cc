@@ -4,10 +4,6 @@
 #include "judge/support/columns.h"
 #include "scenario/fault_interpreter.h"
 
-extern "C" {
-#include "runtime/programs.h"
-}
-
 #include <algorithm>
 
 namespace judge
@@ -75,10 +71,31 @@ std::string FullStateOf(Stage &stage, node_id node)
     return text;
 }
 
+// Lists a node's raw entries whose store key ends with `suffix`.
+std::string ShowEntries(Stage &stage, node_id node, const std::string &suffix,
+                        const std::string &label)
+{
+    std::string text;
+
+    for (const auto &[key, value] : RawEntriesAt(stage, node, suffix))
+        text += label + key + " = " + value + "\n";
+    return text;
+}
+
 } // namespace
 
 std::string ShowKey(Stage &stage, const std::string &key)
 {
+    if (!CanInspectReplicas(stage)) {
+        std::string entries;
+
+        for (const node_id node : stage.Nodes())
+            entries +=
+                ShowEntries(stage, node, key, Left(NodeLabel(node), 8) + " ");
+        return entries.empty() ? "no store has an entry whose key ends with " +
+                                     ScriptWord(key) + "; try 'show node 1'\n"
+                               : entries;
+    }
     const std::vector<node_id> owners = OwnersOf(stage, key);
     std::vector<node_id> order = owners;
     std::string text = (owners.size() == 1 ? "owner: " : "preference list: ") +
@@ -110,9 +127,12 @@ std::string ShowNode(Stage &stage, node_id node,
                      const std::vector<std::string> &keys)
 {
     const NodeSetup setup = stage.SetupOf(node);
-    const std::vector<KeyCopy> replicas = ReplicasAt(stage, node, keys);
     std::string copies,
         text = NodeLabel(node) + " is " + FullStateOf(stage, node) + "\n";
+
+    if (!CanInspectReplicas(stage))
+        return text + ShowEntries(stage, node, "", "");
+    const std::vector<KeyCopy> replicas = ReplicasAt(stage, node, keys);
 
     for (size_t i = 0; i < keys.size(); i++)
         if (!replicas[i].values.empty())
@@ -124,7 +144,7 @@ std::string ShowNode(Stage &stage, node_id node,
     for (const StoredHint &hint : HintsAt(stage, node))
         text += Left(ScriptWord(hint.key), 8) + " hint for " +
                 NodeLabel(hint.owner) + ": " + hint.replica.text + "\n";
-    if (!program_is_dynamo(setup.program.c_str()) || !stage.IsRunning(node))
+    if (!Speaks(setup.program, PROTOCOL_DYNAMO) || !stage.IsRunning(node))
         return text;
     if (setup.gossip_ms > 0)
         text +=

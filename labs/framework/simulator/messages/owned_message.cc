@@ -54,4 +54,12 @@ std::string BytesOf(const OwnedMessage &owned)
     return bytes;
 }
 
+std::string ProblemOf(slice bytes)
+{
+    char text[MESSAGE_PROBLEM_SIZE] = "";
+
+    message_problem(bytes, text);
+    return text;
+}
+
 } // namespace judge

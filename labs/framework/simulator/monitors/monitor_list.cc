@@ -18,9 +18,8 @@ bool monitors_disabled = false;
 std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
                                                   MonitoredCluster &cluster)
 {
-    const bool is_register = program == "register" || program == "masking";
-    const bool is_store =
-        program == "vclock" || program == "dvv" || program == "dynamo";
+    const bool is_register = Speaks(program, PROTOCOL_REGISTER);
+    const bool is_store = protocol_has_contexts(FactsOf(program).protocol);
     std::vector<std::unique_ptr<Monitor>> monitors;
     const auto add = [&](const std::vector<MonitorKind> &kinds) {
         for (const MonitorKind &kind : kinds)
@@ -33,7 +32,7 @@ std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
         add(RegisterMonitors());
     if (is_store)
         add(StoreMonitors());
-    if (program == "dynamo")
+    if (Speaks(program, PROTOCOL_DYNAMO))
         add(RepairMonitors());
     if (is_register || is_store)
         add({DeadlineMonitor(), RetryMonitor()});

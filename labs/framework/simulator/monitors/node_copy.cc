@@ -213,7 +213,8 @@ SentMessages ProbeCopy(const NodeSetup &setup, const Entries &store,
 
 bool MustReply(const NodeSetup &setup, const std::string &key)
 {
-    if (setup.program == "dynamo" && (setup.sloppy != 0 || setup.gossip_ms > 0))
+    if (Speaks(setup.program, PROTOCOL_DYNAMO) &&
+        (setup.sloppy != 0 || setup.gossip_ms > 0))
         return true;
     const std::vector<node_id> owners = PlacementOf(setup).Owners(key, setup.n);
 

@@ -25,7 +25,7 @@ class RegisterQuorum : public Monitor
   public:
     explicit RegisterQuorum(MonitoredCluster &cluster)
         : Monitor(cluster), config_(cluster.ConfigOf(1)),
-          masking_(config_.program == "masking"),
+          masking_(FactsOf(config_.program).masks_faults),
           overlap_(config_.r + config_.w > config_.n)
     {
     }

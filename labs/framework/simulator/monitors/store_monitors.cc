@@ -55,8 +55,8 @@ class StoreMonitor : public Monitor
         if (state_.disks.empty()) {
             const NodeSetup &config = state_.config = cluster_.ConfigOf(node);
 
-            state_.dotted = config.program != "vclock";
-            state_.lab4 = config.program == "dynamo";
+            state_.dotted = !FactsOf(config.program).plain_clocks;
+            state_.lab4 = Speaks(config.program, PROTOCOL_DYNAMO);
             state_.sloppy = state_.lab4 && config.sloppy != 0;
             state_.gossip = state_.lab4 && config.gossip_ms != 0;
             state_.disks.resize(config.members.back() + 1, 1);

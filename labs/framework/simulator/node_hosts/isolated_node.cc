@@ -218,6 +218,21 @@ constexpr uint32_t kOpenElements = 13
 #include "dynamo/config.def"
     ;
 
+// Adds the call's name, and the lab's kinds of message if it declares any.
+void BeginOpenCall(Frame *frame)
+{
+    const std::vector<LabMessage> &kinds = TheLab().messages;
+
+    frame->Array(kOpenElements + !kinds.empty());
+    frame->String(kinds.empty() ? "node_open" : "node_open_with_kinds");
+    if (!kinds.empty())
+        frame->Array(uint32_t(3 * kinds.size()));
+    for (const LabMessage &kind : kinds)
+        for (const uint64_t number :
+             {uint64_t{kind.number}, kind.has, kind.may})
+            frame->Uint(number);
+}
+
 class IsolatedNode : public NodeHost
 {
   public:
@@ -254,8 +269,7 @@ class IsolatedNode : public NodeHost
             setup.self,
             server_.is_peer ? TheOptions().peers : TheOptions().host,
             NodeHostFill());
-        frame.Array(kOpenElements);
-        frame.String("node_open");
+        BeginOpenCall(&frame);
         frame.String(setup.program);
         frame.Uint(setup.self);
         frame.Array(uint32_t(setup.members.size()));

@@ -98,8 +98,7 @@ void StepRecorder::Invoke(const std::function<bool(int op)> &is_pending)
             clients_[get.id] == client)
             last_get = get.id;
     const auto &context = operation.context_of;
-    const bool has_contexts =
-        setup_.program != "register" && setup_.program != "masking";
+    const bool has_contexts = !Speaks(setup_.program, PROTOCOL_REGISTER);
     if (operation.is_put && has_contexts && context != last_get)
         Add(Kind::Action,
             "context " + (context ? std::to_string(*context) : "none"));
@@ -169,7 +168,7 @@ void StepRecorder::ExpectGuarantees()
 
     if (finding.verdict == Finding::Verdict::Broken && finding.at)
         failed_at_ = *finding.at;
-    else if (setup_.program == "dynamo")
+    else if (Speaks(setup_.program, PROTOCOL_DYNAMO))
         ExpectRecovery();
 }
 
@@ -187,13 +186,13 @@ std::string StepRecorder::Header() const
 #define CONFIG_VALUE(name, least, most, usual, help)                           \
     text += " " #name " " + std::to_string(setup_.name);
 #define CONFIG_VALUE_LAB4(name, least, most, usual, help)                      \
-    if (setup_.program == "dynamo" &&                                          \
+    if (Speaks(setup_.program, PROTOCOL_DYNAMO) &&                             \
         (setup_.name != 0 || std::string(#name) != "first"))                   \
     CONFIG_VALUE(name, least, most, usual, help)
 #include "dynamo/config.def"
     text += FormatReplaySettings(setup_, seeds_) + "\nhold\nlenient\n";
     // Some tests make plain vector clocks lose a write on purpose.
-    if (setup_.program == "vclock" && failed_at_ == kNever)
+    if (FactsOf(setup_.program).plain_clocks && failed_at_ == kNever)
         text += "check off\n";
     return text;
 }

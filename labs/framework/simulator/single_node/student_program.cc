@@ -2,6 +2,7 @@
 
 #include "judge/api/contract_checks.h"
 #include "judge/calls/host_reply.h"
+#include "judge/support/lab_file.h"
 #include "simulator/node_hosts/open_failure.h"
 #include "simulator/owned_message.h"
 #include "simulator/peer_replies.h"
@@ -65,8 +66,15 @@ int StudentProgram::Open()
     for (const json &last :
          {json(setup_.disk), json(now_ms_), json(seed), store})
         arguments.push_back(last);
+    json kinds = json::array();
+
+    for (const LabMessage &kind : TheLab().messages)
+        kinds.insert(kinds.end(), {kind.number, kind.has, kind.may});
+    if (!kinds.empty())
+        arguments.insert(arguments.begin(), kinds);
     const json &response = t_.Host().Call(
-        "open the program \"" + setup_.program + "\"", "node_open", arguments);
+        "open the program \"" + setup_.program + "\"",
+        kinds.empty() ? "node_open" : "node_open_with_kinds", arguments);
     const int code = AnswerCode(response, 0);
     Served ignored_result;
     std::vector<Sent> sent;
@@ -304,8 +312,11 @@ void StudentProgram::DeliverAll(std::vector<Sent> sent, bool peers_reply,
         const Sent one = sent[i];
         message decoded = {};
 
-        if (message_decode(&decoded, Slice(one.message)) != DYN_OK)
+        if (message_decode(&decoded, Slice(one.message)) != DYN_OK) {
+            t_.Host().Remark("the node sends " + ProblemOf(Slice(one.message)) +
+                             ", which is dropped");
             continue;
+        }
         std::optional<OwnedMessage> next = Owned(decoded);
 
         if (one.to != setup_.self) {

@@ -104,7 +104,7 @@ void ExpectWorkloadLosesNothing(Trial &t, const Setup &setup,
 
     AddReadModifyWriteClients(t, &world, setup, shoppers);
     world.Run();
-    world.Expect(NothingIsLost(setup.program == "vclock"
+    world.Expect(NothingIsLost(FactsOf(setup.program).plain_clocks
                                    ? ExcuseLatePuts(world.Operations())
                                    : world.Operations(),
                                rules));

@@ -2,6 +2,8 @@
 
 #include "judge/support/bytes.h"
 #include "judge/support/encoding_text.h"
+#include "judge/support/program_facts.h"
+#include "simulator/owned_message.h"
 #include "simulator/set_text.h"
 
 extern "C" {
@@ -106,6 +108,8 @@ void BeginTrace(TraceLog *trace, const std::string &head,
     line.Whole("world", NodeKind())
         .Whole("program", setup.program)
         .Raw("nodes", "[" + list + "]");
+    for (const auto &[name, value] : TracedFacts(setup.program))
+        line.Whole(name, value);
 #define CONFIG_VALUE(name, least, most, usual, text)                           \
     line.Number(#name, setup.name);
 #define CONFIG_VALUE_LAB4(name, least, most, usual, text)
@@ -135,7 +139,6 @@ constexpr int kLastDecodedField = 15;
 
 void LogDecodedFields(TraceLog::Line *line, const message &m)
 {
-    line->Whole("kind", message_label(m.kind));
     line->Number("operation", m.operation);
     if (m.kind == MESSAGE_ASK_TREE || m.kind == MESSAGE_TREE) {
         line->Whole("range", RangeText(View(m.range)));
@@ -198,12 +201,18 @@ void LogMessage(TraceLog::Line *line, slice bytes)
     struct message m;
 
     if (message_decode(&m, bytes) != DYN_OK) {
-        line->Whole("kind", "?");
+        line->Whole("kind", "?").Whole("invalid", ProblemOf(bytes));
         return;
     }
-    LogDecodedFields(line, m);
+    // The tools know nothing about the contents of a lab's own messages.
+    const bool is_declared = int{m.kind} >= LAB_KIND_FIRST;
+
+    line->Whole("kind", message_label(m.kind));
+    if (!is_declared)
+        LogDecodedFields(line, m);
 #define MESSAGE_FIELD(number, type, name, text)                                \
-    if (number > kLastDecodedField && (message_fields(&m) >> number & 1))      \
+    if ((is_declared || number > kLastDecodedField) &&                         \
+        (message_fields(&m) >> number & 1))                                    \
         LogField(line, #name, m.name);
 #include "dynamo/message.def"
 }

@@ -152,7 +152,7 @@ function valueText(value) {
   const bytes = bytesOf(value);
   const set = bytes && setText(bytes);
   if (set) return set;
-  const record = bytes && ["register", "masking"].includes(run.program) && recordText(bytes);
+  const record = bytes && links.protocol === "register" && recordText(bytes);
   if (record) return record;
   if (bytes && bytes.length > 0 && bytes[0] >= 0x80) {
     try {
@@ -175,15 +175,17 @@ function integerOf(bytes) {
   return big < little ? big : little;
 }
 
-const usesCoordinator = () => ["vclock", "dvv", "dynamo"].includes(run.program);
+const usesCoordinator = () => ["versions", "dynamo"].includes(links.protocol);
 
 // The library reserves operation numbers in batches, and stores the end of the current batch.
-const isOperationLimit = (key) => key === (usesCoordinator() ? "n" : "noperations");
+const isOperationLimit = (key) =>
+  links.protocol !== "own" && key === (usesCoordinator() ? "n" : "noperations");
 
 // Describes a key of a node's store, as in "the hint for n5 (key x)". The library's keys are listed
 // in lib/register_node.h and lib/coordinator_node.h.
 function storeKeyText(key) {
   const bytes = bytesOf(key);
+  if (links.protocol === "own") return key;
   if (key[0] === "k" && clientKeys.has(key.slice(1))) return key.slice(1);
   if (isOperationLimit(key)) return "its operation number limit";
   if (key === "ncounter") return "its counter";

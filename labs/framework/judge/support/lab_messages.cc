@@ -1,0 +1,126 @@
+#include "judge/support/lab_messages.h"
+
+#include "judge/support/contract.h"
+#include "judge/support/regex.h"
+
+extern "C" {
+#include "wire/wire.h"
+}
+
+#include <algorithm>
+#include <fstream>
+#include <sstream>
+#include <stdexcept>
+
+namespace judge
+{
+namespace
+{
+
+// Replaces comments and line continuations with spaces, and keeps the newlines.
+std::string WithoutComments(std::string text)
+{
+    for (size_t at = 0; at < text.size(); at++) {
+        size_t end = text[at] == '\\' ? at + 1 : at;
+
+        if (text.compare(at, 2, "/*") == 0)
+            end = std::min(text.find("*/", at + 2), text.size() - 2) + 2;
+        else if (text.compare(at, 2, "//") == 0)
+            end = std::min(text.find('\n', at), text.size());
+        std::replace_if(
+            text.begin() + long(at), text.begin() + long(end),
+            [](char c) { return c != '\n'; }, ' ');
+    }
+    return text;
+}
+
+uint64_t FieldBit(const std::string &wanted)
+{
+#define MESSAGE_FIELD(number, type, name, text)                                \
+    if (wanted == #name)                                                       \
+        return uint64_t{1} << number;
+#include "dynamo/message.def"
+    throw std::runtime_error("there is no field '" + wanted +
+                             "'; choose one from dynamo/message.def");
+}
+
+// Parses the declaration at the start of `text`.
+LabMessage ParseLabMessage(const std::string &text)
+{
+    const auto call = Match(
+        text, R"re(^LAB_MESSAGE\s*\(\s*([0-9]{1,9})\s*,\s*"([^"]*)"\s*,)re"
+              R"re(((\s*(HAS|MAY)\s*\(\s*\w+\s*\))*)\s*\))re");
+
+    if (call.empty())
+        throw std::runtime_error("write the declaration as in LAB_MESSAGE(100, "
+                                 "\"grant\", HAS(operation) MAY(value))");
+    LabMessage kind = {uint32_t(std::stoul(call[1])), call[2]};
+
+    if (kind.number < LAB_KIND_FIRST || kind.number > LAB_KIND_LAST)
+        throw std::runtime_error("use a number from " +
+                                 std::to_string(LAB_KIND_FIRST) + " to " +
+                                 std::to_string(LAB_KIND_LAST));
+    for (std::string rest = call[3];;) {
+        const auto field = Match(rest, R"(^\s*(HAS|MAY)\s*\(\s*(\w+)\s*\))");
+
+        if (field.empty())
+            return kind;
+        (field[1] == "HAS" ? kind.has : kind.may) |= FieldBit(field[2]);
+        rest.erase(0, field[0].size());
+    }
+}
+
+void CheckLabel(const std::string &label)
+{
+    // Scenarios use these words to select messages, as in "drop all from 1".
+    bool is_taken = !Match(label, "^(all|from|to|key|by|malformed)$").empty();
+    std::string spaced = label;
+
+    std::replace(spaced.begin(), spaced.end(), '-', ' ');
+    for (int number = 0; number < LAB_KIND_FIRST; number++)
+        is_taken |= spaced == message_label(message_kind(number));
+    if (Match(label, "^[a-z][a-z0-9_-]{0,29}[?]?$").empty())
+        throw std::runtime_error("the label must be one short lowercase word, "
+                                 "which may contain hyphens and end with ?");
+    if (is_taken)
+        throw std::runtime_error("the kit already uses the word \"" + label +
+                                 "\"; choose another label");
+}
+
+} // namespace
+
+std::vector<LabMessage> ReadLabMessages(const std::string &path)
+{
+    std::vector<LabMessage> kinds;
+    std::ostringstream contents;
+
+    contents << std::ifstream(path).rdbuf();
+    const std::string text = WithoutComments(contents.str());
+
+    for (size_t at = text.find("LAB_MESSAGE"); at != std::string::npos;
+         at = text.find("LAB_MESSAGE", at + 1)) {
+        // Skip longer names, such as an include guard.
+        if (Match(text.substr(at), R"(^LAB_MESSAGE\s*\()").empty())
+            continue;
+        try {
+            const LabMessage kind = ParseLabMessage(text.substr(at));
+
+            CheckLabel(kind.label);
+            for (const LabMessage &other : kinds)
+                if (other.number == kind.number || other.label == kind.label)
+                    throw std::runtime_error("\"" + other.label +
+                                             "\" has the same number or "
+                                             "label; change one of them");
+            kinds.push_back(kind);
+        } catch (const std::runtime_error &error) {
+            const auto line =
+                1 + std::count(text.begin(), text.begin() + long(at), '\n');
+
+            throw std::runtime_error(path + ", line " + std::to_string(line) +
+                                     ": " + error.what());
+        }
+    }
+    return kinds;
+}
+
+} // namespace judge
