@@ -1,5 +1,5 @@
-// deadline_public_test.cc: checks of requests whose deciding reply arrives
-// close to a retry or to the deadline. Store.TimesOutWithoutAQuorum runs them.
+#include "lab3-vclock/deadline_fixture.h"
+
 #include "lab3-vclock/store_fixture.h"
 
 namespace judge
@@ -158,8 +158,8 @@ class TimedNode
     std::vector<int> results_;
 };
 
-// Runs the requests back to back at one node, so that a timer that outlives its
-// request fires during the next one.
+} // namespace
+
 void ExpectDeadlinesKept(Trial &t)
 {
     Setup setup = StoreOf("vclock", /*nodes=*/4, kN3R2W2);
@@ -184,5 +184,4 @@ void ExpectDeadlinesKept(Trial &t)
         }
 }
 
-} // namespace
 } // namespace judge

@@ -1,6 +1,7 @@
 // store_public_test.cc: public tests of vclock_program.
 #include "judge/api/contract_checks.h"
 #include "judge/support/bytes.h"
+#include "lab3-vclock/deadline_fixture.h"
 #include "lab3-vclock/harm_fixture.h"
 
 namespace judge
