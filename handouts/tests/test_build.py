@@ -185,8 +185,10 @@ def test_agents_md_can_be_replaced_or_omitted(lab: Lab, tmp_path: Path) -> None:
 
 def test_a_lab_without_questions_has_no_answers_file(lab: Lab, tmp_path: Path) -> None:
     found = members(package.write(lab, {}, tmp_path / "o"))
+    assert "Makefile" in found
     assert not [name for name in found if "answers.md" in name]
-    assert "answers.md" not in directives.files(lab, "")
+    files = directives.files(lab, "")
+    assert lab.files[0] in files and "answers.md" not in files
     assert "written" not in directives.true_names(lab)
 
 

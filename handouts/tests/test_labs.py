@@ -54,7 +54,8 @@ def packed(lab: Lab, tarball: Path) -> dict[str, bytes]:
 
 def test_all_directives_are_expanded(lab: Lab) -> None:
     text = directives.expand(lab)
-    assert not directives.DIRECTIVE.search(text)
+    assert directives.DIRECTIVE.search(directives.text_of(lab).read_text("utf-8"))
+    assert f"make test-{lab.id}" in text and not directives.DIRECTIVE.search(text)
 
 
 def test_the_handout_links_to_the_header_of_each_file(lab: Lab) -> None:

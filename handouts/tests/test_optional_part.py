@@ -31,9 +31,9 @@ def race(package):
 
 def test_the_documents_do_not_mention_the_race(package):
     for name in ("README.md", "handouts/lab5.html", "starter/answers.md"):
-        assert not re.search(
-            r"\brace\.[ch]|(latency|the) race", package.read(name)
-        ), name
+        text = package.read(name)
+        assert "shop" in text, name
+        assert not re.search(r"\brace\.[ch]|(latency|the) race", text), name
 
 
 def test_the_race_tests_run_on_the_students_file(package, race):

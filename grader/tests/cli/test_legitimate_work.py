@@ -156,4 +156,5 @@ def test_a_name_from_another_lab_does_not_make_reports_outdated(run, fall):
     run("grade", write_files(Path("../one"), {"miaarden/ring.c": GOOD}))
     files = {f"Mia Arden/{name}.c": GOOD for name in ("quorum", "register")}
     run("grade", write_files(Path("../two"), files))
-    assert "out of date" not in run("collect")
+    output = run("collect")
+    assert "gradebook.csv" in output and "out of date" not in output

@@ -98,6 +98,7 @@ def test_the_options_of_collect_are_remembered(run, fall):
 def test_an_invalid_option_is_not_stored(run, fall, option):
     grade(run, {MIA: GOOD}, option, status=2)
     assert "stored options" not in grade(run, {MIA: GOOD})
+    assert result()["status"] == "graded"
 
 
 def test_shards_and_clones_share_the_seeds_but_other_classes_do_not(run, fall):

@@ -231,7 +231,8 @@ def test_a_hidden_teammate_sees_no_private_comment(class_):
     class_.adjust(PRIVATE)
     class_.run("collect", sheet(groups="AABB"))
     class_.run("collect", sheet(groups="AABB", without="Berg"))
-    assert b"Private" not in class_.reports()[1]
+    report = class_.reports()[1]
+    assert b"The ring" in report and b"Private" not in report
 
 
 def test_only_a_finished_import_is_confirmed(class_):

@@ -241,7 +241,8 @@ def test_there_is_no_page_without_answers(course: Course) -> None:
     course.add_submission("ada")
     grade(course)
     assert not (course.out / "answers.html").exists()
-    assert "answers.html" not in (course.out / "overview.html").read_text()
+    overview = (course.out / "overview.html").read_text()
+    assert "students/ada.html" in overview and "answers.html" not in overview
 
 
 def test_some_example_submissions_have_answers(

@@ -264,7 +264,9 @@ def test_files_in_proc_are_rejected(tmp_path: Path) -> None:
 def test_has_include_is_always_false(tmp_path: Path) -> None:
     """The same code is compiled at home and in grading, whatever files exist."""
     probe = '#if __has_include("ring.c") || __has_include(<stdio.h>)\n'
-    built = bad_ring.compile_host(tmp_path, probe + "#error a file was found\n#endif\n")
+    probe += "#error a file was found\n#else\n#error no file was found\n#endif\n"
+    built = bad_ring.compile_host(tmp_path, probe)
+    assert "no file was found" in built.stderr
     assert "a file was found" not in built.stderr
 
 

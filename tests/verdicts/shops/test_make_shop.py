@@ -118,7 +118,8 @@ def test_a_saved_sample_renders_as_the_real_page(starter, tmp_path):
 def test_a_damaged_previous_run_is_ignored(reference, tmp_path):
     (tmp_path / "scorecard.json").write_text('{"scorecard": ')
     run(reference, tmp_path)
-    assert "Previous run" not in draw(tmp_path)
+    page = draw(tmp_path)
+    assert "meets the goal" in page and "Previous run" not in page
 
 
 def test_printed_lines_go_to_the_log(tmp_path):
