@@ -24,6 +24,7 @@ def current_path(argument: str) -> str:
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    config.pluginmanager.import_plugin("tests.prerequisites")
     config.pluginmanager.import_plugin("tests.thorough")
     run_folder()  # before xdist starts its workers, so that they share it
     config.args[:] = map(current_path, config.args)

@@ -35,7 +35,7 @@ tar -c --exclude=__pycache__ --exclude='.*_cache' --exclude='test_*.py' --exclud
     --exclude=labs/load --exclude=labs/runtime \
     --exclude=grader/tests --exclude=handouts/tests --exclude=tests/kit --exclude=tests/measure --exclude=tests/verdicts \
     --exclude=tests/prove.py --exclude=tests/step_results.py --exclude=tests/thorough.py --exclude=tests/support.py \
-    --exclude=tests/builds.py --exclude=tests/run_folder.py \
+    --exclude=tests/builds.py --exclude=tests/run_folder.py --exclude=tests/prerequisites.py \
     --exclude='tests/solutions/alternatives/lab[2-5]*' --exclude=tests/solutions/mechanical --exclude=tests/solutions/optimised \
     Makefile LICENSE .clang-format .devcontainer .gitattributes grader handouts labs solution starter tests |
     tar -x -m --no-same-owner -C "$files.new"

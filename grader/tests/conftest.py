@@ -56,6 +56,7 @@ def confine() -> Iterator[Path]:
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    config.pluginmanager.import_plugin("tests.prerequisites")
     config.pluginmanager.import_plugin("tests.thorough")
     run_folder()  # before xdist starts its workers, so that they share it
     # When the tests run as root, sandboxes run as other users, who cannot access a

@@ -6,5 +6,6 @@ from tests.run_folder import run_folder
 
 
 def pytest_configure(config: pytest.Config) -> None:
+    config.pluginmanager.import_plugin("tests.prerequisites")
     config.pluginmanager.import_plugin("tests.thorough")
     run_folder()  # before xdist starts its workers, so that they share it

@@ -22,7 +22,7 @@ BROWSER = Path("/usr/lib/chromium/chromium-headless-shell")
 def headless_chromium() -> Iterator[webdriver.Chrome]:
     """Yields a browser that records its console messages, and quits it on exit."""
     if not (DRIVER.exists() and BROWSER.exists()):
-        pytest.fail("apt-get install chromium-headless-shell chromium-driver")
+        pytest.skip("needs Chromium and its driver, which `make ready` installs")
     options = Options()
     options.binary_location = str(BROWSER)
     options.add_argument("--window-size=1500,1000")

@@ -564,7 +564,7 @@ def test_this_module_passes_for_an_unprivileged_user(folder: Path) -> None:
     )
     shutil.copytree(ROOT / "labs", copy / "labs")
     (copy / "tests").mkdir()
-    for name in ("run_folder.py", "support.py", "thorough.py"):
+    for name in ("prerequisites.py", "run_folder.py", "support.py", "thorough.py"):
         shutil.copy(ROOT / "tests" / name, copy / "tests")
     for path in (copy, *copy.rglob("*")):
         path.chmod(0o755 if path.is_dir() else 0o644)

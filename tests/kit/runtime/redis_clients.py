@@ -3,13 +3,11 @@
 import subprocess
 from contextlib import contextmanager
 
-import pytest
+import redis
 
 from tests.kit.real_store import NODE
 from tests.measure.servers import kill_process, read_ports
 from tests.support import TIMEOUT_S
-
-redis = pytest.importorskip("redis")
 
 
 def versions(store, node, key):

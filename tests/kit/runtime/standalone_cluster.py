@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import redis
 
 from tests.kit.runtime.standalone import (
     NONCE_SIZE,
@@ -21,8 +22,6 @@ from tests.kit.runtime.standalone import (
     write_cluster,
 )
 from tests.support import TIMEOUT_S
-
-redis = pytest.importorskip("redis")
 
 
 class Cluster:

@@ -5,16 +5,9 @@ from contextlib import ExitStack
 
 import pytest
 
-pytest.importorskip("redis")
-pytest.importorskip("lmdb")
-
-from tests.kit.real_store import NODE  # noqa: E402
-from tests.kit.runtime.faulty_cluster import (  # noqa: E402
-    ITEM,
-    FaultyCluster,
-    members_of,
-)
-from tests.support import wait_until  # noqa: E402
+from tests.kit.real_store import NODE
+from tests.kit.runtime.faulty_cluster import ITEM, FaultyCluster, members_of
+from tests.support import wait_until
 
 KEYS = [f"k{i}" for i in range(200)]
 # Anti-entropy is off, so only rebalancing can move the keys.

@@ -7,10 +7,11 @@ import socket
 import subprocess
 
 import pytest
+import redis
 
 from tests.kit.real_store import Store
 from tests.kit.runtime.launcher import FAST_RESTART, launch
-from tests.kit.runtime.redis_clients import put, redis, versions
+from tests.kit.runtime.redis_clients import put, versions
 from tests.support import ROOT, TIMEOUT_S
 
 

@@ -11,10 +11,11 @@ import sys
 from contextlib import closing, contextmanager
 
 import pytest
+import redis
 
 from tests.kit.real_store import NODE, Store
 from tests.kit.runtime.launcher import FAST_RESTART, launch
-from tests.kit.runtime.redis_clients import put, redis, single_node, versions
+from tests.kit.runtime.redis_clients import put, single_node, versions
 from tests.measure.bench_scale import heap_mb
 from tests.measure.servers import Cluster
 from tests.support import ROOT, TIMEOUT_S, wait_until

@@ -10,9 +10,9 @@ import socket
 from contextlib import ExitStack, closing
 
 import pytest
+import redis
 
 from tests.kit.real_store import NODE
-from tests.kit.runtime.redis_clients import redis
 from tests.measure.servers import Cluster
 from tests.support import TIMEOUT_S, wait_until
 

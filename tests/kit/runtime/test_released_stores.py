@@ -19,11 +19,11 @@ from subprocess import PIPE, Popen
 from typing import Any
 
 import pytest
+import redis
 
 from tests.kit.real_store import NODE, Store
 from tests.support import TIMEOUT_S
 
-redis = pytest.importorskip("redis")
 RELEASED = Path(__file__).parent / "released"
 RESERVED_OPERATIONS = 1024  # the releases may have used any lower number
 

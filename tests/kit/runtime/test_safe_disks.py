@@ -6,15 +6,13 @@ import subprocess
 from contextlib import ExitStack
 
 import pytest
+import redis
 
-redis = pytest.importorskip("redis")
-pytest.importorskip("lmdb")
-
-from tests.kit.real_store import NODE, Store  # noqa: E402
-from tests.kit.runtime.faulty_cluster import FaultyCluster  # noqa: E402
-from tests.kit.runtime.random_history import history_seeds, run_history  # noqa: E402
-from tests.kit.runtime.standalone import Node  # noqa: E402
-from tests.support import ROOT, TIMEOUT_S, wait_until  # noqa: E402
+from tests.kit.real_store import NODE, Store
+from tests.kit.runtime.faulty_cluster import FaultyCluster
+from tests.kit.runtime.random_history import history_seeds, run_history
+from tests.kit.runtime.standalone import Node
+from tests.support import ROOT, TIMEOUT_S, wait_until
 
 pytestmark = pytest.mark.thorough
 

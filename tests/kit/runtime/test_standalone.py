@@ -11,6 +11,7 @@ import subprocess
 import time
 
 import pytest
+import redis
 
 from tests.kit.real_store import NODE
 from tests.kit.runtime import standalone_cluster
@@ -26,7 +27,7 @@ from tests.kit.runtime.standalone import (
     receive,
     write_cluster,
 )
-from tests.kit.runtime.standalone_cluster import Cluster, redis
+from tests.kit.runtime.standalone_cluster import Cluster
 from tests.support import TIMEOUT_S, wait_until
 
 SETTINGS = (

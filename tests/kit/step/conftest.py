@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 import shutil
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from functools import cache
 from pathlib import Path
 
 import pytest
-from selenium.webdriver import Chrome
 
 from handouts.tests.solved_package import unpacked
-from tests.kit.browser import headless_chromium
-from tests.kit.step.driver import Unpack
 
 
 @pytest.fixture(scope="session")
-def package(tmp_path_factory: pytest.TempPathFactory) -> Unpack:
+def package(tmp_path_factory: pytest.TempPathFactory) -> Callable[[str], Path]:
     """Returns a function that provides a lab's package, with starter/ reset to the
     reference solution. Tests share the build folder."""
 
@@ -36,6 +33,8 @@ def package(tmp_path_factory: pytest.TempPathFactory) -> Unpack:
 
 
 @pytest.fixture(scope="session")
-def chromium() -> Iterator[Chrome]:
+def chromium() -> Iterator[object]:
+    from tests.kit.browser import headless_chromium  # Selenium is optional
+
     with headless_chromium() as browser:
         yield browser

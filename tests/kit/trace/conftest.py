@@ -1,4 +1,4 @@
-"""Fixtures and helpers for running trace-tool and viewing its pages in a browser."""
+"""Fixtures for running trace-tool and viewing its pages in a browser."""
 
 from __future__ import annotations
 
@@ -6,9 +6,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from selenium import webdriver
 
-from tests.kit.browser import headless_chromium
 from tests.kit.trace.tool import MakePage, run_tool
 
 
@@ -28,7 +26,9 @@ def make_page(tmp_path: Path) -> MakePage:
 
 
 @pytest.fixture(scope="module")
-def chromium() -> Iterator[webdriver.Chrome]:
+def chromium() -> Iterator[object]:
     """Yields a headless browser that is shared by all tests in a module."""
+    from tests.kit.browser import headless_chromium  # Selenium is optional
+
     with headless_chromium() as browser:
         yield browser

@@ -20,7 +20,7 @@ MakePage = Callable[[str], Path]
 def run_tool(*arguments: str | Path) -> subprocess.CompletedProcess[str]:
     """Runs trace-tool. The caller must check the exit status."""
     if not TOOL.exists():
-        pytest.fail(f"{TOOL} is missing: build it, or set TRACE_TOOL to its path")
+        pytest.fail(f"{TOOL} is missing: run 'make ready', or set TRACE_TOOL")
     return subprocess.run(
         [TOOL, *map(str, arguments)],
         cwd=ROOT,

@@ -1,0 +1,79 @@
+"""A pytest plugin for runs that make did not start, such as those of an editor.
+
+A test that needs a package which `make test` does not install is skipped. If a test
+fails before everything has been built, its report names the make target.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Generator, Iterable
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+from tests.support import ROOT
+
+# The Debian packages of the Python modules and programs that `make test` does not need.
+MODULES = {
+    "clang": "python3-clang",
+    "lmdb": "python3-lmdb",
+    "matplotlib": "python3-matplotlib",
+    "redis": "python3-redis",
+    "selenium": "python3-selenium",
+    "weasyprint": "weasyprint",
+}
+PROGRAMS = {
+    name: name for name in ("clang-format", "cmark-gfm", "pandoc", "redis-server")
+}
+
+
+def skip_reason(error: BaseException | None) -> str | None:
+    """Names the package to install if `error` is due to a missing optional one."""
+    package = None
+    if isinstance(error, ModuleNotFoundError):
+        package = MODULES.get(error.name or "")
+    elif isinstance(error, FileNotFoundError):
+        package = PROGRAMS.get(error.filename)
+    return package and f"needs the package {package}, which `make ready` installs"
+
+
+def pending_target(test_file: Path) -> str | None:
+    """Returns the make target that builds a test's prerequisites, unless it has run."""
+    target = "ready-basic" if test_file.is_relative_to(ROOT / "grader") else "ready"
+    return None if (ROOT / f"build/{target}.stamp").exists() else target
+
+
+class Module(pytest.Module):
+    """A test module that is skipped if it imports a missing optional package."""
+
+    def collect(self) -> Iterable[pytest.Item | pytest.Collector]:
+        try:
+            return super().collect()
+        except self.CollectError as error:
+            if reason := skip_reason(error.__cause__):
+                pytest.skip(f"{self.nodeid}: {reason}")
+            raise
+
+
+def pytest_pycollect_makemodule(
+    module_path: Path, parent: pytest.Collector
+) -> pytest.Module | None:
+    if module_path.name == "__init__.py":
+        return None  # pytest 7 collects packages through this hook too
+    return Module.from_parent(parent, path=module_path)
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_runtest_makereport(
+    item: pytest.Item, call: pytest.CallInfo[None]
+) -> Generator[None, Any, None]:
+    report = (yield).get_result()
+    if not (report.failed and call.excinfo):
+        return
+    if reason := skip_reason(call.excinfo.value):
+        report.outcome = "skipped"
+        report.longrepr = str(item.path), (item.location[1] or 0) + 1, reason
+    elif target := pending_target(item.path):
+        advice = f"This test may need a program that `make {target}` builds."
+        report.sections.append(("Missing prerequisites", advice))
