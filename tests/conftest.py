@@ -1,4 +1,4 @@
-"""Adds the `thorough` marker and the run's shared folder, and lets pytest accept the
+"""Adds the kit's pytest plugins and the run's shared folder, and lets pytest accept the
 paths under which earlier releases documented some tests."""
 
 import pytest

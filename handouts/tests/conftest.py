@@ -1,4 +1,4 @@
-"""Adds the `thorough` marker and the run's shared folder."""
+"""Adds the kit's pytest plugins and the run's shared folder."""
 
 import pytest
 
