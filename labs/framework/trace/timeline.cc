@@ -219,6 +219,12 @@ class TimelineWriter
             if (event.kind != "send" || !owner || !event.operation ||
                 !event.key || IsReplyLabel(*event.label))
                 continue;
+            // In an unknown protocol, other handlers may relay a peer's number.
+            if (const size_t handler = links_.events[i].handler;
+                trace_.run.HasOwnProtocol() &&
+                (handler == kNoEvent ||
+                 trace_.events[handler].kind != "request"))
+                continue;
             const uint64_t before =
                 first.emplace(std::pair{*event.n, *event.operation}, *owner)
                     .first->second;

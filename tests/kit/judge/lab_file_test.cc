@@ -176,5 +176,17 @@ TEST_F(LabFileTest, IsRejectedIfALimitIsInvalid)
                            key);
 }
 
+TEST_F(LabFileTest, RejectsAnInvalidProgram)
+{
+    const std::string start = kHead + std::string("[[program]]\n");
+
+    ExpectRejected(start + "name = 'failure'", "none of the kit's programs");
+    ExpectRejected(start + "name = 'My \"store'", "a lowercase word");
+    ExpectRejected(start + "name = 'a'\nguarantee = 'strong'", "linearizable");
+    ExpectRejected(start + "name = 'a'\nprotocol = 'dynamo'", "versions");
+    ExpectRejected(start + "name = 'a'\ngarantee = 'safe'", "'garantee'");
+    ExpectRejected(kHead + std::string("program = 'a'"), "[[program]]");
+}
+
 } // namespace
 } // namespace judge

@@ -20,9 +20,11 @@ Story StoryOfTrace(const std::string &jsonl)
     return BuildStory(trace, LinkTraceWithRoles(trace));
 }
 
-Story StoryOfEvents(const std::vector<std::string> &events)
+Story StoryOfEvents(const std::vector<std::string> &events,
+                    const std::string &program = "dynamo")
 {
-    std::string trace = "{\"trace\":1,\"nodes\":[1,2],\"n\":2,\"r\":1}\n";
+    std::string trace = R"({"trace":1,"nodes":[1,2],"n":2,"r":1,"program":")" +
+                        program + "\"}\n";
 
     for (size_t i = 0; i < events.size(); i++)
         trace += "{\"i\":" + std::to_string(i) +
@@ -63,6 +65,60 @@ TEST(StoryTest, HasOperationsFaultsAndChanges)
                    "Node 1 crashes.",
                    "Client 1's get at node 2 reads nothing from node 2 itself, "
                    "and returns nothing."}));
+}
+
+TEST(StoryTest, AnUnknownProgramGetsNoQuorumsAndNamesItsNetworkFaults)
+{
+    std::string trace = kStaleGet;
+
+    trace.replace(trace.find("register"), 8, "chain");
+    const Story story = StoryOfTrace(trace);
+
+    EXPECT_EQ(story.setting, "2 nodes, key x");
+    EXPECT_EQ(StepTexts(story).at(1),
+              "A message \"store\" with \"b\" from node 1 to node 2 is "
+              "duplicated.");
+    EXPECT_EQ(StepTexts(story).at(2),
+              "A message \"store\" with \"b\" from node 1 to node 2 is lost.");
+}
+
+TEST(StoryTest, ATraceCanSayThatItsProgramSpeaksAProtocolOfTheKit)
+{
+    std::string trace = kStaleGet;
+
+    trace.replace(trace.find("register"), 8, R"(mine","protocol":"register)");
+    EXPECT_EQ(FormatStory(StoryOfTrace(trace)),
+              FormatStory(StoryOfTrace(kStaleGet)));
+}
+
+TEST(StoryTest, NamesAMessageThatALaterOneOvertakes)
+{
+    const Story story = StoryOfEvents(
+        {kGetStarts, kGetArrives,
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"grant","key":"x")",
+         R"("e":"send","n":1,"to":2,"m":2,"kind":"revoke","key":"x")",
+         R"("e":"recv","n":2,"from":1,"m":2)",
+         R"("e":"recv","n":2,"from":1,"m":1)", kGetFails},
+        "lease");
+
+    EXPECT_EQ(StepTexts(story).at(1),
+              "A message \"grant\" from node 1 to node 2 is delayed.");
+    EXPECT_EQ(StepTexts(story).at(2),
+              "Node 2 receives \"grant\" from node 1 (the delayed message).");
+}
+
+TEST(StoryTest, SaysWhyAnInvalidMessageIsDropped)
+{
+    const Story story = StoryOfEvents(
+        {kGetStarts, kGetArrives,
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"?","invalid":"an odd one")",
+         kGetFails});
+
+    EXPECT_EQ(StepTexts(story).at(0),
+              "Client 0 starts a get at node 1. The node sends an odd one to "
+              "node 2, which is dropped.");
+    EXPECT_NE(story.sentence.find("Node 1 had sent an odd one"),
+              std::string::npos);
 }
 
 TEST(StoryTest, IsEmptyWithoutAViolation)

@@ -21,7 +21,9 @@ FailureTimeline BuildTimeline(const std::string &trace, size_t columns = 96)
 // Builds a trace from `events`, adding a number and a time to each.
 std::string TraceOf(const std::vector<std::string> &events)
 {
-    std::string trace = "{\"trace\":1,\"nodes\":[1,2],\"w\":2}\n";
+    std::string trace =
+        R"({"trace":1,"program":"register","nodes":[1,2],"w":2})"
+        "\n";
 
     for (size_t i = 0; i < events.size(); i++)
         trace += "{\"i\":" + std::to_string(i) +

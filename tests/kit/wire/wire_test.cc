@@ -246,6 +246,41 @@ TEST(Wire, EveryKindOfMessageRoundTrips)
     EXPECT_STREQ(message_label(static_cast<message_kind>(INT_MAX)), "?");
 }
 
+std::string Problem(const message &sent)
+{
+    char text[MESSAGE_PROBLEM_SIZE];
+
+    return message_problem(Slice(Encoded(sent)), text) ? text : "none";
+}
+
+TEST(Wire, AReservedKindIsDroppedUnlessTheLabDeclaresIt)
+{
+    message sent = Example(MESSAGE_READ), got;
+    const uint64_t fields = message_fields(&sent);
+
+    sent.kind = MESSAGE_119;
+    EXPECT_EQ(Decode(Slice(Encoded(sent)), &got), DYN_EUNKNOWN);
+    EXPECT_EQ(Problem(sent), "a message of the undeclared kind 119");
+    lab_kinds[LAB_KIND_COUNT - 1] = {"grant", fields, 0};
+    EXPECT_EQ(Decode(Slice(Encoded(sent)), &got), DYN_OK);
+    EXPECT_STREQ(message_label(MESSAGE_119), "grant");
+    ExpectSame(got, sent);
+    lab_kinds[LAB_KIND_COUNT - 1] = {};
+}
+
+TEST(Wire, TheProblemOfAnInvalidMessageNamesItsField)
+{
+    const Bytes huge(VALUE_SIZE_MAX + 1, 'v');
+    message sent = Example(MESSAGE_VALUE);
+
+    EXPECT_EQ(Problem(sent), "none");
+    sent.value = Slice(huge);
+    EXPECT_EQ(Problem(sent), "a \"value\" message whose value is too long");
+    sent.key = {};
+    EXPECT_EQ(Problem(sent), "a \"value\" message whose key is empty");
+    EXPECT_EQ(Problem({}), "a message whose kind is not set");
+}
+
 // The exact bytes are checked, because other implementations depend on the wire
 // format.
 TEST(Wire, AMessageIsAMapOfItsFieldsInAscendingOrder)

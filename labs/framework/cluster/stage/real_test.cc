@@ -18,8 +18,14 @@ namespace judge
 namespace
 {
 
-const char kMustSucceed[] =
-    "an operation succeeds if enough of the key's replicas are reachable";
+const char *SuccessRule(const NodeSetup &setup)
+{
+    return Speaks(setup.program, PROTOCOL_OWN)
+               ? "an operation succeeds if the nodes that it needs are "
+                 "reachable"
+               : "an operation succeeds if enough of the key's replicas are "
+                 "reachable";
+}
 
 // Replaces the positions in the history with trace event numbers, so that
 // findings can refer to events in the trace.
@@ -155,12 +161,12 @@ int RealTest::Put(node_id node, const std::string &key,
                   const std::string &value, std::optional<int> after_get)
 {
     return ExpectCode(BeginPut(node, key, value, after_get), DYN_OK,
-                      kMustSucceed);
+                      SuccessRule(SetupOf(node)));
 }
 
 int RealTest::Get(node_id node, const std::string &key)
 {
-    return ExpectCode(BeginGet(node, key), DYN_OK, kMustSucceed);
+    return ExpectCode(BeginGet(node, key), DYN_OK, SuccessRule(SetupOf(node)));
 }
 
 // ---- Faults ----

@@ -1,0 +1,64 @@
+// lab_messages_test.cc: tests the parser of a lab's messages.h.
+#include "judge/support/lab_messages.h"
+
+#include <cstdio>
+#include <fstream>
+#include <gmock/gmock.h>
+#include <unistd.h>
+
+namespace judge
+{
+namespace
+{
+
+// Returns a line for each kind, or else the error message.
+std::string Declared(const std::string &text)
+{
+    const std::string path =
+        testing::TempDir() + "messages-" + std::to_string(getpid()) + ".h";
+    std::string result;
+
+    std::ofstream(path) << text;
+    try {
+        for (const LabMessage &kind : ReadLabMessages(path))
+            result += std::to_string(kind.number) + " " + kind.label + " " +
+                      std::to_string(kind.has) + " " +
+                      std::to_string(kind.may) + "\n";
+    } catch (const std::runtime_error &error) {
+        result = std::string(error.what()).substr(path.size());
+    }
+    std::remove(path.c_str());
+    return result;
+}
+
+TEST(LabMessages, IgnoresCommentsGuardsAndLineBreaks)
+{
+    EXPECT_EQ(Declared("#ifndef LAB_MESSAGES_H\r\n"
+                       "/* LAB_MESSAGE(1, \"old\", ) */ // LAB_MESSAGE(2\r\n"
+                       "#define A \\\r\n LAB_MESSAGE(100, \"lease?\", \\\r\n"
+                       "    HAS(operation) /* why */ HAS(key) MAY(value))\r\n"
+                       "#define B LAB_MESSAGE (119,\"heart-beat\",)"),
+              "100 lease? 6 16\n119 heart-beat 0 0\n");
+}
+
+TEST(LabMessages, AnErrorNamesTheLineAndTheFix)
+{
+    const std::string first = "LAB_MESSAGE(100, \"a\", )\nLAB_MESSAGE(";
+
+    for (const auto &[rest, fix] :
+         {std::pair{"25, \"b\", )", "from 100 to 119"},
+          {"100, \"b\", )", "same number or label"},
+          {"101, \"a\", )", "same number or label"},
+          {"101, \"stand-in\", )", "choose another label"},
+          {"101, \"all\", )", "choose another label"},
+          {"101, \"<b>\", )", "lowercase word"},
+          {"101, \"b\", HAS(term))", "no field 'term'"},
+          {"101, \"b\", HAS(key), HAS(value))", "write the declaration as in"},
+          {"101, \"b\", /* unfinished", "write the declaration as in"}})
+        EXPECT_THAT(Declared(first + rest),
+                    testing::AllOf(testing::StartsWith(", line 2: "),
+                                   testing::HasSubstr(fix)));
+}
+
+} // namespace
+} // namespace judge
