@@ -66,7 +66,7 @@ int hint_counter_open(struct hint_counter *counter, struct store *base)
     struct slice key = {&first_byte, 1}, value;
     int rv;
 
-    *counter = (struct hint_counter){.store = {&engine, NULL}, .base = base};
+    *counter = (struct hint_counter){.store = {&engine, 0}, .base = base};
     while ((rv = base->engine->next(base, key, &key, &value)) == DYN_OK &&
            key.data[0] == HINT_PREFIX)
         counter->count++;

@@ -30,6 +30,8 @@ const char *store_damaged_message(void)
 const char *store_error_message(int error)
 {
     switch (error) {
+    case 0:
+        return "nothing has failed";
     case ENOENT:
         return "the store's folder does not exist; create it first";
     case ENOTDIR:

@@ -74,7 +74,7 @@ static int root_cause(const struct lmdb *lmdb, int error)
  * DYN_ code. */
 static int fail(struct lmdb *lmdb, int error)
 {
-    lmdb->store.why = store_error_message(root_cause(lmdb, error));
+    lmdb->store.error = root_cause(lmdb, error);
     return error == ENOMEM ? DYN_ENOMEM : DYN_EIO;
 }
 
@@ -430,7 +430,7 @@ static int open_environment(struct lmdb *lmdb, const char *folder,
 }
 
 int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
-               const char **why)
+               int *cause)
 {
     static const struct store_engine engine = {
         .get = lmdb_get,
@@ -448,7 +448,6 @@ int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
         goto failed;
     lmdb->store.engine = &engine;
     lmdb->folder = lmdb->lock = -1;
-    lmdb->store.why = "nothing has failed";
     error = size_bytes < (size_t)sysconf(_SC_PAGESIZE)
                 ? EINVAL
                 : lock_folder(lmdb, folder);
@@ -467,6 +466,6 @@ int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
 failed:
     if (lmdb != NULL)
         lmdb_close(&lmdb->store);
-    *why = store_error_message(error);
+    *cause = error;
     return store_error_code(error);
 }

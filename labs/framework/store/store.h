@@ -39,8 +39,7 @@ struct store_engine {
 /* Engines embed this as their first member. */
 struct store {
     const struct store_engine *engine;
-    /* A static message that describes the last error of an on-disk store. */
-    const char *why;
+    int error; /* the last error of an on-disk store (see errors.h), or 0 */
 };
 
 /* Creates an empty in-memory store. Returns NULL if out of memory. */
@@ -54,13 +53,13 @@ struct store *store_memory(void);
  * If a write or sync fails, all unsynced writes are lost and every later call
  * except close returns DYN_EIO. The node must then exit.
  *
- * On failure, sets `*why` to a static error message and returns:
+ * On failure, sets `*cause` to an error from errors.h and returns:
  * - DYN_EINVAL if the folder does not exist or the size is invalid;
  * - DYN_EEXIST if another process holds the lock;
  * - DYN_ECORRUPT if the folder's files are not a valid LMDB database;
  * - DYN_EIO or DYN_ENOMEM otherwise. */
 int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
-               const char **why);
+               int *cause);
 
 /* Returns true if this process is inside a call to LMDB. LMDB trusts its pages,
  * so a crash during a call means that the data file is damaged. This function

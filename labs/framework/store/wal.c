@@ -54,7 +54,7 @@ struct wal {
 
 static int fail(struct wal *wal, int error)
 {
-    wal->store.why = store_error_message(error);
+    wal->store.error = error;
     wal->broken = true;
     return store_error_code(error);
 }
@@ -63,7 +63,7 @@ static int fail(struct wal *wal, int error)
 static int check_read(struct wal *wal, int rv)
 {
     if (rv != DYN_OK && rv != DYN_ENOENT)
-        wal->store.why = wal->base->why;
+        wal->store.error = wal->base->error;
     return rv;
 }
 
@@ -71,7 +71,7 @@ static int check_read(struct wal *wal, int rv)
 static int check_write(struct wal *wal, int rv)
 {
     if (rv != DYN_OK) {
-        wal->store.why = wal->base->why;
+        wal->store.error = wal->base->error;
         wal->broken = true;
     }
     return rv;
@@ -333,7 +333,7 @@ static int recover(struct wal *wal, const char *folder)
 }
 
 int wal_recover(struct store **store, struct store *base, const char *folder,
-                const char **why)
+                int *cause)
 {
     static const struct store_engine engine = {
         .get = wal_get,
@@ -348,10 +348,10 @@ int wal_recover(struct store **store, struct store *base, const char *folder,
 
     if (wal == NULL) {
         base->engine->close(base);
-        *why = store_error_message(ENOMEM);
+        *cause = ENOMEM;
         return DYN_ENOMEM;
     }
-    *wal = (struct wal){.store = {&engine, base->why},
+    *wal = (struct wal){.store = {&engine, base->error},
                         .base = base,
                         .folder = -1,
                         .log = -1,
@@ -361,7 +361,7 @@ int wal_recover(struct store **store, struct store *base, const char *folder,
         *store = &wal->store;
         return DYN_OK;
     }
-    *why = wal->store.why;
+    *cause = wal->store.error;
     wal_close(&wal->store);
     return rv;
 }

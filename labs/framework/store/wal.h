@@ -18,10 +18,10 @@ enum { WAL_SIZE = 8 << 20 }; /* the default log size, in bytes */
  * ownership of `base`, even on failure. `base` must not make any write durable
  * before its next sync.
  *
- * On failure, sets `*why` to a static error message. Returns DYN_ECORRUPT if
+ * On failure, sets `*cause` to an error from errors.h. Returns DYN_ECORRUPT if
  * the store is damaged. Other error codes are the same as for store_lmdb. */
 int wal_recover(struct store **store, struct store *base, const char *folder,
-                const char **why);
+                int *cause);
 
 /* Returns the store's ID and owner, and the sequence number of its last sync.
  * Until wal_start is called, all fields are zero for a store that is new or in
@@ -30,12 +30,12 @@ const struct wal_checkpoint *wal_state(const struct store *store);
 
 /* Records the owner and prepares a log of `log_size` bytes, which must be a
  * multiple of WAL_ALIGNMENT. On failure, the store can only be closed, and
- * store->why has the reason. */
+ * store->error has the reason. */
 int wal_start(struct store *store, const struct store_owner *owner,
               uint32_t log_size);
 
 /* Commits all writes and deletes the log. Afterwards, the store can only be
- * closed. On failure, the log is kept for the next recovery, and store->why has
+ * closed. On failure, the log is kept for the next recovery, and store->error has
  * the reason. Closing a store also stops it, but cannot report a failure. */
 int wal_stop(struct store *store);
 

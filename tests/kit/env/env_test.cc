@@ -110,7 +110,7 @@ class Env : public testing::Test
     }
 
     store *inner_ = store_memory();
-    FailingStore failing_ = {{&kFailing, nullptr}, inner_, INT_MAX, DYN_EIO};
+    FailingStore failing_ = {{&kFailing, 0}, inner_, INT_MAX, DYN_EIO};
     env *env_ = env_open(&failing_.base, 7);
 };
 

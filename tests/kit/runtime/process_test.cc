@@ -205,7 +205,9 @@ TEST(Process, ExitsWithAnErrorWhenTheStoreIsFull)
     EXPECT_LT(acknowledged, 20);
     Await("the node exits", [&] { return node.Ended().has_value(); });
     EXPECT_EQ(70, WEXITSTATUS(*node.Ended()));
-    EXPECT_THAT(node.DescribeExitAndLog(), HasSubstr("the store is full"));
+    EXPECT_THAT(node.DescribeExitAndLog(),
+                HasSubstr("the store is full; reopen it with a larger size "
+                          "limit than --store-mb=1"));
 }
 
 } // namespace

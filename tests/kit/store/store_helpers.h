@@ -5,6 +5,7 @@
 #include "kit/slices.h"
 
 extern "C" {
+#include "store/errors.h"
 #include "store/wal.h"
 }
 
@@ -81,9 +82,10 @@ class Folder
     store *Open(size_t size = kSize) const
     {
         store *opened = nullptr;
-        const char *why = "";
+        int error = 0;
 
-        EXPECT_EQ(store_lmdb(&opened, Path(), size, &why), DYN_OK) << why;
+        EXPECT_EQ(store_lmdb(&opened, Path(), size, &error), DYN_OK)
+            << store_error_message(error);
         return opened;
     }
     // Opens the store behind a write-ahead log.
@@ -91,10 +93,12 @@ class Folder
     {
         const store_owner owner = {"test", 1, 1, 1};
         store *opened = nullptr;
-        const char *why = "";
+        int error = 0;
 
-        EXPECT_EQ(wal_recover(&opened, Open(), Path(), &why), DYN_OK) << why;
-        EXPECT_EQ(wal_start(opened, &owner, log_size), DYN_OK) << opened->why;
+        EXPECT_EQ(wal_recover(&opened, Open(), Path(), &error), DYN_OK)
+            << store_error_message(error);
+        EXPECT_EQ(wal_start(opened, &owner, log_size), DYN_OK)
+            << store_error_message(opened->error);
         return opened;
     }
 

@@ -304,10 +304,11 @@ void ExpectOpenFails(const char *folder, size_t size, int code,
                      const std::string &fragment)
 {
     store *s = reinterpret_cast<store *>(1);
-    const char *why = "";
+    int error = 0;
 
-    EXPECT_EQ(store_lmdb(&s, folder, size, &why), code) << why;
-    EXPECT_NE(std::string(why).find(fragment), std::string::npos) << why;
+    EXPECT_EQ(store_lmdb(&s, folder, size, &error), code) << error;
+    const std::string why = store_error_message(error);
+    EXPECT_NE(why.find(fragment), std::string::npos) << why;
     EXPECT_EQ(s, reinterpret_cast<store *>(1));
 }
 
@@ -383,13 +384,14 @@ TEST(StoreOnDisk, FailsAllCallsOnceFull)
     store *s = folder.Open(1 << 20);
     int rv = DYN_OK;
 
-    EXPECT_STREQ(s->why, "nothing has failed");
+    EXPECT_EQ(s->error, 0);
     Put(s, "synced", "v");
     EXPECT_EQ(s->engine->sync(s), DYN_OK);
     for (int i = 0; i < 100 && rv == DYN_OK; i++)
         rv = Put(s, std::to_string(i), std::string(50000, 'v'));
     EXPECT_EQ(rv, DYN_EIO);
-    EXPECT_NE(std::string(s->why).find("is full"), std::string::npos) << s->why;
+    const std::string why = store_error_message(s->error);
+    EXPECT_NE(why.find("is full"), std::string::npos) << why;
     EXPECT_EQ(Get(s, "synced"), "DYN_EIO");
     EXPECT_EQ(Put(s, "k", "v"), DYN_EIO);
     EXPECT_EQ(Remove(s, "k"), DYN_EIO);

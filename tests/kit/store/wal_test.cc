@@ -65,13 +65,13 @@ void WriteFiles(const Folder &folder, const Files &files)
 Map Recover(const Files &files)
 {
     const Folder folder(kFastParent);
-    const char *why = "";
+    int error = 0;
     store *s = nullptr;
 
     WriteFiles(folder, files);
-    if (wal_recover(&s, folder.Open(), folder.Path(), &why) != DYN_OK) {
+    if (wal_recover(&s, folder.Open(), folder.Path(), &error) != DYN_OK) {
         EXPECT_EQ(ReadFiles(folder), files) << "a refused store was modified";
-        return {{"error", why}};
+        return {{"error", store_error_message(error)}};
     }
     const Map contents = Contents(s);
     s->engine->close(s);
