@@ -71,7 +71,7 @@ def usable_tests(lab: Lab, result: Result, file: str) -> dict[str, int]:
     tests = [
         test
         for test in lab.of("public")
-        if not (test.robustness or test.puzzle or test.name.startswith("Real"))
+        if not (test.robustness or test.puzzle or test.is_real)
     ]
     broken = {test.part for test in tests if test.name not in passed}
     working = {test.part for test in tests} - broken

@@ -34,8 +34,7 @@ def severity(outcome: TestOutcome) -> tuple[object, ...]:
 
 
 def is_repeatable(test: Test, rerun_agrees: Callable[[], bool]) -> bool:
-    is_real = test.name.startswith("Real")
-    return not is_real or all(rerun_agrees() for _ in range(CONFIRMATIONS))
+    return not test.is_real or all(rerun_agrees() for _ in range(CONFIRMATIONS))
 
 
 def failures_of(result: Result, lab: Lab) -> dict[Test, TestOutcome]:

@@ -58,11 +58,7 @@ def find_question(
     ranked = rank(((name, text, _starter(name)) for name, text in texts.items()), seed)
     if not ranked:
         return None
-    tests = [
-        t.name
-        for t in lab.of("public")
-        if not (t.robustness or t.name.startswith("Real"))
-    ]
+    tests = [t.name for t in lab.of("public") if not (t.robustness or t.is_real)]
     before = _outcomes(lab, judges, host, tests, work, "--shrink-s=0")
     passed = [each["test"] for each in before if each["verdict"] == "passed"]
     for path in own.values():

@@ -8,10 +8,14 @@
 set -u
 export LC_ALL=C
 lab=$1 folder=$2
+# shellcheck source=labs/framework/scripts/student-files.sh
+. "${0%/*}/student-files.sh"
 
 # If the lab's package is older than this script, the limit comes from a newer package.
 limit() {
-    sed -n "s/^$1 = //p" "labs/$lab"-*/lab.toml labs/*/lab.toml | head -n 1
+    for toml in "labs/$lab"-*/lab.toml labs/*/lab.toml; do
+        lab_value "$(lab_in "$toml")" "$1" | grep . && return
+    done
 }
 
 size_text() {

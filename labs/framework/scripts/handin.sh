@@ -121,9 +121,8 @@ builds() {
 
 # Since edition 8, the grader replaces a file that does not build with its starter.
 warn_about_starter() {
-    set -- "labs/$lab"-*/lab.toml
     [ ! -e .self-study ] && [ -s "$host/culprits" ] && [ "$files" != "${files#* }" ] &&
-        [ "$(sed -n 's/^edition = //p' "$1")" -ge 8 ] || return 0
+        [ "$(lab_value "$lab" edition)" -ge 8 ] || return 0
     read -r culprit <"$host/culprits"
     for name in $files; do
         case $culprit in "$name" | "${name%.c}"_*) ;; *) continue ;; esac

@@ -2,8 +2,8 @@
 #
 #     awk -f labs/framework/scripts/lab-variables.awk labs/lab1-ring/lab.toml ...
 #
-# The lists `files`, `needs`, `given` and `store_files` may span multiple lines. The
-# default limits are those of labs/course/lab.py.
+# Scripts read these variables through lab_value in student-files.sh. Lists, except for
+# `added_files`, may span multiple lines. The default limits are those of labs/course/lab.py.
 FNR == 1 {
     split(FILENAME, path, "/")
     lab = path[2]
@@ -18,7 +18,7 @@ FNR == 1 {
     gsub(/[\t\r]/, " ")
     sub(/^ +/, "")
 }
-/^(source_kb|split_files|edition) *=/ {
+/^([a-z]+_kb|attachments_max|entries|split_files|edition) *=/ {
     split($0, words, /[ =#]+/)
     gsub(/_/, "", words[2])
     printf "%s_%s := %d\n", words[1], lab, words[2]
@@ -36,12 +36,13 @@ in_program && /^name *=/ {
     split($0, quoted, "\"")
     printf "declared_programs += %s:%s\n", quoted[2], lab
 }
+/^anchor *= *"puzzles"/ { printf "graded_puzzles_%s := yes\n", lab }
 key == "done" { next }
 /^store *=/ {
     split($0, quoted, "\"")
     printf "store_%s := %s\n", lab, quoted[2]
 }
-/^(files|needs|given|store_files) *=/ {
+/^(files|needs|given|store_files|side_trips) *=/ {
     key = $1
     sub(/=.*/, "", key)
     names = ""

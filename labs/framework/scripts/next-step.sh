@@ -15,7 +15,7 @@ scripts=${0%/*} finished=$hosts/finished
 . "$scripts/student-files.sh"
 
 exists() { [ -e "$1" ]; }
-tests_of() { awk -f "$scripts/list-tests.awk" "labs/$1"-*/lab.toml | grep ' test$'; }
+tests_of() { awk -f "$scripts/list-tests.awk" "labs/$1"-*/lab.toml | awk '$4 == "test"'; }
 has_shop() { tests_of "$1" | grep -q '^Shop[.]'; }
 # In self-study, the shop's lab comes last. It begins with two experiments.
 has_ending() { [ -e .self-study ] && has_shop "$1"; }
@@ -51,12 +51,12 @@ is_finished() {
 }
 
 # unfinished_parts LAB main|side [PATTERN] prints the parts with a test that has never run,
-# or last failed. PATTERN selects the tests to consider.
+# or last failed. PATTERN selects the lines of list-tests.awk to consider.
 unfinished_parts() {
     tests_of "$1" | grep "${3:-}" | awk -v file="$hosts/failures/last-run" -v kind="$2" \
-        -v side_trips="$(grep '^side_trips' "labs/$1"-*/lab.toml)" '
+        -v side_trips=" $(lab_value "$1" side_trips) " '
         BEGIN { while ((getline <file) > 0) result[$1] = $2 }
-        (index(side_trips, "\"" $3 "\"") ? "side" : "main") != kind { next }
+        (index(side_trips, " " $3 " ") ? "side" : "main") != kind { next }
         result[$1] != "passed" && !seen[$3]++ { print $3 }'
 }
 unfinished_part() { unfinished_parts "$1" main "${2:-}" | head -n 1; }
@@ -64,10 +64,10 @@ unfinished_part() { unfinished_parts "$1" main "${2:-}" | head -n 1; }
 # unfinished_step LAB PART prints the handout anchor of the part's first step with a
 # test that has not passed. A package lists its tests in step order.
 unfinished_step() {
-    tests_of "$1" | while read -r name _ part_name _; do
+    tests_of "$1" | while read -r name _ part_name _ _ anchor; do
         [ "$part_name" = "$2" ] || continue
         grep -qs "^$name passed" "$hosts/failures/last-run" && continue
-        sed -n "/^name = \"$name\"/,/^\$/s/^step = \"\(.*\)\"/#\1/p" "labs/$1"-*/lab.toml
+        [ "$anchor" = - ] || echo "#$anchor"
         break
     done
 }
@@ -143,8 +143,8 @@ suggest_step() {
 suggest_cluster() {
     case $ended in test | selection) ;; *) return ;; esac
     [ ! -e "$finished/$current-cluster" ] && ! exists "labs/$current"-*/shop.mk &&
-        [ -z "$(unfinished_part "$current" '^Real')" ] || return
-    tests_of "$current" | sed -n '/^Real/s/ .*/ passed/p' | grep -qsF -f - "$hosts/failures/last-run" || return
+        [ -z "$(unfinished_part "$current" ' test real ')" ] || return
+    tests_of "$current" | sed -n '/ test real /s/ .*/ passed/p' | grep -qsF -f - "$hosts/failures/last-run" || return
     suggest "run your store as a real cluster, and try crashing a node" "cluster LAB=$current"
     touch "$finished/$current-cluster"
 }

@@ -12,8 +12,13 @@ has_several_labs() {
     [ $# -gt 1 ]
 }
 
+# lab_value LAB NAME prints one of the variables of lab-variables.awk, such as edition.
+lab_value() {
+    awk -f "${0%/*}/lab-variables.awk" "labs/$1"-*/lab.toml | sed -n "s/^$2_$1 := *//p" | tail -n 1
+}
+
 has_graded_puzzles() {
-    grep -qx 'anchor = "puzzles"' "labs/$1"-*/lab.toml
+    [ -n "$(lab_value "$1" graded_puzzles)" ]
 }
 
 # Prints the paths in the given checksums files.

@@ -11,7 +11,7 @@ from labs.course import course_file
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, TRACKS, all_labs, lab_of, load_lab
 from labs.course.starter import starter_of
-from labs.course.syllabus import Syllabus, chosen, parse
+from labs.course.syllabus import Syllabus, chosen, lab_toml, parse
 from tests.support import run
 
 LAB = lab_of("lab4")
@@ -50,6 +50,9 @@ def test_a_selection_is_stored_as_letters(tmp_path: Path) -> None:
         lambda text: re.sub(r"\[\n +{", "[{", text),
         lambda text: text.replace("[[part]]", "[[ part ]]").replace("\n", "\r\n"),
         lambda text: text.replace('{ name = "Hint.', '# { name = "Hint.'),
+        lambda text: text.replace(", real = true", ""),
+        lambda text: text.replace("real = true", "real = false"),
+        lambda text: text.replace('"Real', '"Live'),
         lambda text: text.replace('hint = "', 'hint = "}, { name = \\"A.B\\" # '),
     ],
 )
@@ -64,11 +67,32 @@ def test_the_awk_readers_agree_with_the_toml_parser(restyle, tmp_path: Path) -> 
     path.write_text(restyle(LAB.path.read_text()))
     lab = load_lab(path)
     assert awk("list-tests.awk") == [
-        [test.name, part.id, part.name, "test"]
+        [test.name, part.id, part.name, "test", "real" if test.is_real else "-", "-"]
         for part in lab.parts
         for test in lab.of(part=part.id)
     ]
     assert ["files_lab4", ":=", *lab.files] in awk("lab-variables.awk")
+
+
+@pytest.mark.parametrize(
+    "name, key, is_real",
+    [
+        ("RealHandoff", "", True),
+        ("LiveHandoff", "", False),
+        ("LiveHandoff", ", real = true", True),
+        ("RealHandoff", ", real = false", False),
+    ],
+)
+def test_the_key_real_overrides_the_name(name, key, is_real, tmp_path: Path) -> None:
+    """Packages and the autograder get a generated lab.toml, which must keep the key."""
+    path = tmp_path / "lab.toml"
+    text = LAB.path.read_text().replace(", real = true", key)
+    path.write_text(text.replace("RealHandoff", name))
+    path.write_text(lab_toml(load_lab(path)))
+    test = f"{name}.DeliversHintsAfterARestart"
+    assert load_lab(path).by_name[test].is_real == is_real
+    listed = run("awk", "-f", ROOT / "labs/framework/scripts/list-tests.awk", path)
+    assert (f"{test} C handoff test real -\n" in listed) == is_real
 
 
 def test_names_are_optional(tmp_path: Path) -> None:

@@ -78,6 +78,14 @@ def test_tests_of_failing_allocations_are_marked_as_robustness(lab: Lab) -> None
 
 
 @each_lab
+def test_tests_on_real_processes_are_marked_as_real(lab: Lab) -> None:
+    sources = (ROOT / "tests" / lab.slug).rglob("*.cc")
+    text = "".join(path.read_text("utf-8") for path in sources)
+    defined = re.findall(r"GRADED_REAL\(\s*(\w+),\s*(\w+)", text)
+    assert {t.name for t in lab.tests if t.is_real} == set(map(".".join, defined))
+
+
+@each_lab
 def test_allocation_failure_tests_are_public(lab: Lab) -> None:
     assert (
         in_hidden_tests(FAILS_ALLOCATIONS, ROOT / "tests" / lab.slug / "hidden") == []
