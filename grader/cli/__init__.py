@@ -1,6 +1,8 @@
 """The command line.
 
 parser          argument parsing and main()
+NAME_parser     the options of the commands in NAME, which is imported only if one runs
+shared_parser   the options that several commands accept
 constants       values that the parser shares with the commands
 arguments       turns shared options into labs, folders and stored results
 class_setup     decides which parts, points and questions apply to a class

@@ -10,5 +10,6 @@ PROGRAM = (
 def test_parsing_imports_no_command():
     modules = run(PYTHON, "-c", PROGRAM).split()
     loaded = {m.split(".")[2] for m in modules if m.startswith("grader.cli.")}
-    assert loaded == {"constants", "parser", "secret_guard", "stored_options"}
+    light = {name for name in loaded if not name.endswith("_parser")}
+    assert light == {"constants", "parser", "secret_guard", "stored_options"}
     assert "grader.run.scheduler" not in modules

@@ -1,0 +1,20 @@
+"""Declares the options and help of the command in handout.py."""
+
+from __future__ import annotations
+
+from grader.cli.shared_parser import Commands, add_command, add_course, add_update
+
+
+def add_commands(commands: Commands) -> None:
+    sub = add_command(
+        commands,
+        "handout",
+        "handout:handout",
+        "build the student packages and the website",
+        "In a course, this also freezes each lab's points and written questions.",
+    )
+    sub.add_argument(
+        "--out", metavar="DIR", help="the output folder (default: handout)"
+    )
+    add_course(sub)
+    add_update(sub)
