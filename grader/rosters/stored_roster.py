@@ -10,9 +10,11 @@ has been graded, because a later roster shows the teams of a later lab.
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path
+from typing import NamedTuple
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform, Student
@@ -106,27 +108,44 @@ def _apply_team(roster: Roster, line: int, team: str, may_join: bool) -> None:
         roster.new_teams[line] = student.group
 
 
+class _History(NamedTuple):
+    """What the stored lists of students record about one person."""
+
+    lines: list[int]  # on the current roster
+    team: str  # as stored for this lab
+    earlier: Seen
+    is_uncertain: bool  # whether they may be the same student as someone else
+
+
+def _histories(roster: Roster, lists: list[Seen]) -> Iterator[_History]:
+    """Matches a roster's students with the result of _seen_in_all_labs()."""
+    lines = list(roster.students)
+    current = tuple(replace(s, participant="") for s in roster.students.values())
+    people = _join(current, *(tuple(s for s, _ in each) for each in lists))
+    uncertain = {group for pair in people.uncertain for group in pair}
+    for group in people.groups:
+        # List 0 is the roster, and list 1 has the students that this lab has seen.
+        yield _History(
+            [lines[m.index] for m in group if m.list_index == 0],
+            next((m.student.group for m in group if m.list_index == 1), ""),
+            [lists[m.list_index - 1][m.index] for m in group if m.list_index],
+            group in uncertain,
+        )
+
+
 def _completed(roster: Roster, lab: Lab, out: Path) -> Roster:
     """Adds the aliases and former students of earlier rosters, and the lab's teams."""
     lists = _seen_in_all_labs(lab, out)
     if not any(lists):
         return roster
-    lines = list(roster.students)
-    current = tuple(replace(s, participant="") for s in roster.students.values())
-    people = _join(current, *(tuple(s for s, _ in each) for each in lists))
-    uncertain = {group for pair in people.uncertain for group in pair}
     stored_teams = {student.group for student, _ in lists[0]} - {""}
     students, aliases = dict(roster.students), dict(roster.aliases)
     whole = replace(roster, students=students, aliases=aliases, former=[], new_teams={})
-    for group in people.groups:
-        # List 0 is the roster, and list 1 has the students that this lab has seen.
-        own_lines = [lines[m.index] for m in group if m.list_index == 0]
-        team = next((m.student.group for m in group if m.list_index == 1), "")
-        earlier = [lists[m.list_index - 1][m.index] for m in group if m.list_index]
-        if not own_lines and group not in uncertain:
+    for lines, team, earlier, is_uncertain in _histories(roster, lists):
+        if not lines and not is_uncertain:
             whole.former.append(earlier[0][0])
-        is_unidentified = not earlier and group in uncertain
-        for line in own_lines:
+        is_unidentified = not earlier and is_uncertain
+        for line in lines:
             student = students[line]
             aliases[line] = sorted({*aliases[line], *_aliases(student, earlier)})
             may_join = is_unidentified or student.group not in stored_teams
