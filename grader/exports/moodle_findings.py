@@ -13,7 +13,7 @@ from grader.rosters.roster_formats import (
     MOODLE_REOPENED,
     MOODLE_SUBMITTED,
 )
-from grader.scores.entries import Entry, Finding, LabResults, Reason, Row
+from grader.scores.entries import Entry, Finding, LabResults, Overlap, Reason, Row
 
 Entries = list[tuple[Row, Entry]]
 
@@ -80,7 +80,13 @@ def findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
             elif status not in ("", MOODLE_SUBMITTED, MOODLE_NO_SUBMISSION):
                 unsubmitted += [(row, status)] if entry.result else []
     for (title, advice), students in omitted.items():
-        yield Finding(title[0].upper() + title[1:], students, advice, needs_action=True)
+        yield Finding(
+            title[0].upper() + title[1:],
+            students,
+            advice,
+            needs_action=True,
+            overlap=Overlap.ALL,
+        )
     yield Finding(
         "Reopened in Moodle, but exported",
         reopened,

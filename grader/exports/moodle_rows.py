@@ -40,7 +40,6 @@ DEFAULT_GROUP = Reason(
     "that the others have in Moodle. To prevent this, give the assignment a grouping, "
     "and require a group to submit.",
 )
-TITLES = REOPENED.title, NOT_SUBMITTED.title, DEFAULT_GROUP.title
 
 
 def is_shared_by_default_group(result: Result, roster: Roster | None) -> bool:

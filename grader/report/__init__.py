@@ -1,7 +1,8 @@
 """Reports for people: the HTML pages, and the findings that commands print.
 
-attention  finds missing, late and unmatched submissions
-outdated   finds grades that need regrading
-diff       compares two gradings
-pages      writes HTML pages
+lab_findings  finds one lab's missing, late and unmatched submissions
+attention     collects the findings of all labs, and adds warnings and instructions
+outdated      finds grades that need regrading
+diff          compares two gradings
+pages         writes HTML pages
 """

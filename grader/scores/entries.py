@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
+from enum import Enum, auto
 from functools import cached_property
 from pathlib import Path
 from typing import Any, NamedTuple, Optional
@@ -266,6 +267,15 @@ class Row:
         return total(e.max for e in self.entries if not e.adjustment.excused)
 
 
+class Overlap(Enum):
+    """The students of a finding whom accounting.summary() already covers. `collect`
+    prints that summary, and omits them from the finding."""
+
+    NONE = auto()  # the finding adds information that the summary lacks
+    UNSCORED = auto()  # those who are on the roster but have no score
+    ALL = auto()  # everyone on the roster, because the summary gives the same reason
+
+
 @dataclass(frozen=True)
 class Finding:
     """A list of students who are in the same situation in one lab."""
@@ -274,6 +284,7 @@ class Finding:
     students: list[tuple[Row, str]]  # each with a detail, which may be empty
     advice: str = ""
     needs_action: bool = False
+    overlap: Overlap = Overlap.UNSCORED
 
     @property
     def text(self) -> str:

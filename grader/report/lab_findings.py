@@ -1,0 +1,393 @@
+"""Finds the students who need the instructor's attention in one lab."""
+
+from __future__ import annotations
+
+import shlex
+from collections import Counter
+from collections.abc import Iterator
+
+from grader.common.paths import COMMAND
+from grader.common.students import Platform, describe
+from grader.common.text import Advice, format_names, number
+from grader.decisions import decision_files
+from grader.exports import moodle_findings
+from grader.exports.accounting import ZEROED
+from grader.exports.moodle_findings import Entries
+from grader.legacy import editions
+from grader.legacy.migrate_names import is_anonymous
+from grader.results import settings
+from grader.results.result import Result
+from grader.rosters.matching import looks_like_a_group
+from grader.scores import attempt_list, class_results, stale_marks
+from grader.scores.entries import Entry, Finding, LabResults, Overlap, Row
+from grader.scores.row_builder import has_moodle_times
+from labs.course.lab import Lab
+
+
+def _lateness(entry: Entry) -> str:
+    time = entry.result.receipt.time.replace("T", " ") if entry.result else ""
+    due = entry.adjustment.due
+    extension = f"extension until {due:%Y-%m-%d %H:%M}" if due else ""
+    return "; ".join(filter(None, (time, extension)))
+
+
+def _score(entry: Entry) -> str:
+    score = entry.code_score if entry.unmarked else entry.score
+    return "no grade" if score is None else f"score {number(score)}"
+
+
+def _edition_finding(lab: Lab, entries: Entries) -> Finding:
+    if editions.is_mixed_class(lab):
+        return Finding(
+            "Started from an earlier package",
+            [
+                (row, f"{number(entry.breakdown.allowance.points)} points added")
+                for row, entry in entries
+                if entry.result and entry.result.earlier_package
+                if entry.breakdown.allowance
+            ],
+            "Their files lack the comment 'Package edition', so newer parts and points "
+            "count only in their favour. If you handed out only the current package, "
+            "add --earlier-packages=no to the report or collect command.",
+        )
+    return Finding(
+        "Files from another edition of the package",
+        [
+            (row, "")
+            for row, entry in entries
+            if entry.result and editions.is_foreign(lab, entry.result.edition)
+        ],
+        "They are graded like the rest of the class. If you also handed out packages "
+        "without the comment 'Package edition', grade the download again with "
+        "--earlier-packages=yes.",
+    )
+
+
+def _group_finding(
+    lab_results: LabResults, entries: Entries, absent: list[Row]
+) -> Finding:
+    listed = lab_results.roster.students if lab_results.roster else {}
+    groups = {row.name: listed[e.lines[0]].group for row, e in entries if e.lines}
+    lines: dict[str, list[str]] = {}
+    for row, entry in entries:
+        if entry.result and groups.get(row.name):
+            line = f'submission = "{entry.result.student.file}" from {row.name}'
+            lines.setdefault(groups[row.name], []).append(line)
+    return Finding(
+        "No submission, but a member of their group submitted",
+        [
+            (row, f"{group}: {format_names(lines[group], 2)}")
+            for row in absent
+            if (group := groups[row.name]) in lines
+        ],
+        "A submission is shared only if it is named after the group. If they worked "
+        "together, add the submission line to their sections in "
+        f"{lab_results.adjustments.path}.",
+        overlap=Overlap.NONE,
+    )
+
+
+def _is_renumbered(entry: Entry) -> bool:
+    """Returns whether all of a student's results come from Moodle uploads."""
+    return has_moodle_times([each for each in (entry.result, *entry.others) if each])
+
+
+def _attempt_findings(entries: Entries) -> Iterator[Finding]:
+    chosen, replaced, several = [], [], []
+    for row, entry in entries:
+        reason = attempt_list.reason(entry)
+        if reason == attempt_list.CHOSEN:
+            chosen.append((row, f"{attempt_list.source(entry)}; {_score(entry)}"))
+        elif reason == attempt_list.REPLACED:
+            replaced.append((row, f"{attempt_list.source(entry)}; {_score(entry)}"))
+        elif entry.overruled or entry.others and not _is_renumbered(entry):
+            because = f" counts, because {reason}" if reason else ""
+            several.append((row, _score(entry) + because))
+    how = "grade its files with --only STUDENT --again."
+    yield Finding(
+        "Graded on the attempt that you chose",
+        chosen,
+        f"It counts until they upload something new. To choose another attempt, {how}",
+    )
+    yield Finding(
+        "A new upload replaced the attempt that you chose",
+        replaced,
+        f"To confirm the new attempt or return to the old one, {how}",
+        needs_action=True,
+    )
+    yield Finding(
+        "Submitted under several names", several, "The overview lists their attempts."
+    )
+
+
+def _time_finding(lab_results: LabResults, entries: Entries) -> Finding:
+    lab, out = lab_results.lab, lab_results.folder
+    students = [
+        (row, _score(entry))
+        for row, entry in entries
+        if entry.result and entry.result.out_of_time
+        if entry.adjustment.score is None and not entry.adjustment.excused
+    ]
+    options = settings.load(out).options
+    seconds = max(2 * (options and options.total_s or 0), 2 * lab.limits.total_s)
+    flags = class_results.flags(lab_results.course, [lab], out)
+    command = shlex.join([*COMMAND, "regrade", *flags, "--total-s", str(seconds)])
+    advice = (
+        "Their tests or reruns were cut short, so their scores may be too low. To "
+        f"regrade with more time, run: {command}"
+    )
+    return Finding(
+        "Ran out of time",
+        students,
+        Advice(advice, [command]),
+        needs_action=True,
+        overlap=Overlap.NONE,
+    )
+
+
+def _submitted(entries: Entries) -> list[tuple[Row, Entry, Result]]:
+    return [(row, entry, entry.result) for row, entry in entries if entry.result]
+
+
+def _identity_findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
+    roster, file = lab_results.roster, lab_results.adjustments.path
+    submitted = _submitted(entries)
+    unlisted = [
+        (row, entry, result)
+        for row, entry, result in submitted
+        if roster
+        and not (entry.lines or moodle_findings.awaits_worksheet(entry, roster))
+    ]
+    anonymous = [(row, "") for row, _, result in submitted if is_anonymous(result)]
+    yield Finding(
+        "Ambiguous submissions",
+        [
+            (row, f'submission = "{result.student.file}"; could belong to {owners}')
+            for row, _, result in unlisted
+            if (owners := " or ".join(map(describe, row.candidates)))
+        ],
+        f"Nobody gets these grades until you add each submission line to its owner's "
+        f"section in {file}.",
+        needs_action=True,
+    )
+    yield Finding(
+        "Listed separately, but possibly the same student",
+        [
+            (row, "or " + ", ".join(f"'{each.name}'" for each in row.candidates))
+            for row, _, _ in submitted
+            if row.candidates and roster is None
+        ],
+        "Add a roster to identify them.",
+    )
+    yield Finding(
+        "Anonymous submissions",
+        anonymous,
+        "Canvas cannot import grades for anonymous codes. Turn off anonymous grading "
+        "for the assignment, then download and grade the submissions again.",
+        needs_action=True,
+    )
+    is_old = roster is not None and lab_results.old_rows >= roster.students.keys()
+    yield Finding(
+        "Not on the roster",
+        [
+            (row, _score(entry))
+            for row, entry, result in unlisted
+            if not row.candidates and not is_anonymous(result)
+        ],
+        "The last roster lacks them."
+        if is_old
+        else "Their grades will not be imported. Unless they have left the course, "
+        "check that the roster is current and complete.",
+    )
+
+
+def _absent(lab_results: LabResults, entries: Entries) -> list[Row]:
+    """Returns the students on the roster who should have submitted, but have not."""
+    roster = lab_results.roster
+    # Until the lab has its own worksheet, unmatched submissions may be anybody's.
+    is_pending = any(moodle_findings.awaits_worksheet(e, roster) for _, e in entries)
+    return [
+        row
+        for row, entry in entries
+        if entry.lines
+        and not (is_pending or moodle_findings.omission(entry, lab_results))
+        and not (entry.result or entry.adjustment.excused)
+        and entry.code_score is None
+        and not row.is_test_student
+    ]
+
+
+def _missing_work_findings(
+    lab_results: LabResults, entries: Entries
+) -> Iterator[Finding]:
+    file = lab_results.adjustments.path
+    submitted, absent = _submitted(entries), _absent(lab_results, entries)
+    team_sizes = Counter(entry.team for _, entry, _ in submitted)
+    yield Finding(
+        "Possible group submissions",
+        [
+            (row, f'submission = "{result.student.file}"; named {result.student.name}')
+            for row, entry, result in submitted
+            if absent
+            and entry.lines
+            and team_sizes[entry.team] == 1
+            and not result.receipt.team
+            and looks_like_a_group(result.student, row.student)
+        ],
+        "Canvas names only one member of a group. To give the others the same grade, "
+        f"add the submission line to their sections in {file}.",
+        needs_action=True,
+    )
+    yield _time_finding(lab_results, entries)
+    yield Finding("No submission", [(row, "") for row in absent])
+    yield _group_finding(lab_results, entries, absent)
+
+
+def _upload_findings(entries: Entries) -> Iterator[Finding]:
+    submitted = _submitted(entries)
+    zeroed = [(row, "") for row, entry in entries if entry.is_zeroed]
+    yield Finding(ZEROED.title.capitalize(), zeroed, ZEROED.advice, overlap=Overlap.ALL)
+    yield Finding(
+        "Submitted only text or a link",
+        [(row, "") for row, _, result in submitted if result.receipt.text_only],
+        "Ask them to upload their files.",
+    )
+    yield Finding(
+        "Older files in the last download",
+        [
+            (row, _score(entry))
+            for row, entry, result in submitted
+            if (entry.newer or result).receipt.is_older_in_download
+        ],
+        "The grades of their newer files still count. If the download is up to date, "
+        "these students have deleted their newest file, so grade the download with "
+        "--only STUDENT --again. Otherwise, grade a current download.",
+        needs_action=True,
+    )
+    yield Finding(
+        "Latest submission has no grade",
+        [
+            (row, str(entry.newer.status))
+            for row, entry, result in submitted
+            if entry.newer and entry.newer.submission != result.submission
+        ],
+        "The grade of their previous submission counts.",
+    )
+
+
+def _deadline_findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
+    roster = lab_results.roster
+    # Moodle's late flag is part of the status, which an old worksheet may get wrong.
+    old_flags = lab_results.old_rows & (roster.late if roster else set())
+    timed = [
+        (row, entry)
+        for row, entry, result in _submitted(entries)
+        if result.receipt.platform != Platform.MOODLE
+        or old_flags.isdisjoint(entry.lines)
+    ]
+    yield Finding(
+        "Submitted late",
+        [(row, _lateness(entry)) for row, entry in timed if entry.late],
+    )
+    yield Finding(
+        "Used an extension",
+        [(row, _lateness(entry)) for row, entry in timed if entry.late is None],
+        "The download has no submission times, so check them on your platform.",
+    )
+
+
+def _new_team_finding(lab_results: LabResults, entries: Entries) -> Finding:
+    roster = lab_results.roster
+    return Finding(
+        "In another team on the latest roster",
+        [
+            (row, f"{roster.students[line].group or 'no team'}, now {new or 'no team'}")
+            for row, entry in entries
+            for line in entry.lines
+            if roster and (new := roster.new_teams.get(line)) is not None
+        ],
+        "This lab keeps the teams with which it was graded. If those were wrong, add "
+        f"--lab {lab_results.lab.id} --new-teams to a command with --roster.",
+        overlap=Overlap.NONE,
+    )
+
+
+def _adjustment_findings(
+    lab_results: LabResults, entries: Entries
+) -> Iterator[Finding]:
+    file = lab_results.adjustments.path
+    no_total = "Students with a new answer have no total until you mark it. "
+    yield Finding(
+        "Changed since you marked or scored it",
+        [(each.row, each.text) for each in stale_marks.find(lab_results, entries)],
+        (no_total if lab_results.withheld else "")
+        + "Mark the new work, or keep these values by adding --confirm-marks STUDENT "
+        "to the report or collect command.",
+        needs_action=True,
+    )
+    yield Finding(
+        "Above the maximum",
+        [
+            (row, f"{number(score.code)} of {number(score.code_max)}")
+            for row, score in ((row, entry.breakdown) for row, entry in entries)
+            if score.code is not None and score.code > score.code_max
+        ],
+        f"Check that their scores and bonuses in {file} are points, not percentages.",
+    )
+    yield Finding(
+        "Bonus without a score",
+        [
+            (row, "")
+            for row, entry in entries
+            if entry.adjustment.bonus
+            and entry.code_score is None
+            and not entry.adjustment.excused
+        ],
+        f"The bonus counts only if you also set a score in {file}.",
+        needs_action=True,
+    )
+
+
+def _mark_findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
+    file = lab_results.adjustments.path
+    marks = file.with_name(decision_files.FOLDER)
+    for blank in lab_results.marks:
+        yield Finding(
+            f"{blank.title} not marked",
+            [
+                (row, "")
+                for row, entry in entries
+                # The grades of students who are not on the roster are not imported.
+                if blank in entry.unmarked and (entry.lines or not lab_results.roster)
+            ],
+            f"They have no total, and are not exported, until they have a line under "
+            f"[{blank.table}] in {marks}/. Write 0 for missing work.",
+            needs_action=True,
+        )
+    yield Finding(
+        "Marks without a score",
+        [
+            (row, "")
+            for row, entry in entries
+            if entry.has_marks
+            and entry.code_score is None
+            and not entry.adjustment.excused
+        ],
+        f"The marks count only if their code is graded or you set a score in {file}.",
+        needs_action=True,
+    )
+
+
+def findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
+    """Yields every kind of finding, even if it has no students, in display order."""
+    yield from moodle_findings.findings(lab_results, entries)
+    yield from _identity_findings(lab_results, entries)
+    yield from _missing_work_findings(lab_results, entries)
+    yield from _upload_findings(entries)
+    yield from _deadline_findings(lab_results, entries)
+    yield _new_team_finding(lab_results, entries)
+    yield from _attempt_findings(entries)
+    if lab_results.lab.earlier_packages or not lab_results.lab.in_course:
+        yield _edition_finding(lab_results.lab, entries)
+    yield from _adjustment_findings(lab_results, entries)
+    yield from _mark_findings(lab_results, entries)
