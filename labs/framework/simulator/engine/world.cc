@@ -1,7 +1,7 @@
 // world.cc: the public methods of World, which tests call.
 #include "consistency/value_tracking.h"
 #include "judge/cases/schedule_enumerator.h"
-#include "simulator/engine/world_state.h"
+#include "simulator/engine/simulation.h"
 #include "simulator/owned_message.h"
 
 namespace judge

@@ -1,6 +1,6 @@
-// world_network.cc: the simulated network, which can lose, duplicate and delay
+// network.cc: the simulated network, which can lose, duplicate and delay
 // messages.
-#include "simulator/engine/world_state.h"
+#include "simulator/engine/simulation.h"
 #include "simulator/tracing/trace_message.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
-// world_fault_scripts.cc: schedules fault scripts, and records the faults of a
+// fault_schedule.cc: schedules fault scripts, and records the faults of a
 // run as a script.
 #include "scenario/fault_interpreter.h"
-#include "simulator/engine/world_state.h"
+#include "simulator/engine/simulation.h"
 
 namespace judge
 {

@@ -1,5 +1,5 @@
-// world_clients.cc: simulated clients, which send their operations to nodes.
-#include "simulator/engine/world_state.h"
+// clients.cc: simulated clients, which send their operations to nodes.
+#include "simulator/engine/simulation.h"
 #include "simulator/owned_message.h"
 #include "simulator/requests.h"
 

@@ -1,4 +1,4 @@
-// world_state.h: the private state of a simulation. Include this header only
+// simulation.h: the private state of a simulation. Include this header only
 // from world.cc and the world_*.cc files, which implement the sections below.
 //
 // Assertions in these files check only the simulator's own bookkeeping.

@@ -1,9 +1,9 @@
-// world_processors.cc: the time that handlers and syncs take, and the queues
+// processor.cc: the time that handlers and syncs take, and the queues
 // that form at busy nodes. With the default Setup, a node is never busy.
 //
 // A handler runs at the instant at which it leaves the queue, and then occupies
 // the node. Its messages and replies leave when the work before them is done.
-#include "simulator/engine/world_state.h"
+#include "simulator/engine/simulation.h"
 
 #include <cassert>
 

@@ -1,7 +1,7 @@
-// world_steps.cc: implements single-stepping (step_control.h).
-#include "scenario/message_pattern.h"
-#include "simulator/engine/world_state.h"
+// step_control.cc: implements single-stepping (step_control.h).
 #include "simulator/step_control.h"
+#include "scenario/message_pattern.h"
+#include "simulator/engine/simulation.h"
 #include "trace/reader.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// world_disks.cc: disk faults (wipes, full disks and failed syncs).
-#include "simulator/engine/world_state.h"
+// disk.cc: disk faults (wipes, full disks and failed syncs).
+#include "simulator/engine/simulation.h"
 
 #include "consistency/causal.h"
 

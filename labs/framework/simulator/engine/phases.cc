@@ -1,7 +1,7 @@
-// world_phases.cc: the fault phase and the healing phase of a run, and the
+// phases.cc: the fault phase and the healing phase of a run, and the
 // final reads.
 #include "judge/api/placement_model.h"
-#include "simulator/engine/world_state.h"
+#include "simulator/engine/simulation.h"
 #include "simulator/node_hosts/student_placement.h"
 
 #include <set>

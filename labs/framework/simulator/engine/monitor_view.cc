@@ -1,5 +1,5 @@
-// world_monitors.cc: the view of the cluster that protocol monitors get.
-#include "simulator/engine/world_state.h"
+// monitor_view.cc: the view of the cluster that protocol monitors get.
+#include "simulator/engine/simulation.h"
 #include "simulator/node_hosts/student_placement.h"
 
 namespace judge

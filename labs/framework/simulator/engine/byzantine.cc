@@ -1,5 +1,5 @@
-// world_byzantine.cc: the behaviour of Byzantine nodes.
-#include "simulator/engine/world_state.h"
+// byzantine.cc: the behaviour of Byzantine nodes.
+#include "simulator/engine/simulation.h"
 #include "trace/format.h"
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// world_administrators.cc: delivers an administrator's join and leave commands.
-#include "simulator/engine/world_state.h"
+// administrator.cc: delivers an administrator's join and leave commands.
+#include "simulator/engine/simulation.h"
 #include "simulator/requests.h"
 
 #include <cassert>

@@ -1,10 +1,10 @@
-// world_crash_demo.cc: ends a failing run with the crash that exposes its bug
+// crash_demo.cc: ends a failing run with the crash that exposes its bug
 // (see CrashDemo in monitors/monitor.h).
 //
 // No messages are forged: all input comes from a client or the network, and
 // every node runs the student's code. The simulated clock does not advance, and
 // no random choices are made.
-#include "simulator/engine/world_state.h"
+#include "simulator/engine/simulation.h"
 #include "trace/event_text.h"
 #include "trace/format.h"
 

@@ -1,6 +1,6 @@
-// world_effects.cc: applies the effects that a handler recorded. Outgoing
-// messages are passed to world_network.cc.
-#include "simulator/engine/world_state.h"
+// effects.cc: applies the effects that a handler recorded. Outgoing
+// messages are passed to network.cc.
+#include "simulator/engine/simulation.h"
 #include "simulator/requests.h"
 #include "simulator/tracing/trace_message.h"
 #include "trace/format.h"

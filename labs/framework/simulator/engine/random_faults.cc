@@ -1,6 +1,6 @@
-// world_faults.cc: node and link faults, whether random or requested by a test
+// random_faults.cc: node and link faults, whether random or requested by a test
 // or script.
-#include "simulator/engine/world_state.h"
+#include "simulator/engine/simulation.h"
 
 #include <algorithm>
 #include <cassert>

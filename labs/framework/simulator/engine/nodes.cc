@@ -1,5 +1,5 @@
-// world_nodes.cc: starting and crashing nodes.
-#include "simulator/engine/world_state.h"
+// nodes.cc: starting and crashing nodes.
+#include "simulator/engine/simulation.h"
 #include "simulator/node_hosts/call_recorder.h"
 #include "simulator/node_hosts/open_failure.h"
 

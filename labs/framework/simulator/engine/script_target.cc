@@ -1,7 +1,7 @@
-// world_fault_target.cc: the simulator as a back end of the fault interpreter.
+// script_target.cc: the simulator as a back end of the fault interpreter.
 // The interpreter uses node IDs, whereas the simulator uses node indexes.
 #include "scenario/fault_interpreter.h"
-#include "simulator/engine/world_state.h"
+#include "simulator/engine/simulation.h"
 
 #include <algorithm>
 #include <utility>

@@ -1,6 +1,6 @@
-// world_events.cc: the event loop, which picks the next event and advances
+// event_loop.cc: the event loop, which picks the next event and advances
 // virtual time.
-#include "simulator/engine/world_state.h"
+#include "simulator/engine/simulation.h"
 
 #include <algorithm>
 #include <cassert>
