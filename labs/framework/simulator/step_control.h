@@ -31,7 +31,7 @@ struct WaitingTimer {
 class StepControl
 {
   public:
-    explicit StepControl(World &world) : state_(*world.state_)
+    explicit StepControl(World &world) : simulation_(*world.simulation_)
     {
     }
 
@@ -69,7 +69,7 @@ class StepControl
     void ExpectRepaired(Finding finding, node_id node);
 
   private:
-    World::State &state_;
+    engine::Simulation &simulation_;
 };
 
 } // namespace judge

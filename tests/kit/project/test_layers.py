@@ -70,7 +70,6 @@ INCLUDE_PATH = ("labs/include", F, f"{F}/host", "labs", "tests", "solution/provi
 # A module is x.h together with x.c or x.cc. These files are private parts of a module
 # that spans several files.
 PART_OF = {
-    f"{SIM}/engine/simulation": f"{SIM}/engine/world",
     f"{F}/load/run_state": f"{F}/load/run",
 }
 # The headers that labs' tests include are at the top of simulator/. Each one counts as

@@ -4,7 +4,7 @@
 
 #include <cassert>
 
-namespace judge
+namespace judge::engine
 {
 
 namespace
@@ -19,8 +19,8 @@ bool IsCommandApplied(int code)
 
 } // namespace
 
-std::optional<int> World::State::SendCommand(uint32_t node, node_id who,
-                                             uint32_t weight)
+std::optional<int> Simulation::SendCommand(uint32_t node, node_id who,
+                                           uint32_t weight)
 {
     Node &state = nodes[node];
     Effects effects;
@@ -50,7 +50,7 @@ std::optional<int> World::State::SendCommand(uint32_t node, node_id who,
     return command_result;
 }
 
-void World::State::RunCommand(size_t number)
+void Simulation::RunCommand(size_t number)
 {
     AdminCommand &next = commands[number];
     const std::optional<int> code =
@@ -65,39 +65,11 @@ void World::State::RunCommand(size_t number)
     At(now + kCommandRetryMs * kMs, EventKind::Command, 0, number);
 }
 
-void World::State::ScheduleCommand(const AdminCommand &command)
+void Simulation::ScheduleCommand(const AdminCommand &command)
 {
     At(now + command.after_ms * kMs, EventKind::Command, 0, commands.size());
     commands.push_back(command);
     unfinished++;
 }
 
-void World::Administrator(std::vector<AdminCommand> commands)
-{
-    for (const AdminCommand &command : commands)
-        state_->ScheduleCommand(command);
-}
-
-std::optional<bool> World::Joined(node_id who) const
-{
-    const auto found = state_->joined.find(who);
-
-    // A scripted command for this node may race with the test's commands, so
-    // the outcome is unknown.
-    for (const AdminCommand &command : state_->commands)
-        if (command.once && command.who == who)
-            return std::nullopt;
-    return found == state_->joined.end() ? std::nullopt : found->second;
-}
-
-std::optional<int> World::AdminJoin(uint32_t node, node_id who, uint32_t weight)
-{
-    return state_->SendCommand(node, who, weight);
-}
-
-std::optional<int> World::AdminLeave(uint32_t node, node_id who)
-{
-    return state_->SendCommand(node, who, 0);
-}
-
-} // namespace judge
+} // namespace judge::engine

@@ -6,10 +6,10 @@
 #include <cassert>
 #include <cstring>
 
-namespace judge
+namespace judge::engine
 {
 
-void World::State::SetReplicaLie(uint32_t node, ByzantineMode mode)
+void Simulation::SetReplicaLie(uint32_t node, ByzantineMode mode)
 {
     const bool is_honest = mode == ByzantineMode::None;
 
@@ -22,7 +22,7 @@ void World::State::SetReplicaLie(uint32_t node, ByzantineMode mode)
     monitors.clear();
 }
 
-bool World::State::IsHandledAsByzantine(const InFlight &sent) const
+bool Simulation::IsHandledAsByzantine(const InFlight &sent) const
 {
     const Node &state = nodes[sent.to];
     struct message message;
@@ -38,7 +38,7 @@ bool World::State::IsHandledAsByzantine(const InFlight &sent) const
 
 // A Byzantine node replies with well-formed messages, as a compromised node
 // would.
-void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
+void Simulation::HandleAsByzantine(uint32_t node, const InFlight &sent)
 {
     Node &state = nodes[node];
     const bool has_program = state.lie == ByzantineMode::None;
@@ -116,4 +116,4 @@ void World::State::HandleAsByzantine(uint32_t node, const InFlight &sent)
     Send(nodes[sent.from].id, Slice(bytes));
 }
 
-} // namespace judge
+} // namespace judge::engine

@@ -5,7 +5,7 @@
 
 #include <cassert>
 
-namespace judge
+namespace judge::engine
 {
 
 static std::string LocalGetBytes(const std::string &key, uint64_t request)
@@ -18,7 +18,7 @@ static std::string LocalGetBytes(const std::string &key, uint64_t request)
     return BytesOf(get);
 }
 
-bool World::State::ReplyToLocalGet(slice bytes)
+bool Simulation::ReplyToLocalGet(slice bytes)
 {
     const std::map<uint64_t, int> &requests = nodes[current].requests;
     message versions;
@@ -35,7 +35,7 @@ bool World::State::ReplyToLocalGet(slice bytes)
     return true;
 }
 
-void World::State::Finished(int op)
+void Simulation::Finished(int op)
 {
     const int client = history[op].client;
 
@@ -52,7 +52,7 @@ void World::State::Finished(int op)
     Schedule(client);
 }
 
-void World::State::Schedule(int client)
+void Simulation::Schedule(int client)
 {
     ClientState &state = clients[client];
 
@@ -66,7 +66,7 @@ void World::State::Schedule(int client)
            client);
 }
 
-void World::State::Abandon(int op)
+void Simulation::Abandon(int op)
 {
     Operation &operation = history[op];
 
@@ -76,7 +76,7 @@ void World::State::Abandon(int op)
     Finished(op);
 }
 
-void World::State::Next(int client)
+void Simulation::Next(int client)
 {
     ClientState &state = clients[client];
 
@@ -113,10 +113,9 @@ void World::State::Next(int client)
     At(now + 10 * kMs, EventKind::Next, 0, client);
 }
 
-int World::State::StartOperation(int client, uint32_t node, bool is_put,
-                                 const std::string &key,
-                                 const std::string &value,
-                                 const PutContext &carried, bool is_local)
+int Simulation::StartOperation(int client, uint32_t node, bool is_put,
+                               const std::string &key, const std::string &value,
+                               const PutContext &carried, bool is_local)
 {
     Node &state = nodes[node];
     const int op = static_cast<int>(history.size());
@@ -179,8 +178,8 @@ int World::State::StartOperation(int client, uint32_t node, bool is_put,
     return op;
 }
 
-void World::State::DeliverRequest(uint32_t node, uint64_t request, int op,
-                                  const std::string &bytes)
+void Simulation::DeliverRequest(uint32_t node, uint64_t request, int op,
+                                const std::string &bytes)
 {
     Node &state = nodes[node];
     Effects effects;
@@ -211,7 +210,7 @@ void World::State::DeliverRequest(uint32_t node, uint64_t request, int op,
     Apply(node, effects);
 }
 
-void World::State::DeliverWaitingRequest(const Event &event)
+void Simulation::DeliverWaitingRequest(const Event &event)
 {
     const Node &state = nodes[event.node];
     const auto request = state.requests.find(event.id);
@@ -222,4 +221,4 @@ void World::State::DeliverWaitingRequest(const Event &event)
         DeliverRequest(event.node, event.id, request->second, waiting.mapped());
 }
 
-} // namespace judge
+} // namespace judge::engine

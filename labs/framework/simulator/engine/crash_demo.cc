@@ -10,7 +10,7 @@
 
 #include <utility>
 
-namespace judge
+namespace judge::engine
 {
 namespace
 {
@@ -58,7 +58,7 @@ class DamageWatcher : public Monitor
 
 } // namespace
 
-void World::State::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
+void Simulation::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
 {
     const uint32_t node = broken->node - 1;
     const Setup original = setup;
@@ -104,7 +104,7 @@ void World::State::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
     monitors = std::move(suspended);
 }
 
-void World::State::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
+void Simulation::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
 {
     const uint32_t node = broken->node - 1;
     uint32_t coordinator = node;
@@ -134,8 +134,8 @@ void World::State::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
                                          is_put ? "after-restart" : ""));
 }
 
-bool World::State::IsDemoMessage(const CrashDemo &demo, uint32_t node,
-                                 uint64_t number) const
+bool Simulation::IsDemoMessage(const CrashDemo &demo, uint32_t node,
+                               uint64_t number) const
 {
     const auto found = in_flight.find(number);
     message decoded;
@@ -152,4 +152,4 @@ bool World::State::IsDemoMessage(const CrashDemo &demo, uint32_t node,
            !(demo.is_delayed && demo.is_delayed(decoded));
 }
 
-} // namespace judge
+} // namespace judge::engine

@@ -7,10 +7,10 @@
 #include <cassert>
 #include <set>
 
-namespace judge
+namespace judge::engine
 {
 
-NodeSetup World::State::SetupOf(uint32_t node) const
+NodeSetup Simulation::SetupOf(uint32_t node) const
 {
     NodeSetup opened = NodeOf(setup, nodes[node].id);
 
@@ -19,7 +19,7 @@ NodeSetup World::State::SetupOf(uint32_t node) const
     return opened;
 }
 
-void World::State::Wipe(uint32_t node)
+void Simulation::Wipe(uint32_t node)
 {
     Node &state = nodes[node];
     std::vector<uint64_t> sent;
@@ -51,14 +51,14 @@ void World::State::Wipe(uint32_t node)
         Lose({now, 0, EventKind::Deliver, node, number, 0}, "wipe");
 }
 
-void World::State::SetFull(uint32_t node, bool full)
+void Simulation::SetFull(uint32_t node, bool full)
 {
     if (nodes[node].full != full)
         Log(full ? "full" : "room", node);
     nodes[node].full = full;
 }
 
-void World::State::CrashOnDiskError(uint32_t node, const char *failure)
+void Simulation::CrashOnDiskError(uint32_t node, const char *failure)
 {
     assert(nodes[node].full || nodes[node].sync_fails);
     recorder.reset(); // disk errors are not recorded as steps
@@ -69,7 +69,7 @@ void World::State::CrashOnDiskError(uint32_t node, const char *failure)
        nodes[node].incarnation);
 }
 
-std::vector<Entries> World::State::AfterCrash(uint32_t node) const
+std::vector<Entries> Simulation::AfterCrash(uint32_t node) const
 {
     const std::vector<Undo> &undo = nodes[node].undo;
     std::vector<Entries> states = {nodes[node].stored};
@@ -84,7 +84,7 @@ std::vector<Entries> World::State::AfterCrash(uint32_t node) const
     return states;
 }
 
-bool World::State::IsSafeToWipe(uint32_t node) const
+bool Simulation::IsSafeToWipe(uint32_t node) const
 {
     std::vector<const Operation *> puts;
     std::vector<std::string> keys;
@@ -130,7 +130,7 @@ bool World::State::IsSafeToWipe(uint32_t node) const
     return true;
 }
 
-void World::State::InjectFullDisk()
+void Simulation::InjectFullDisk()
 {
     const uint32_t node = AnyNode();
 
@@ -138,7 +138,7 @@ void World::State::InjectFullDisk()
         FillUntil(node, RandomEndTime());
 }
 
-void World::State::FillUntil(uint32_t node, uint64_t until)
+void Simulation::FillUntil(uint32_t node, uint64_t until)
 {
     RecordFault("fill " + Ids({node}), until);
     SetFull(node, true);
@@ -146,7 +146,7 @@ void World::State::FillUntil(uint32_t node, uint64_t until)
         At(until, EventKind::FreeDisk, node, 0);
 }
 
-void World::State::InjectWriteError()
+void Simulation::InjectWriteError()
 {
     const uint32_t node = AnyNode();
 
@@ -154,13 +154,13 @@ void World::State::InjectWriteError()
         FailNextWrite(node);
 }
 
-void World::State::FailNextWrite(uint32_t node)
+void Simulation::FailNextWrite(uint32_t node)
 {
     RecordFault("fail " + Ids({node}));
     nodes[node].sync_fails = true;
 }
 
-void World::State::InjectWipe()
+void Simulation::InjectWipe()
 {
     const uint32_t node = AnyNode();
 
@@ -170,7 +170,7 @@ void World::State::InjectWipe()
     WipeUntil(node, RandomEndTime());
 }
 
-void World::State::WipeUntil(uint32_t node, uint64_t restart)
+void Simulation::WipeUntil(uint32_t node, uint64_t restart)
 {
     RecordFault("wipe " + Ids({node}), restart);
     recorder.reset(); // a scenario cannot leave a wiped node down
@@ -178,4 +178,4 @@ void World::State::WipeUntil(uint32_t node, uint64_t restart)
     At(restart, EventKind::Restart, node, 0, nodes[node].incarnation);
 }
 
-} // namespace judge
+} // namespace judge::engine

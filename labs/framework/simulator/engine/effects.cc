@@ -9,12 +9,12 @@
 #include <cassert>
 #include <utility>
 
-namespace judge
+namespace judge::engine
 {
 
 // Adds any output printed by student code to the trace, as part of the current
 // event.
-void World::State::LogPrinted(uint32_t node)
+void Simulation::LogPrinted(uint32_t node)
 {
     if (!trace.On())
         return;
@@ -26,7 +26,7 @@ void World::State::LogPrinted(uint32_t node)
 // Fails the test if the simulator holds too much data for the nodes, as happens
 // if time stops advancing or nodes never sync. The total is recomputed only
 // occasionally.
-void World::State::CheckMemoryLimit(size_t more)
+void Simulation::CheckMemoryLimit(size_t more)
 {
     unchecked_bytes += more;
     if (unchecked_bytes < kMaxRetainedBytes / 8)
@@ -47,7 +47,7 @@ void World::State::CheckMemoryLimit(size_t more)
                  " MB of data is stored or in flight");
 }
 
-void World::State::Apply(uint32_t node, const Effects &effects)
+void Simulation::Apply(uint32_t node, const Effects &effects)
 {
     static const world_actions actions = {
         [](void *w) { return Self(w)->Sync(); },
@@ -119,7 +119,7 @@ void World::State::Apply(uint32_t node, const Effects &effects)
     }
 }
 
-int World::State::Sync()
+int Simulation::Sync()
 {
     if (nodes[current].sync_fails)
         return DYN_EIO;
@@ -129,7 +129,7 @@ int World::State::Sync()
     return DYN_OK;
 }
 
-void World::State::Put(slice key, const slice *value)
+void Simulation::Put(slice key, const slice *value)
 {
     Node &state = nodes[current];
     Undo undo;
@@ -159,13 +159,13 @@ void World::State::Put(slice key, const slice *value)
     Notify(&Monitor::OnWrite, state.id, View(key), value);
 }
 
-void World::State::Note(slice text)
+void Simulation::Note(slice text)
 {
     trace.Debug(TraceTime(), nodes[current].id, TraceNote(View(text)));
 }
 
-void World::State::Timer(uint64_t timer, uint64_t after_ms, int kind,
-                         uint64_t arg)
+void Simulation::Timer(uint64_t timer, uint64_t after_ms, int kind,
+                       uint64_t arg)
 {
     Node &state = nodes[current];
 
@@ -188,14 +188,14 @@ void World::State::Timer(uint64_t timer, uint64_t after_ms, int kind,
            state.incarnation);
 }
 
-void World::State::Cancel(uint64_t timer)
+void Simulation::Cancel(uint64_t timer)
 {
     Mix(timer);
     if (nodes[current].timers.erase(timer) > 0)
         Log("cancel", current).Number("timer", timer);
 }
 
-void World::State::Reply(uint64_t request, slice bytes)
+void Simulation::Reply(uint64_t request, slice bytes)
 {
     Node &state = nodes[current];
     const auto found = state.requests.find(request);
@@ -271,4 +271,4 @@ void World::State::Reply(uint64_t request, slice bytes)
     Finished(op);
 }
 
-} // namespace judge
+} // namespace judge::engine

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <cassert>
 
-namespace judge
+namespace judge::engine
 {
 
-void World::State::Handle(const Event &event)
+void Simulation::Handle(const Event &event)
 {
     assert(event.node < nodes.size());
     switch (event.kind) {
@@ -53,7 +53,7 @@ void World::State::Handle(const Event &event)
     }
 }
 
-bool World::State::IsLiveTimer(const Event &event) const
+bool Simulation::IsLiveTimer(const Event &event) const
 {
     const Node &state = nodes[event.node];
 
@@ -62,7 +62,7 @@ bool World::State::IsLiveTimer(const Event &event) const
            state.timers.count(event.id) > 0;
 }
 
-void World::State::Fire(const Event &event)
+void Simulation::Fire(const Event &event)
 {
     Node &state = nodes[event.node];
 
@@ -93,7 +93,7 @@ void World::State::Fire(const Event &event)
     Apply(event.node, effects);
 }
 
-void World::State::CheckEventLimits()
+void Simulation::CheckEventLimits()
 {
     assert(now >= moment); // simulated time never goes backwards
     assert(setup.order == Order::Chosen || ready.empty());
@@ -122,7 +122,7 @@ void World::State::CheckEventLimits()
                  std::to_string(trace.CountedEvents()) + " events");
 }
 
-bool World::State::Step(uint64_t until)
+bool Simulation::Step(uint64_t until)
 {
     CheckEventLimits();
     if (setup.order == Order::Chosen && !ready.empty()) {
@@ -147,7 +147,7 @@ bool World::State::Step(uint64_t until)
     return true;
 }
 
-void World::State::StepChosen()
+void Simulation::StepChosen()
 {
     const size_t count = ready.size();
     const bool may_lose = !healing && losses < setup.max_losses;
@@ -205,14 +205,14 @@ void World::State::StepChosen()
     CutOff(static_cast<uint32_t>(pick), now + 20 * kMs);
 }
 
-uint64_t World::State::StableId(const Event &event) const
+uint64_t Simulation::StableId(const Event &event) const
 {
     // Client events have the lowest IDs, so they sort before messages.
     return event.kind == EventKind::Deliver ? in_flight.at(event.id).stable_id
                                             : event.id;
 }
 
-void World::State::MakeReady(const Event &event)
+void Simulation::MakeReady(const Event &event)
 {
     const auto at =
         std::upper_bound(ready.begin(), ready.end(), event,
@@ -226,8 +226,8 @@ void World::State::MakeReady(const Event &event)
     ready.insert(at, event);
 }
 
-void World::State::RecordNodeEvent(uint32_t node, EventKind kind,
-                                   uint64_t stable_id, uint64_t depth)
+void Simulation::RecordNodeEvent(uint32_t node, EventKind kind,
+                                 uint64_t stable_id, uint64_t depth)
 {
     Node &state = nodes[node];
 
@@ -238,7 +238,7 @@ void World::State::RecordNodeEvent(uint32_t node, EventKind kind,
     state.depth = std::max(state.depth + 1, depth);
 }
 
-uint64_t World::State::StateNow() const
+uint64_t Simulation::StateNow() const
 {
     uint64_t state = MixSeed(MixSeed(observed_hash, lost_hash), now);
 
@@ -252,4 +252,4 @@ uint64_t World::State::StateNow() const
     return MixSeed(state, cut_offs);
 }
 
-} // namespace judge
+} // namespace judge::engine

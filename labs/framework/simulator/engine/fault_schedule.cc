@@ -3,49 +3,10 @@
 #include "scenario/fault_interpreter.h"
 #include "simulator/engine/simulation.h"
 
-namespace judge
-{
-namespace
+namespace judge::engine
 {
 
-// If the line uses a kind of fault that `limits` does not allow, returns its
-// name. Otherwise returns NULL.
-const char *UnsupportedFault(const NemesisLine &line, const Faults &limits)
-{
-    const bool strikes = limits.strike > 0;
-    const bool one_way = line.Has("cut") && line.Has("to");
-    const struct {
-        const char *name;
-        bool needed, supported;
-    } faults[] = {
-        {"crashes", line.Has("crash"), strikes && limits.crashes},
-        {"cuts", line.Has("cut") && !one_way, strikes && limits.cuts},
-        {"one-way cuts", one_way || line.Has("one-way"),
-         strikes && limits.one_way_cuts},
-        {"pauses", line.Has("pause"), strikes && limits.pauses},
-        {"slow nodes", line.Has("slow"), strikes && limits.slow},
-        {"skewed clocks", line.Has("skew"), strikes && limits.skew},
-        {"wiped disks", line.Has("wipe"), limits.wipes > 0},
-        {"full disks", line.Has("fill"), limits.full_disks},
-        {"failing disks", line.Has("fail"), limits.write_errors},
-        {"the 'lie' command", line.Has("lie"), false},
-        {"joins and leaves", line.Has("join") || line.Has("leave"),
-         limits.joins},
-        {"lost messages", line.Number("lose") > 0, limits.loss > 0},
-        {"duplicated messages", line.Number("copy") > 0, limits.copy > 0},
-        {"delayed messages", line.Number("delay") + line.Number("jitter") > 0,
-         limits.late > 0 || limits.jitter_us > 0},
-    };
-
-    for (const auto &fault : faults)
-        if (fault.needed && !fault.supported)
-            return fault.name;
-    return nullptr;
-}
-
-} // namespace
-
-bool World::State::CrashArmed(uint32_t node, size_t effects, size_t *count)
+bool Simulation::CrashArmed(uint32_t node, size_t effects, size_t *count)
 {
     std::optional<uint64_t> &after = nodes[node].crash_after;
 
@@ -65,37 +26,7 @@ bool World::State::CrashArmed(uint32_t node, size_t effects, size_t *count)
 
 // ---- Running a script ----
 
-std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &limits)
-{
-    const std::shared_ptr<const Nemesis> script = LoadedFaultScript();
-    std::string refusal;
-    const auto check = [&](const NemesisLine &line) {
-        const char *const unsupported = UnsupportedFault(line, limits);
-
-        if (unsupported != nullptr && refusal.empty())
-            refusal = std::string("does not support ") + unsupported +
-                      ", which " + script->file + ":" +
-                      std::to_string(line.number) + " requires";
-    };
-
-    if (script != nullptr) {
-        for (const NemesisLine &line : script->lines)
-            check(line);
-        for (const auto &[number, faults] : script->messages) {
-            NemesisLine line;
-
-            line.number = faults.line;
-            line.keywords = {{"lose", faults.lost},
-                             {"copy", faults.copied_us.has_value()},
-                             {"delay", faults.late_us > 0}};
-            check(line);
-        }
-    }
-    t.DrewFaults(refusal);
-    return refusal.empty() ? script : nullptr;
-}
-
-void World::State::ReadScript()
+void Simulation::ReadScript()
 {
     const std::shared_ptr<const Nemesis> &script = setup.faults.script;
 
@@ -114,19 +45,14 @@ void World::State::ReadScript()
     }
 }
 
-void World::State::ScheduleLine(const NemesisLine &line, uint64_t base_us)
+void Simulation::ScheduleLine(const NemesisLine &line, uint64_t base_us)
 {
     for (uint64_t round = 0; round < line.Rounds(); round++)
         schedule.insert({base_us + line.at_us + round * line.every_us,
                          line.after_events, &line, round});
 }
 
-void World::Follow(const NemesisLine &line)
-{
-    state_->ScheduleLine(line, state_->now);
-}
-
-bool World::State::ApplyDueFault(uint64_t until)
+bool Simulation::ApplyDueFault(uint64_t until)
 {
     if (schedule.empty())
         return false;
@@ -147,12 +73,7 @@ bool World::State::ApplyDueFault(uint64_t until)
     return true;
 }
 
-bool World::HasFaultedMessage(uint64_t number) const
-{
-    return state_->faulted_messages.count(number) > 0;
-}
-
-bool World::State::ScriptMessage(uint64_t number, MessageFaults *faults)
+bool Simulation::ScriptMessage(uint64_t number, MessageFaults *faults)
 {
     if (setup.faults.script == nullptr)
         return false;
@@ -167,7 +88,7 @@ bool World::State::ScriptMessage(uint64_t number, MessageFaults *faults)
 
 // ---- Recording faults ----
 
-std::string World::State::Ids(const std::vector<uint32_t> &indexes) const
+std::string Simulation::Ids(const std::vector<uint32_t> &indexes) const
 {
     std::string text;
 
@@ -176,8 +97,8 @@ std::string World::State::Ids(const std::vector<uint32_t> &indexes) const
     return text;
 }
 
-void World::State::RecordFault(const std::string &fault,
-                               std::optional<uint64_t> until, bool in_event)
+void Simulation::RecordFault(const std::string &fault,
+                             std::optional<uint64_t> until, bool in_event)
 {
     const uint64_t steps_now = StepsNow() - (in_event ? 1 : 0);
 
@@ -190,7 +111,7 @@ void World::State::RecordFault(const std::string &fault,
         "\n";
 }
 
-void World::State::RecordCrash(uint32_t node, size_t kept, uint64_t restart)
+void Simulation::RecordCrash(uint32_t node, size_t kept, uint64_t restart)
 {
     RecordFault("crash " + Ids({node}) + " after " +
                     std::to_string(nodes[node].effects_done) +
@@ -198,8 +119,8 @@ void World::State::RecordCrash(uint32_t node, size_t kept, uint64_t restart)
                 restart, true);
 }
 
-void World::State::RecordMessageFaults(uint64_t number,
-                                       const MessageFaults &faults)
+void Simulation::RecordMessageFaults(uint64_t number,
+                                     const MessageFaults &faults)
 {
     const std::string which = " message " + std::to_string(number);
 
@@ -215,4 +136,4 @@ void World::State::RecordMessageFaults(uint64_t number,
             "delay" + which + " by " + NemesisMs(faults.late_us) + "\n";
 }
 
-} // namespace judge
+} // namespace judge::engine

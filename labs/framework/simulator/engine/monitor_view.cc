@@ -2,20 +2,20 @@
 #include "simulator/engine/simulation.h"
 #include "simulator/node_hosts/student_placement.h"
 
-namespace judge
+namespace judge::engine
 {
 
-NodeSetup World::State::ConfigOf(node_id node) const
+NodeSetup Simulation::ConfigOf(node_id node) const
 {
     return SetupOf(node - 1);
 }
 
-const Entries &World::State::StoreOf(node_id node) const
+const Entries &Simulation::StoreOf(node_id node) const
 {
     return nodes.at(node - 1).stored;
 }
 
-const std::vector<node_id> &World::State::OwnersOf(std::string_view key)
+const std::vector<node_id> &Simulation::OwnersOf(std::string_view key)
 {
     auto found = owners.find(key);
 
@@ -27,7 +27,7 @@ const std::vector<node_id> &World::State::OwnersOf(std::string_view key)
     return owners[owned_key] = placement->Owners(owned_key, setup.n);
 }
 
-void World::State::Break(const BrokenRule &broken)
+void Simulation::Break(const BrokenRule &broken)
 {
     Violation violation = t.ViolationOf(broken.rule, broken.seen);
     BrokenRule shown = broken;
@@ -43,7 +43,7 @@ void World::State::Break(const BrokenRule &broken)
     throw violation;
 }
 
-void World::State::AdvanceTo(uint64_t time)
+void Simulation::AdvanceTo(uint64_t time)
 {
     if (time <= now)
         return;
@@ -53,4 +53,4 @@ void World::State::AdvanceTo(uint64_t time)
     now = time;
 }
 
-} // namespace judge
+} // namespace judge::engine

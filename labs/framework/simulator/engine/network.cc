@@ -1,16 +1,28 @@
 // network.cc: the simulated network, which can lose, duplicate and delay
 // messages.
+#include "scenario/message_pattern.h"
 #include "simulator/engine/simulation.h"
 #include "simulator/tracing/trace_message.h"
+#include "trace/reader.h"
 
 #include <algorithm>
 #include <cassert>
 #include <utility>
 
-namespace judge
+namespace judge::engine
 {
 
-void World::State::Send(node_id to, slice message)
+// Decodes a message, which points into `bytes`. Returns a zeroed message if the
+// input is malformed.
+message DecodeOrEmpty(const std::string &bytes)
+{
+    message decoded = {};
+
+    return message_decode(&decoded, Slice(bytes)) == DYN_OK ? decoded
+                                                            : message{};
+}
+
+void Simulation::Send(node_id to, slice message)
 {
     if (to == kClientSender && ReplyToLocalGet(message))
         return;
@@ -40,7 +52,7 @@ void World::State::Send(node_id to, slice message)
     Transmit(current, *target, View(message), number);
 }
 
-void World::State::CheckNetworkLimit()
+void Simulation::CheckNetworkLimit()
 {
     // Recording a step is linear in the number of in-flight messages, so stop
     // recording if there are too many.
@@ -53,8 +65,8 @@ void World::State::CheckNetworkLimit()
              std::to_string(kMaxInFlight) + " messages are in flight at once");
 }
 
-void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
-                            uint64_t number)
+void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
+                          uint64_t number)
 {
     const uint64_t departs = EffectTime(from);
 
@@ -105,7 +117,7 @@ void World::State::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
         recorder->Postpone(DescriptionOf(number), latency);
 }
 
-MessageFaults World::State::FaultsOfMessage(uint64_t number)
+MessageFaults Simulation::FaultsOfMessage(uint64_t number)
 {
     const Faults &faults = setup.faults;
     const uint64_t chances = faults.loss + faults.copy + faults.late;
@@ -130,7 +142,7 @@ MessageFaults World::State::FaultsOfMessage(uint64_t number)
     return result;
 }
 
-uint64_t World::State::LatencyUs(std::string_view bytes)
+uint64_t Simulation::LatencyUs(std::string_view bytes)
 {
     struct message m;
 
@@ -143,9 +155,9 @@ uint64_t World::State::LatencyUs(std::string_view bytes)
     return found->second.at(t.Choose(found->second.size()));
 }
 
-void World::State::PutInFlight(uint32_t from, uint32_t to,
-                               std::string_view bytes, uint64_t number,
-                               uint64_t arrives, uint32_t incarnation)
+void Simulation::PutInFlight(uint32_t from, uint32_t to, std::string_view bytes,
+                             uint64_t number, uint64_t arrives,
+                             uint32_t incarnation)
 {
     assert(from < nodes.size() && to < nodes.size());
     assert(number < next_message && in_flight.count(number) == 0);
@@ -159,7 +171,7 @@ void World::State::PutInFlight(uint32_t from, uint32_t to,
         At(arrives, EventKind::Deliver, to, number);
 }
 
-void World::State::Deliver(const Event &event)
+void Simulation::Deliver(const Event &event)
 {
     const auto found = in_flight.find(event.id);
     Node &state = nodes[event.node];
@@ -217,7 +229,7 @@ void World::State::Deliver(const Event &event)
     Apply(event.node, effects);
 }
 
-void World::State::Lose(const Event &event, const char *why)
+void Simulation::Lose(const Event &event, const char *why)
 {
     const auto found = event.kind == EventKind::Deliver
                            ? in_flight.find(event.id)
@@ -230,4 +242,65 @@ void World::State::Lose(const Event &event, const char *why)
     in_flight.erase(found);
 }
 
-} // namespace judge
+std::string Simulation::DescriptionOf(uint64_t number) const
+{
+    const InFlight &sent = in_flight.at(number);
+    const message_kind kind = DecodeOrEmpty(sent.bytes).kind;
+    size_t position = 1;
+
+    for (const auto &[other_number, other] : in_flight)
+        position += other.from == sent.from && other.to == sent.to &&
+                    other.IsOlderThan(sent) &&
+                    DecodeOrEmpty(other.bytes).kind == kind;
+    return MessageDescription(position, KindWord(kind), ids[sent.from],
+                              ids[sent.to]);
+}
+
+void Simulation::RecordMessageStep(StepRecorder::Kind kind, const char *verb,
+                                   uint64_t number)
+{
+    if (recorder)
+        recorder->Add(kind, verb + (" " + DescriptionOf(number)));
+}
+
+void Simulation::RecordNodeStep(StepRecorder::Kind kind, const char *verb,
+                                uint32_t node, const std::string &rest)
+{
+    if (recorder)
+        recorder->Add(kind, verb + (" " + std::to_string(ids[node])) + rest);
+}
+
+bool Simulation::HoldBack(const Event &event)
+{
+    if (!held || event.kind != EventKind::Deliver)
+        return false;
+    const auto found = in_flight.find(event.id);
+    if (found == in_flight.end() || found->second.from == found->second.to)
+        return false;
+    overdue.push_back(event);
+    return true;
+}
+
+std::optional<Simulation::Event>
+Simulation::Unschedule(EventKind kind, uint32_t node, uint64_t id)
+{
+    const auto matches = [&](const Event &event) {
+        return event.kind == kind && event.node == node && event.id == id &&
+               (kind != EventKind::Fire || IsLiveTimer(event));
+    };
+
+    for (std::vector<Event> *events : {&overdue, &queue.Heap()}) {
+        const auto found =
+            std::find_if(events->begin(), events->end(), matches);
+
+        if (found == events->end())
+            continue;
+        const Event event = *found;
+        events->erase(found);
+        std::make_heap(queue.Heap().begin(), queue.Heap().end());
+        return event;
+    }
+    return std::nullopt;
+}
+
+} // namespace judge::engine

@@ -1,4 +1,5 @@
 // nodes.cc: starting and crashing nodes.
+#include "consistency/value_tracking.h"
 #include "simulator/engine/simulation.h"
 #include "simulator/node_hosts/call_recorder.h"
 #include "simulator/node_hosts/open_failure.h"
@@ -6,10 +7,10 @@
 #include <algorithm>
 #include <cassert>
 
-namespace judge
+namespace judge::engine
 {
 
-uint64_t World::State::ClockMs(uint32_t node)
+uint64_t Simulation::ClockMs(uint32_t node)
 {
     Node &state = nodes[node];
     const int64_t local_ms =
@@ -20,20 +21,7 @@ uint64_t World::State::ClockMs(uint32_t node)
     return state.clock_ms;
 }
 
-NodeSetup NodeOf(const Setup &setup, node_id self)
-{
-    NodeSetup node;
-
-    static_cast<ConfigValues &>(node) = setup;
-    node.program = setup.program;
-    node.self = self;
-    for (node_id id = 1; id <= setup.nodes; id++)
-        node.members.push_back(id);
-    node.ring = setup.ring;
-    return node;
-}
-
-void World::State::Start(uint32_t node)
+void Simulation::Start(uint32_t node)
 {
     Node &state = nodes[node];
     Effects effects;
@@ -77,18 +65,17 @@ void World::State::Start(uint32_t node)
     Apply(node, effects);
 }
 
-void World::State::Fail(const std::string &expected, const std::string &seen,
-                        const std::vector<int> &ops)
+void Simulation::Fail(const std::string &expected, const std::string &seen,
+                      const std::vector<int> &ops)
 {
     Mark(expected, seen, ops, {});
     throw t.ViolationOf(expected, seen);
 }
 
-void World::State::Mark(const std::string &rule, const std::string &text,
-                        const std::vector<int> &ops,
-                        std::optional<uint32_t> node,
-                        std::optional<int> missing, std::optional<uint64_t> at,
-                        bool is_symptom)
+void Simulation::Mark(const std::string &rule, const std::string &text,
+                      const std::vector<int> &ops, std::optional<uint32_t> node,
+                      std::optional<int> missing, std::optional<uint64_t> at,
+                      bool is_symptom)
 {
     std::string list;
 
@@ -113,7 +100,7 @@ void World::State::Mark(const std::string &rule, const std::string &text,
         line.Raw("symptom", "true");
 }
 
-void World::State::Die(uint32_t node, size_t unsynced_kept)
+void Simulation::Die(uint32_t node, size_t unsynced_kept)
 {
     Node &state = nodes[node];
     size_t lost = 0;
@@ -153,7 +140,7 @@ void World::State::Die(uint32_t node, size_t unsynced_kept)
     state.timers.clear();
 }
 
-size_t World::State::CrashNow(uint32_t node)
+size_t Simulation::CrashNow(uint32_t node)
 {
     Node &state = nodes[node];
 
@@ -166,4 +153,41 @@ size_t World::State::CrashNow(uint32_t node)
     return kept;
 }
 
-} // namespace judge
+void Simulation::Expect(const Finding &finding, std::optional<uint32_t> node)
+{
+    if (finding.verdict == Finding::Verdict::Undecided)
+        throw std::runtime_error("the checker could not reach a verdict: " +
+                                 finding.text);
+    // A stub that fails every put never loses a write, so the checkers alone
+    // would not catch it.
+    for (const Operation &op : Operations())
+        if (op.code == DYN_ETODO) {
+            const char *const rule = "every handler is implemented";
+
+            if (recorder)
+                recorder->Fail(rule, false);
+            Fail(rule, DescribeOperation(op) + " returned DYN_ETODO", {op.id});
+        }
+    if (finding.verdict == Finding::Verdict::Broken) {
+        std::string text = finding.text;
+
+        // Tracing is enabled only for runs that appear in a report.
+        if (trace.On() && finding.at) {
+            const std::string where = DescribeHolders(trace.Text(), finding);
+
+            text += (where.empty() ? "" : ". ") + where;
+        }
+        if (recorder) {
+            recorder->Fail(finding.rule, false);
+            recorder->ExpectGuarantees();
+        }
+        t.Concerns(finding.key);
+        Mark(finding.rule, text, finding.operations, node, finding.missing,
+             finding.at, /*is_symptom=*/true);
+        Violation violation = t.ViolationOf(finding.rule, text);
+        violation.harm = HarmOf(finding);
+        throw violation;
+    }
+}
+
+} // namespace judge::engine

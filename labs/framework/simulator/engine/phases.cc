@@ -6,10 +6,10 @@
 
 #include <set>
 
-namespace judge
+namespace judge::engine
 {
 
-void World::State::BeginHealingPhase()
+void Simulation::BeginHealingPhase()
 {
     healing = true;
     schedule.clear();
@@ -17,7 +17,7 @@ void World::State::BeginHealingPhase()
     Heal();
 }
 
-void World::State::Heal()
+void Simulation::Heal()
 {
     for (uint32_t i = 0; i < nodes.size(); i++)
         for (uint32_t j = 0; j < nodes.size(); j++)
@@ -37,7 +37,7 @@ void World::State::Heal()
     }
 }
 
-void World::State::Drain(uint64_t ms, const char *rule)
+void Simulation::Drain(uint64_t ms, const char *rule)
 {
     const uint64_t until = now + ms * kMs;
 
@@ -66,7 +66,7 @@ void World::State::Drain(uint64_t ms, const char *rule)
     Fail(rule, "an operation never completed");
 }
 
-bool World::State::Pending(int op) const
+bool Simulation::Pending(int op) const
 {
     for (const Node &node : nodes)
         for (const auto &[request, operation] : node.requests)
@@ -75,7 +75,7 @@ bool World::State::Pending(int op) const
     return false;
 }
 
-std::string World::State::Describe(const Operation &operation)
+std::string Simulation::Describe(const Operation &operation)
 {
     return "op " + std::to_string(operation.id) +
            (operation.is_put ? " (put \"" : " (get \"") +
@@ -83,7 +83,7 @@ std::string World::State::Describe(const Operation &operation)
            std::to_string(operation.node);
 }
 
-void World::State::Run()
+void Simulation::Run()
 {
     Log("phase").Whole("name", "faults");
     ReadScript();
@@ -109,7 +109,7 @@ void World::State::Run()
         ReadAll();
 }
 
-uint64_t World::State::EndState() const
+uint64_t Simulation::EndState() const
 {
     const std::hash<std::string_view> hash;
     uint64_t state = 0;
@@ -127,7 +127,7 @@ uint64_t World::State::EndState() const
     return state;
 }
 
-uint32_t World::State::HonestReplica(const std::string &key) const
+uint32_t Simulation::HonestReplica(const std::string &key) const
 {
     for (const node_id owner : PlacementOf(SetupOf(0)).Owners(key, setup.n))
         if (nodes[owner - 1].lie == ByzantineMode::None)
@@ -135,7 +135,7 @@ uint32_t World::State::HonestReplica(const std::string &key) const
     return 0;
 }
 
-void World::State::ReadAll()
+void Simulation::ReadAll()
 {
     std::set<std::string> keys;
     std::vector<uint32_t> honest;
@@ -174,7 +174,7 @@ void World::State::ReadAll()
         }
 }
 
-void World::State::Close()
+void Simulation::Close()
 {
     for (uint32_t i = 0; i < nodes.size(); i++)
         if (nodes[i].host != nullptr) {
@@ -184,4 +184,4 @@ void World::State::Close()
         }
 }
 
-} // namespace judge
+} // namespace judge::engine

@@ -7,7 +7,7 @@
 
 #include <cassert>
 
-namespace judge
+namespace judge::engine
 {
 namespace
 {
@@ -17,7 +17,7 @@ constexpr size_t kMaxQueuedEvents = 2000;
 
 } // namespace
 
-bool World::State::WaitForProcessor(const Event &event)
+bool Simulation::WaitForProcessor(const Event &event)
 {
     Node &state = nodes[event.node];
     Processor &processor = state.processor;
@@ -40,7 +40,7 @@ bool World::State::WaitForProcessor(const Event &event)
     return true;
 }
 
-void World::State::ScheduleServe(uint32_t node)
+void Simulation::ScheduleServe(uint32_t node)
 {
     Processor &processor = nodes[node].processor;
 
@@ -50,7 +50,7 @@ void World::State::ScheduleServe(uint32_t node)
     At(EffectTime(node), EventKind::Serve, node, 0);
 }
 
-void World::State::Serve(uint32_t node)
+void Simulation::Serve(uint32_t node)
 {
     Processor &processor = nodes[node].processor;
 
@@ -71,7 +71,7 @@ void World::State::Serve(uint32_t node)
     ScheduleServe(node);
 }
 
-void World::State::Occupy(uint32_t node, uint64_t us)
+void Simulation::Occupy(uint32_t node, uint64_t us)
 {
     Processor &processor = nodes[node].processor;
 
@@ -79,7 +79,7 @@ void World::State::Occupy(uint32_t node, uint64_t us)
     processor.work_us += us;
 }
 
-void World::State::LogQueueDelay(uint32_t node)
+void Simulation::LogQueueDelay(uint32_t node)
 {
     constexpr uint64_t kShortestLoggedMs = 5;
     const uint64_t waited_ms =
@@ -90,7 +90,7 @@ void World::State::LogQueueDelay(uint32_t node)
             .Whole("text", "queued for " + std::to_string(waited_ms) + " ms");
 }
 
-void World::State::ResetProcessor(uint32_t node)
+void Simulation::ResetProcessor(uint32_t node)
 {
     Processor &processor = nodes[node].processor;
 
@@ -103,11 +103,4 @@ void World::State::ResetProcessor(uint32_t node)
     processor.busy_until = now;
 }
 
-NodeLoad World::LoadOf(uint32_t node) const
-{
-    const State::Processor &processor = state_->nodes.at(node).processor;
-
-    return {processor.work_us, processor.queue.size()};
-}
-
-} // namespace judge
+} // namespace judge::engine

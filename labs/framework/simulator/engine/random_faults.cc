@@ -5,28 +5,10 @@
 #include <algorithm>
 #include <cassert>
 
-namespace judge
+namespace judge::engine
 {
 
-Faults DrawFaults(Trial &t, const Faults &limits)
-{
-    Faults drawn = limits;
-
-    // Set each rate to 0 in a third of the runs, so that every combination of
-    // faults is exercised.
-    for (uint32_t *rate : {&drawn.loss, &drawn.copy, &drawn.late,
-                           &drawn.jitter_us, &drawn.strike})
-        if (*rate > 0 && t.Choose(3) == 0)
-            *rate = 0;
-        else if (*rate > 0)
-            *rate = static_cast<uint32_t>(t.Choose(*rate + 1));
-    if (drawn.wipes > 0)
-        drawn.wipes = static_cast<uint32_t>(t.Choose(drawn.wipes + 1));
-    drawn.script = ScriptFor(t, limits);
-    return drawn;
-}
-
-void World::State::FaultTick()
+void Simulation::FaultTick()
 {
     const Faults &faults = setup.faults;
 
@@ -39,30 +21,30 @@ void World::State::FaultTick()
     if (drawn >= faults.strike)
         return;
     strikes++;
-    std::vector<void (State::*)()> kinds;
+    std::vector<void (Simulation::*)()> kinds;
     if (faults.crashes)
-        kinds.push_back(&State::InjectCrash);
+        kinds.push_back(&Simulation::InjectCrash);
     if (faults.cuts)
-        kinds.push_back(&State::InjectCut);
+        kinds.push_back(&Simulation::InjectCut);
     if (faults.one_way_cuts)
-        kinds.push_back(&State::InjectOneWayCut);
+        kinds.push_back(&Simulation::InjectOneWayCut);
     if (faults.pauses)
-        kinds.push_back(&State::InjectPause);
+        kinds.push_back(&Simulation::InjectPause);
     if (faults.slow)
-        kinds.push_back(&State::InjectSlowNode);
+        kinds.push_back(&Simulation::InjectSlowNode);
     if (faults.skew)
-        kinds.push_back(&State::InjectSkew);
+        kinds.push_back(&Simulation::InjectSkew);
     if (faults.full_disks)
-        kinds.push_back(&State::InjectFullDisk);
+        kinds.push_back(&Simulation::InjectFullDisk);
     if (faults.write_errors)
-        kinds.push_back(&State::InjectWriteError);
+        kinds.push_back(&Simulation::InjectWriteError);
     if (faults.wipes > 0)
-        kinds.push_back(&State::InjectWipe);
+        kinds.push_back(&Simulation::InjectWipe);
     if (!kinds.empty())
         (this->*kinds[t.Choose(kinds.size())])();
 }
 
-void World::State::InjectCrash()
+void Simulation::InjectCrash()
 {
     Node &state = nodes[AnyNode()];
 
@@ -75,7 +57,7 @@ void World::State::InjectCrash()
     }
 }
 
-void World::State::InjectCut() // Partitions the nodes into two random groups.
+void Simulation::InjectCut() // Partitions the nodes into two random groups.
 {
     std::vector<bool> side(nodes.size());
     bool any = false;
@@ -93,7 +75,7 @@ void World::State::InjectCut() // Partitions the nodes into two random groups.
     CutApart(sides[1], sides[0], false, until);
 }
 
-void World::State::InjectOneWayCut()
+void Simulation::InjectOneWayCut()
 {
     const uint32_t from = AnyNode(), to = AnyNode();
 
@@ -101,9 +83,9 @@ void World::State::InjectOneWayCut()
         CutApart({from}, {to}, true, RandomEndTime());
 }
 
-void World::State::CutApart(const std::vector<uint32_t> &a,
-                            const std::vector<uint32_t> &b, bool one_way,
-                            uint64_t until)
+void Simulation::CutApart(const std::vector<uint32_t> &a,
+                          const std::vector<uint32_t> &b, bool one_way,
+                          uint64_t until)
 {
     CutGroup group;
 
@@ -121,7 +103,7 @@ void World::State::CutApart(const std::vector<uint32_t> &a,
     Cut(std::move(group), until);
 }
 
-void World::State::Cut(CutGroup group, uint64_t until)
+void Simulation::Cut(CutGroup group, uint64_t until)
 {
     for (const auto &[from, to] : group.links)
         SetCut(from, to, true);
@@ -130,7 +112,7 @@ void World::State::Cut(CutGroup group, uint64_t until)
         At(until, EventKind::EndCut, 0, cuts.size() - 1);
 }
 
-void World::State::CutOff(uint32_t node, uint64_t until)
+void Simulation::CutOff(uint32_t node, uint64_t until)
 {
     CutGroup group;
 
@@ -142,7 +124,7 @@ void World::State::CutOff(uint32_t node, uint64_t until)
     Cut(std::move(group), until);
 }
 
-void World::State::RestoreLinks(uint64_t number)
+void Simulation::RestoreLinks(uint64_t number)
 {
     assert(number < cuts.size());
     for (const auto &[from, to] : cuts[number].links)
@@ -150,7 +132,7 @@ void World::State::RestoreLinks(uint64_t number)
             SetCut(from, to, false);
 }
 
-void World::State::SetCut(uint32_t from, uint32_t to, bool on)
+void Simulation::SetCut(uint32_t from, uint32_t to, bool on)
 {
     if (cut[from * nodes.size() + to] == on)
         return;
@@ -164,7 +146,7 @@ void World::State::SetCut(uint32_t from, uint32_t to, bool on)
         .Number("to", nodes[to].id);
 }
 
-void World::State::InjectPause()
+void Simulation::InjectPause()
 {
     const uint32_t node = AnyNode();
 
@@ -172,7 +154,7 @@ void World::State::InjectPause()
         PauseUntil(node, RandomEndTime());
 }
 
-void World::State::PauseUntil(uint32_t node, uint64_t until)
+void Simulation::PauseUntil(uint32_t node, uint64_t until)
 {
     RecordFault("pause " + Ids({node}), until);
     PauseNow(node);
@@ -180,7 +162,7 @@ void World::State::PauseUntil(uint32_t node, uint64_t until)
         At(until, EventKind::Resume, node, 0);
 }
 
-void World::State::PauseNow(uint32_t node)
+void Simulation::PauseNow(uint32_t node)
 {
     nodes[node].paused = true;
     RecordNodeStep(StepRecorder::Kind::Action, "pause", node);
@@ -188,7 +170,7 @@ void World::State::PauseNow(uint32_t node)
     Notify(&Monitor::OnClockFault, nodes[node].id);
 }
 
-void World::State::ResumeNow(uint32_t node)
+void Simulation::ResumeNow(uint32_t node)
 {
     Node &state = nodes[node];
     std::vector<Event> parked;
@@ -209,14 +191,14 @@ void World::State::ResumeNow(uint32_t node)
     }
 }
 
-void World::State::InjectSlowNode()
+void Simulation::InjectSlowNode()
 {
     const uint32_t node = AnyNode();
 
     SlowBy(node, nodes[node].slow > 1 ? 1 : 10);
 }
 
-void World::State::SlowBy(uint32_t node, uint32_t factor)
+void Simulation::SlowBy(uint32_t node, uint32_t factor)
 {
     RecordFault("slow " + Ids({node}) + " by " + std::to_string(factor));
     nodes[node].slow = factor;
@@ -225,7 +207,7 @@ void World::State::SlowBy(uint32_t node, uint32_t factor)
     Log("slow", node).Number("factor", factor);
 }
 
-void World::State::InjectSkew()
+void Simulation::InjectSkew()
 {
     const uint32_t node = AnyNode();
     const auto forward_ms = static_cast<int64_t>(t.Choose(2001));
@@ -235,7 +217,7 @@ void World::State::InjectSkew()
     SkewBy(node, ms);
 }
 
-void World::State::SkewBy(uint32_t node, int64_t ms)
+void Simulation::SkewBy(uint32_t node, int64_t ms)
 {
     nodes[node].skew_ms = ms;
     RecordNodeStep(StepRecorder::Kind::Action, "skew", node,
@@ -244,4 +226,4 @@ void World::State::SkewBy(uint32_t node, int64_t ms)
     Notify(&Monitor::OnClockFault, nodes[node].id);
 }
 
-} // namespace judge
+} // namespace judge::engine

@@ -6,15 +6,15 @@
 #include <algorithm>
 #include <utility>
 
-namespace judge
+namespace judge::engine
 {
 
-class World::State::ScriptTarget : public FaultTarget, public SimulatedFaults
+class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
 {
   public:
     using Kind = ActiveFault::Kind;
 
-    explicit ScriptTarget(State &world) : interpreter(*this), world_(world)
+    explicit ScriptTarget(Simulation &world) : interpreter(*this), world_(world)
     {
     }
 
@@ -221,33 +221,28 @@ class World::State::ScriptTarget : public FaultTarget, public SimulatedFaults
                   StateOf(fault.node).incarnation);
     }
 
-    State &world_;
+    Simulation &world_;
 };
 
-FaultInterpreter &World::State::ScriptedFaults()
+FaultInterpreter &Simulation::ScriptedFaults()
 {
     if (script_target == nullptr)
         script_target = std::make_shared<ScriptTarget>(*this);
     return script_target->interpreter;
 }
 
-FaultInterpreter &World::ScriptedFaults()
-{
-    return state_->ScriptedFaults();
-}
-
-void World::State::EndScriptedFault(uint64_t id)
+void Simulation::EndScriptedFault(uint64_t id)
 {
     ScriptedFaults().End(id);
 }
 
-bool World::State::ReplaysRandomFaults() const
+bool Simulation::ReplaysRandomFaults() const
 {
     return setup.faults.script != nullptr &&
            setup.faults.script->ReplaysRandomFaults();
 }
 
-bool World::State::ScriptPrevents(EventKind end, uint32_t node, uint32_t peer)
+bool Simulation::ScriptPrevents(EventKind end, uint32_t node, uint32_t peer)
 {
     using Kind = ActiveFault::Kind;
 
@@ -259,4 +254,4 @@ bool World::State::ScriptPrevents(EventKind end, uint32_t node, uint32_t peer)
     return ScriptedFaults().Find(kind, node + 1) != nullptr;
 }
 
-} // namespace judge
+} // namespace judge::engine

@@ -6,13 +6,15 @@
 // exception.
 #pragma once
 
+#include "judge/api/graded_test.h"
 #include "judge/api/placement_model.h"
 #include "judge/support/violation.h"
+#include "scenario/fault_interpreter.h"
 #include "simulator/monitors/monitor_list.h"
 #include "simulator/node_hosts/call_recorder.h"
 #include "simulator/replay/step_recorder.h"
 #include "simulator/tracing/trace_message.h"
-#include "simulator/world.h"
+#include "simulator/workload.h"
 
 extern "C" {
 #include "wire/wire.h"
@@ -25,14 +27,12 @@ extern "C" {
 #include <tuple>
 #include <unordered_map>
 
-namespace judge
+namespace judge::engine
 {
 
-// Returns this process's fault script, or null if there is none or if it needs
-// faults that `limits` does not allow.
-std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &limits);
-
-struct World::State final : MonitoredCluster {
+class Simulation final : public MonitoredCluster
+{
+  public:
     static constexpr uint64_t kMs = 1000;        // microseconds per millisecond
     static constexpr uint64_t kLatencyUs = 1000; // default message latency
     // The time allowed for operations to finish in the healing phase.
@@ -255,7 +255,7 @@ struct World::State final : MonitoredCluster {
     std::map<std::string, std::vector<node_id>, std::less<>> owners;
     std::vector<std::unique_ptr<Monitor>> monitors;
 
-    State(Trial &trial, const Setup &initial) : t(trial), setup(initial)
+    Simulation(Trial &trial, const Setup &initial) : t(trial), setup(initial)
     {
         for (uint32_t i = 0; i < setup.nodes; i++)
             ids.push_back(i + 1);
@@ -461,9 +461,9 @@ struct World::State final : MonitoredCluster {
 
     // ---- Handler effects ----
 
-    static State *Self(void *world)
+    static Simulation *Self(void *world)
     {
-        return static_cast<State *>(world);
+        return static_cast<Simulation *>(world);
     }
 
     void Apply(uint32_t node, const Effects &effects);
@@ -736,4 +736,4 @@ struct World::State final : MonitoredCluster {
     void Close();
 };
 
-} // namespace judge
+} // namespace judge::engine

@@ -1,5 +1,6 @@
 // world.cc: the public methods of World, which tests call.
-#include "consistency/value_tracking.h"
+#include "simulator/world.h"
+
 #include "judge/cases/schedule_enumerator.h"
 #include "simulator/engine/simulation.h"
 #include "simulator/owned_message.h"
@@ -7,92 +8,35 @@
 namespace judge
 {
 
-std::string ValueName(uint64_t number)
-{
-    std::string name(1, static_cast<char>('a' + number % 26));
-
-    if (number >= 26)
-        name += std::to_string(number / 26);
-    return name;
-}
-
-ClientOperation GetVia(uint32_t node, const std::string &key)
-{
-    ClientOperation get;
-
-    get.node = node;
-    get.key = key;
-    return get;
-}
-
-ClientOperation PutVia(uint32_t node, const std::string &key,
-                       const std::string &value)
-{
-    ClientOperation put = GetVia(node, key);
-
-    put.is_put = true;
-    put.value = value;
-    return put;
-}
-
-ClientOperation ClientOperation::AfterMs(uint32_t ms) const
-{
-    ClientOperation copy = *this;
-
-    copy.after_ms = ms;
-    return copy;
-}
-
-ClientOperation ClientOperation::WithContext() const
-{
-    ClientOperation copy = *this;
-
-    copy.with_context = true;
-    return copy;
-}
-
-ClientOperation ClientOperation::WithoutFailover() const
-{
-    ClientOperation copy = *this;
-
-    copy.no_failover = true;
-    return copy;
-}
-
-ClientOperation ClientOperation::OnlyAfterARead() const
-{
-    ClientOperation copy = *this;
-
-    copy.requires_read = true;
-    return copy;
-}
+using engine::Simulation;
 
 World::World(Trial &t, const Setup &setup)
 {
     ReuseCrashedHosts();
-    state_ = std::make_unique<State>(t, setup);
+    simulation_ = std::make_unique<Simulation>(t, setup);
 }
 
 World::~World()
 {
-    if (state_->recorder)
-        CallRecorder::KeepSteps(state_->trace, state_->recorder->Scenario());
-    state_->t.KeepRun(state_->trace.Text(), state_->fault_log, state_->events,
-                      state_->last_moment);
+    if (simulation_->recorder)
+        CallRecorder::KeepSteps(simulation_->trace,
+                                simulation_->recorder->Scenario());
+    simulation_->t.KeepRun(simulation_->trace.Text(), simulation_->fault_log,
+                           simulation_->events, simulation_->last_moment);
 }
 
 void World::Client(std::vector<ClientOperation> operations)
 {
-    State::ClientState client;
+    Simulation::ClientState client;
 
     client.operations.assign(operations.begin(), operations.end());
-    state_->clients.push_back(std::move(client));
+    simulation_->clients.push_back(std::move(client));
 }
 
 void World::Run()
 {
     try {
-        state_->Run();
+        simulation_->Run();
     } catch (const DuplicateState &) {
         Close(); // lets the next run reuse the host processes
         throw;
@@ -113,31 +57,32 @@ int World::BeginGet(uint32_t node, const std::string &key)
 int World::Invoke(uint32_t node, bool is_put, const std::string &key,
                   const std::string &value)
 {
-    state_->unfinished++;
-    return state_->StartOperation(-1, node, is_put, key, value);
+    simulation_->unfinished++;
+    return simulation_->StartOperation(-1, node, is_put, key, value);
 }
 
 int World::PutAfter(uint32_t node, const std::string &key,
                     const std::string &value, int get)
 {
-    state_->unfinished++;
-    return state_->StartOperation(-1, node, true, key, value,
-                                  {get, ContextOf(get)});
+    simulation_->unfinished++;
+    return simulation_->StartOperation(-1, node, true, key, value,
+                                       {get, ContextOf(get)});
 }
 
 int World::PutWith(uint32_t node, const std::string &key,
                    const std::string &value, const std::string &context)
 {
-    state_->unfinished++;
-    return state_->StartOperation(-1, node, true, key, value, {{}, context});
+    simulation_->unfinished++;
+    return simulation_->StartOperation(-1, node, true, key, value,
+                                       {{}, context});
 }
 
 int World::Invoke(const Operation &operation, const std::string &context)
 {
-    while (static_cast<int>(state_->clients.size()) <= operation.client)
+    while (static_cast<int>(simulation_->clients.size()) <= operation.client)
         Client({});
-    state_->unfinished++;
-    return state_->StartOperation(
+    simulation_->unfinished++;
+    return simulation_->StartOperation(
         operation.client, operation.node - 1, operation.is_put, operation.key,
         operation.value,
         {operation.context_of,
@@ -147,12 +92,12 @@ int World::Invoke(const Operation &operation, const std::string &context)
 
 bool World::IsPending(int op) const
 {
-    return state_->Pending(op);
+    return simulation_->Pending(op);
 }
 
 uint64_t World::NowUs() const
 {
-    return state_->now;
+    return simulation_->now;
 }
 
 const std::string &World::ContextOf(int op) const
@@ -160,106 +105,107 @@ const std::string &World::ContextOf(int op) const
     static const std::string none;
     const size_t index = static_cast<size_t>(op);
 
-    return state_->history.at(index).is_put ? none : state_->contexts[index];
+    return simulation_->history.at(index).is_put ? none
+                                                 : simulation_->contexts[index];
 }
 
 void World::Quiet(uint64_t ms)
 {
-    const uint64_t until = state_->now + ms * State::kMs;
+    const uint64_t until = simulation_->now + ms * Simulation::kMs;
 
-    while (state_->Step(until))
+    while (simulation_->Step(until))
         continue;
-    state_->AdvanceTo(until);
+    simulation_->AdvanceTo(until);
 }
 
 bool World::RunNext(uint64_t until_us)
 {
-    if (state_->Step(until_us))
+    if (simulation_->Step(until_us))
         return true;
-    state_->AdvanceTo(until_us);
+    simulation_->AdvanceTo(until_us);
     return false;
 }
 
 void World::Cut(uint32_t from, uint32_t to)
 {
-    state_->SetCut(from, to, true);
+    simulation_->SetCut(from, to, true);
 }
 
 void World::Join(uint32_t from, uint32_t to)
 {
-    state_->SetCut(from, to, false);
+    simulation_->SetCut(from, to, false);
 }
 
 void World::Crash(uint32_t node)
 {
-    if (state_->nodes.at(node).host != nullptr)
-        state_->Die(node, 0);
+    if (simulation_->nodes.at(node).host != nullptr)
+        simulation_->Die(node, 0);
 }
 
 void World::Restart(uint32_t node)
 {
-    if (state_->nodes.at(node).host == nullptr)
-        state_->Start(node);
+    if (simulation_->nodes.at(node).host == nullptr)
+        simulation_->Start(node);
 }
 
 void World::RestartEmpty(uint32_t node)
 {
-    state_->Wipe(node);
-    state_->Start(node);
+    simulation_->Wipe(node);
+    simulation_->Start(node);
 }
 
 void World::Pause(uint32_t node)
 {
-    state_->PauseNow(node);
+    simulation_->PauseNow(node);
 }
 
 void World::Resume(uint32_t node)
 {
-    state_->ResumeNow(node);
+    simulation_->ResumeNow(node);
 }
 
 void World::Wipe(uint32_t node)
 {
-    state_->recorder.reset(); // a scenario cannot leave a wiped node down
-    state_->Wipe(node);
+    simulation_->recorder.reset(); // a scenario cannot leave a wiped node down
+    simulation_->Wipe(node);
 }
 
 void World::Slow(uint32_t node, uint32_t factor)
 {
-    state_->SlowBy(node, factor);
+    simulation_->SlowBy(node, factor);
 }
 
 void World::Heal()
 {
-    state_->Heal();
+    simulation_->Heal();
 }
 
 bool World::IsUp(uint32_t node) const
 {
-    return state_->nodes.at(node).host != nullptr;
+    return simulation_->nodes.at(node).host != nullptr;
 }
 
 bool World::IsPaused(uint32_t node) const
 {
-    return state_->nodes.at(node).paused;
+    return simulation_->nodes.at(node).paused;
 }
 
 // The "status?" handler only sends a reply, so its effects need not be applied.
 std::string World::StatusOf(uint32_t node)
 {
-    State::Node &state = state_->nodes.at(node);
+    Simulation::Node &state = simulation_->nodes.at(node);
     OwnedMessage request;
     Effects effects;
     message reply = {};
     int decoded = DYN_OK;
 
     request.kind = MESSAGE_ASK_STATUS;
-    state_->Guarded(
+    simulation_->Guarded(
         node,
         [&] {
-            effects =
-                state.host->Message(state_->ClockMs(node), State::kClientSender,
-                                    Slice(BytesOf(request)), &decoded);
+            effects = state.host->Message(simulation_->ClockMs(node),
+                                          Simulation::kClientSender,
+                                          Slice(BytesOf(request)), &decoded);
         },
         false);
     // Skip the notes that precede the reply.
@@ -271,99 +217,62 @@ std::string World::StatusOf(uint32_t node)
 
 void World::Close()
 {
-    state_->Close();
+    simulation_->Close();
 }
 
 const History &World::Operations() const
 {
-    return state_->history;
+    return simulation_->history;
 }
 
 const std::vector<node_id> &World::Nodes() const
 {
-    return state_->ids;
+    return simulation_->ids;
 }
 
 uint32_t World::DiskOf(uint32_t node) const
 {
-    return state_->nodes.at(node).disk;
+    return simulation_->nodes.at(node).disk;
 }
 
 const Entries &World::Stored(uint32_t node) const
 {
-    return state_->nodes.at(node).stored;
+    return simulation_->nodes.at(node).stored;
 }
 
 uint64_t World::Events() const
 {
-    return state_->events;
+    return simulation_->events;
 }
 
 uint64_t World::Writes() const
 {
-    return state_->writes;
+    return simulation_->writes;
 }
 
 uint64_t World::Digest() const
 {
-    return state_->digest;
+    return simulation_->digest;
 }
 
 const TraceLog &World::Trace() const
 {
-    return state_->trace;
+    return simulation_->trace;
 }
 
 void World::SetTracing(bool on)
 {
-    state_->trace.Record(on);
+    simulation_->trace.Record(on);
 }
 
 StepRecorder *World::Recorder()
 {
-    return state_->recorder ? &*state_->recorder : nullptr;
+    return simulation_->recorder ? &*simulation_->recorder : nullptr;
 }
 
 void World::Expect(const Finding &finding)
 {
-    state_->Expect(finding, {});
-}
-
-void World::State::Expect(const Finding &finding, std::optional<uint32_t> node)
-{
-    if (finding.verdict == Finding::Verdict::Undecided)
-        throw std::runtime_error("the checker could not reach a verdict: " +
-                                 finding.text);
-    // A stub that fails every put never loses a write, so the checkers alone
-    // would not catch it.
-    for (const Operation &op : Operations())
-        if (op.code == DYN_ETODO) {
-            const char *const rule = "every handler is implemented";
-
-            if (recorder)
-                recorder->Fail(rule, false);
-            Fail(rule, DescribeOperation(op) + " returned DYN_ETODO", {op.id});
-        }
-    if (finding.verdict == Finding::Verdict::Broken) {
-        std::string text = finding.text;
-
-        // Tracing is enabled only for runs that appear in a report.
-        if (trace.On() && finding.at) {
-            const std::string where = DescribeHolders(trace.Text(), finding);
-
-            text += (where.empty() ? "" : ". ") + where;
-        }
-        if (recorder) {
-            recorder->Fail(finding.rule, false);
-            recorder->ExpectGuarantees();
-        }
-        t.Concerns(finding.key);
-        Mark(finding.rule, text, finding.operations, node, finding.missing,
-             finding.at, /*is_symptom=*/true);
-        Violation violation = t.ViolationOf(finding.rule, text);
-        violation.harm = HarmOf(finding);
-        throw violation;
-    }
+    simulation_->Expect(finding, {});
 }
 
 void World::Break(const std::string &rule, const std::string &text,
@@ -371,7 +280,58 @@ void World::Break(const std::string &rule, const std::string &text,
 {
     if (Recorder() != nullptr)
         Recorder()->Fail(rule, false);
-    state_->Fail(rule, text, ops);
+    simulation_->Fail(rule, text, ops);
+}
+
+NodeLoad World::LoadOf(uint32_t node) const
+{
+    const Simulation::Processor &processor =
+        simulation_->nodes.at(node).processor;
+
+    return {processor.work_us, processor.queue.size()};
+}
+
+void World::Administrator(std::vector<AdminCommand> commands)
+{
+    for (const AdminCommand &command : commands)
+        simulation_->ScheduleCommand(command);
+}
+
+std::optional<bool> World::Joined(node_id who) const
+{
+    const auto found = simulation_->joined.find(who);
+
+    // A scripted command for this node may race with the test's commands, so
+    // the outcome is unknown.
+    for (const AdminCommand &command : simulation_->commands)
+        if (command.once && command.who == who)
+            return std::nullopt;
+    return found == simulation_->joined.end() ? std::nullopt : found->second;
+}
+
+std::optional<int> World::AdminJoin(uint32_t node, node_id who, uint32_t weight)
+{
+    return simulation_->SendCommand(node, who, weight);
+}
+
+std::optional<int> World::AdminLeave(uint32_t node, node_id who)
+{
+    return simulation_->SendCommand(node, who, 0);
+}
+
+void World::Follow(const NemesisLine &line)
+{
+    simulation_->ScheduleLine(line, simulation_->now);
+}
+
+bool World::HasFaultedMessage(uint64_t number) const
+{
+    return simulation_->faulted_messages.count(number) > 0;
+}
+
+FaultInterpreter &World::ScriptedFaults()
+{
+    return simulation_->ScriptedFaults();
 }
 
 } // namespace judge
