@@ -62,12 +62,14 @@ void Simulation::RunCommand(size_t number)
         return;
     }
     next.node = (next.node + 1) % setup.nodes;
-    At(now + kCommandRetryMs * kMs, EventKind::Command, 0, number);
+    queue.At(queue.Now() + kCommandRetryMs * kMs, EventKind::Command, 0,
+             number);
 }
 
 void Simulation::ScheduleCommand(const AdminCommand &command)
 {
-    At(now + command.after_ms * kMs, EventKind::Command, 0, commands.size());
+    queue.At(queue.Now() + command.after_ms * kMs, EventKind::Command, 0,
+             commands.size());
     commands.push_back(command);
     unfinished++;
 }

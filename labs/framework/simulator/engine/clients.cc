@@ -59,11 +59,10 @@ void Simulation::Schedule(int client)
     if (state.operations.empty())
         return;
     if (setup.order == Order::Chosen)
-        MakeReady({now, 0, EventKind::Next, 0, static_cast<uint64_t>(client), 0,
-                   state.depth + 1});
+        queue.MakeReady(EventKind::Next, 0, client, client, state.depth + 1);
     else
-        At(now + state.operations.front().after_ms * kMs, EventKind::Next, 0,
-           client);
+        queue.At(queue.Now() + state.operations.front().after_ms * kMs,
+                 EventKind::Next, 0, client);
 }
 
 void Simulation::Abandon(int op)
@@ -110,7 +109,7 @@ void Simulation::Next(int client)
         }
     }
     // None of the eligible nodes is up, so retry later.
-    At(now + 10 * kMs, EventKind::Next, 0, client);
+    queue.At(queue.Now() + 10 * kMs, EventKind::Next, 0, client);
 }
 
 int Simulation::StartOperation(int client, uint32_t node, bool is_put,
@@ -130,7 +129,7 @@ int Simulation::StartOperation(int client, uint32_t node, bool is_put,
     operation.key = key;
     operation.value = value;
     operation.invoked = trace.Next();
-    operation.invoked_us = now;
+    operation.invoked_us = queue.Now();
     operation.node = state.id;
     operation.context_of = carried.get;
     operation.is_local = is_local;
@@ -170,7 +169,7 @@ int Simulation::StartOperation(int client, uint32_t node, bool is_put,
         // The request is queued until the node resumes, just as a message would
         // be.
         state.parked.push_back(
-            {now, sequence++, EventKind::Next, node, request, 0});
+            {queue.Now(), 0, EventKind::Next, node, request, 0});
         waiting_requests.emplace(request, bytes);
         return op;
     }
@@ -186,7 +185,7 @@ void Simulation::DeliverRequest(uint32_t node, uint64_t request, int op,
 
     assert(state.requests.count(request) == 1 &&
            state.requests.at(request) == op);
-    if (WaitForProcessor({now, 0, EventKind::Next, node, request, 0})) {
+    if (WaitForProcessor({queue.Now(), 0, EventKind::Next, node, request, 0})) {
         if (state.requests.count(request) == 1) // not refused
             waiting_requests.emplace(request, bytes);
         return;

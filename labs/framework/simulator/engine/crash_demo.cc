@@ -94,8 +94,8 @@ void Simulation::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
                                       number < first + kMaxDemoMessages;
              number++)
             if (IsDemoMessage(demo, node, number))
-                Deliver({now, 0, EventKind::Deliver, in_flight.at(number).to,
-                         number, 0});
+                Deliver({queue.Now(), 0, EventKind::Deliver,
+                         in_flight.at(number).to, number, 0});
     } catch (const Violation &) {
         // Ignore further violations so that the original one is reported.
     }
@@ -116,7 +116,7 @@ void Simulation::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
         // record a timer firing on the sender instead.
         RecordNodeStep(StepRecorder::Kind::Handler, "fire", demo.peer - 1);
         Log("copy").Number("m", number).Number("of", demo.original);
-        PutInFlight(demo.peer - 1, node, demo.bytes, number, now, 0);
+        PutInFlight(demo.peer - 1, node, demo.bytes, number, queue.Now(), 0);
         return;
     }
     for (uint32_t other = 0; other < nodes.size(); other++) {

@@ -41,14 +41,8 @@ void Simulation::Wipe(uint32_t node)
         if (message.from == node)
             sent.push_back(number);
     std::sort(sent.begin(), sent.end());
-    ready.erase(std::remove_if(ready.begin(), ready.end(),
-                               [&](const Event &event) {
-                                   return event.kind == EventKind::Deliver &&
-                                          in_flight.at(event.id).from == node;
-                               }),
-                ready.end());
     for (const uint64_t number : sent)
-        Lose({now, 0, EventKind::Deliver, node, number, 0}, "wipe");
+        Lose({queue.Now(), 0, EventKind::Deliver, node, number, 0}, "wipe");
 }
 
 void Simulation::SetFull(uint32_t node, bool full)
@@ -65,8 +59,8 @@ void Simulation::CrashOnDiskError(uint32_t node, const char *failure)
     nodes[node].sync_fails = false;
     Log("fail", node).Whole("what", failure);
     Die(node, 0);
-    At(now + kDiskRestartMs * kMs, EventKind::Restart, node, 0,
-       nodes[node].incarnation);
+    queue.At(queue.Now() + kDiskRestartMs * kMs, EventKind::Restart, node, 0,
+             nodes[node].incarnation);
 }
 
 std::vector<Entries> Simulation::AfterCrash(uint32_t node) const
@@ -143,7 +137,7 @@ void Simulation::FillUntil(uint32_t node, uint64_t until)
     RecordFault("fill " + Ids({node}), until);
     SetFull(node, true);
     if (until != kNever)
-        At(until, EventKind::FreeDisk, node, 0);
+        queue.At(until, EventKind::FreeDisk, node, 0);
 }
 
 void Simulation::InjectWriteError()
@@ -175,7 +169,7 @@ void Simulation::WipeUntil(uint32_t node, uint64_t restart)
     RecordFault("wipe " + Ids({node}), restart);
     recorder.reset(); // a scenario cannot leave a wiped node down
     Wipe(node);
-    At(restart, EventKind::Restart, node, 0, nodes[node].incarnation);
+    queue.At(restart, EventKind::Restart, node, 0, nodes[node].incarnation);
 }
 
 } // namespace judge::engine

@@ -32,7 +32,7 @@ void Simulation::CheckMemoryLimit(size_t more)
     if (unchecked_bytes < kMaxRetainedBytes / 8)
         return;
     unchecked_bytes = 0;
-    size_t kept = reply_bytes + queue.size() * sizeof(Event);
+    size_t kept = reply_bytes + queue.Scheduled().size() * sizeof(Event);
     for (const auto &sent : in_flight)
         kept += sent.second.bytes.size();
     for (const Node &node : nodes) {
@@ -85,7 +85,7 @@ void Simulation::Apply(uint32_t node, const Effects &effects)
         CrashOnDiskError(node, kFailedByFullDisk);
         return;
     }
-    if (std::exchange(state.effects_step, steps) != steps)
+    if (std::exchange(state.effects_step, queue.Steps()) != queue.Steps())
         state.effects_done = 0;
     if (state.crash_armed && !healing)
         dies = CrashArmed(node, total, &count);
@@ -109,13 +109,14 @@ void Simulation::Apply(uint32_t node, const Effects &effects)
         const size_t kept = CrashNow(node);
         // A mostly idle node may crash after its planned restart time has
         // passed.
-        const uint64_t restart =
-            state.restart_at >= now ? state.restart_at : now + 5 * kMs;
+        const uint64_t restart = state.restart_at >= queue.Now()
+                                     ? state.restart_at
+                                     : queue.Now() + 5 * kMs;
         if (recorder)
             recorder->CrashInHandler();
         RecordCrash(node, kept, restart);
         if (restart != kNever)
-            At(restart, EventKind::Restart, node, 0, state.incarnation);
+            queue.At(restart, EventKind::Restart, node, 0, state.incarnation);
     }
 }
 
@@ -184,8 +185,8 @@ void Simulation::Timer(uint64_t timer, uint64_t after_ms, int kind,
                  " set a timer while 10,000 others were pending");
     state.timers[timer] = {kind, arg};
     if (after_ms <= kMaxTimerMs)
-        At(now + after_ms * kMs, EventKind::Fire, current, timer,
-           state.incarnation);
+        queue.At(queue.Now() + after_ms * kMs, EventKind::Fire, current, timer,
+                 state.incarnation);
 }
 
 void Simulation::Cancel(uint64_t timer)
@@ -233,7 +234,7 @@ void Simulation::Reply(uint64_t request, slice bytes)
     Operation &operation = history[op];
     assert(operation.node == state.id);
     assert(operation.returned == kNever); // an operation completes at most once
-    assert(operation.invoked_us <= now);
+    assert(operation.invoked_us <= queue.Now());
     operation.code = reply.code;
     if (reply.code == DYN_ETODO)
         t.SawUnimplemented();
@@ -241,7 +242,7 @@ void Simulation::Reply(uint64_t request, slice bytes)
     operation.returned = trace.Next() + 1;
     observed_hash += MixSeed(op_ids[op], 0);
     completed_hash += op_ids[op];
-    operation.returned_us = now;
+    operation.returned_us = queue.Now();
     if (!operation.is_put && reply.code == DYN_OK)
         contexts[op] = View(reply.context);
     for (size_t i = 0; i < reply.count; i++) {

@@ -84,7 +84,8 @@ void Simulation::Fire(const Event &event)
         .Number("arg", timer.arg);
     Effects effects;
     events++;
-    polls += state.poll_detector.IsPoll(now / kMs, state.requests.size());
+    polls +=
+        state.poll_detector.IsPoll(queue.Now() / kMs, state.requests.size());
     Guarded(event.node, [&] {
         effects = state.host->Timer(ClockMs(event.node), event.id, timer.kind,
                                     timer.arg);
@@ -95,16 +96,16 @@ void Simulation::Fire(const Event &event)
 
 void Simulation::CheckEventLimits()
 {
-    assert(now >= moment); // simulated time never goes backwards
-    assert(setup.order == Order::Chosen || ready.empty());
+    assert(queue.Now() >= moment); // simulated time never goes backwards
+    assert(setup.order == Order::Chosen || queue.Ready().empty());
     if (events - polls > setup.event_limit)
         Fail("a few operations finish within a few thousand events",
              "the run has not finished after " +
                  std::to_string(setup.event_limit) +
                  " events; look for a loop in which nodes keep sending "
                  "messages or setting timers");
-    if (now != moment) {
-        moment = now;
+    if (queue.Now() != moment) {
+        moment = queue.Now();
         events_before_moment = events;
     }
     if (setup.order != Order::Chosen &&
@@ -125,31 +126,27 @@ void Simulation::CheckEventLimits()
 bool Simulation::Step(uint64_t until)
 {
     CheckEventLimits();
-    if (setup.order == Order::Chosen && !ready.empty()) {
+    if (setup.order == Order::Chosen && !queue.Ready().empty()) {
         StepChosen();
         return true;
     }
     if (ApplyDueFault(until))
         return true;
-    if (queue.empty() || queue.top().time > until)
+    if (queue.Scheduled().empty() || queue.Scheduled().front().time > until)
         return false;
-    const Event event = queue.top();
-    queue.pop();
+    const Event event = queue.PopEarliest();
     if (HoldBack(event))
         return true;
     AdvanceTo(event.time);
-    if (event.kind != EventKind::FaultTick) {
-        steps_before = steps_at == now ? steps_before : steps;
-        steps_at = now;
-        steps++;
-    }
+    if (event.kind != EventKind::FaultTick)
+        queue.CountStep();
     Handle(event);
     return true;
 }
 
 void Simulation::StepChosen()
 {
-    const size_t count = ready.size();
+    const size_t count = queue.Ready().size();
     const bool may_lose = !healing && losses < setup.max_losses;
     const bool may_crash = !healing && crashes < setup.max_crashes;
     const bool may_cut = !healing && cut_offs < setup.max_cuts;
@@ -162,28 +159,19 @@ void Simulation::StepChosen()
     assert(losses <= setup.max_losses && crashes <= setup.max_crashes);
     trace_time = TraceTime() + 1;
     if (pick < count) {
-        const auto chosen = ready.begin() + static_cast<std::ptrdiff_t>(pick);
-        const Event event = *chosen;
-        const std::vector<Event> overtaken(ready.begin(), chosen);
-
-        ready.erase(ready.begin(), chosen + 1);
-        for (Event late : overtaken) {
-            late.depth += kLateDepth;
-            MakeReady(late);
-        }
-        Handle(event);
+        Handle(queue.TakeReady(pick));
         return;
     }
     pick -= count;
     if (may_lose && pick < count) {
-        const Event event = ready[pick];
+        const Event event = queue.Ready()[pick];
 
         assert(event.kind != EventKind::Deliver ||
                in_flight.count(event.id) == 1);
         if (event.kind == EventKind::Deliver &&
             in_flight[event.id].from != in_flight[event.id].to) {
             losses++;
-            ready.erase(ready.begin() + static_cast<std::ptrdiff_t>(pick));
+
             RecordMessageStep(StepRecorder::Kind::Action, "drop", event.id);
             Lose(event, "loss");
         }
@@ -194,36 +182,15 @@ void Simulation::StepChosen()
         if (nodes[pick].host != nullptr) {
             crashes++;
             CrashNow(static_cast<uint32_t>(pick));
-            At(now + 20 * kMs, EventKind::Restart, static_cast<uint32_t>(pick),
-               0, nodes[pick].incarnation);
+            queue.At(queue.Now() + 20 * kMs, EventKind::Restart,
+                     static_cast<uint32_t>(pick), 0, nodes[pick].incarnation);
         }
         return;
     }
     pick -= may_crash ? nodes.size() : 0;
     assert(may_cut && pick < nodes.size());
     cut_offs++;
-    CutOff(static_cast<uint32_t>(pick), now + 20 * kMs);
-}
-
-uint64_t Simulation::StableId(const Event &event) const
-{
-    // Client events have the lowest IDs, so they sort before messages.
-    return event.kind == EventKind::Deliver ? in_flight.at(event.id).stable_id
-                                            : event.id;
-}
-
-void Simulation::MakeReady(const Event &event)
-{
-    const auto at =
-        std::upper_bound(ready.begin(), ready.end(), event,
-                         [this](const Event &a, const Event &b) {
-                             return std::pair(a.depth, StableId(a)) <
-                                    std::pair(b.depth, StableId(b));
-                         });
-
-    assert(setup.order == Order::Chosen);
-    assert(event.kind == EventKind::Deliver || event.kind == EventKind::Next);
-    ready.insert(at, event);
+    CutOff(static_cast<uint32_t>(pick), queue.Now() + 20 * kMs);
 }
 
 void Simulation::RecordNodeEvent(uint32_t node, EventKind kind,
@@ -240,12 +207,12 @@ void Simulation::RecordNodeEvent(uint32_t node, EventKind kind,
 
 uint64_t Simulation::StateNow() const
 {
-    uint64_t state = MixSeed(MixSeed(observed_hash, lost_hash), now);
+    uint64_t state = MixSeed(MixSeed(observed_hash, lost_hash), queue.Now());
 
     for (const Node &node : nodes)
         state = MixSeed(state, node.history_hash);
-    for (const Event &event : ready)
-        state = MixSeed(state, MixSeed(StableId(event), event.depth));
+    for (const Event &event : queue.Ready())
+        state = MixSeed(state, MixSeed(event.rank, event.depth));
     if (setup.max_cuts > 0)
         for (const bool is_cut : cut)
             state = MixSeed(state, is_cut ? 2 : 1);

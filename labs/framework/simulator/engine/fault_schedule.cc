@@ -57,11 +57,12 @@ bool Simulation::ApplyDueFault(uint64_t until)
     if (schedule.empty())
         return false;
     const ScheduledFault next = *schedule.begin();
-    const uint64_t event = queue.empty() ? kNever : queue.top().time;
+    const uint64_t event =
+        queue.Scheduled().empty() ? kNever : queue.Scheduled().front().time;
     if (next.time > until || next.time > event)
         return false;
     if (next.time == event &&
-        (now == event ? StepsNow() : 0) < next.after_events)
+        (queue.Now() == event ? queue.StepsNow() : 0) < next.after_events)
         return false;
     AdvanceTo(next.time);
     schedule.erase(schedule.begin());
@@ -100,14 +101,15 @@ std::string Simulation::Ids(const std::vector<uint32_t> &indexes) const
 void Simulation::RecordFault(const std::string &fault,
                              std::optional<uint64_t> until, bool in_event)
 {
-    const uint64_t steps_now = StepsNow() - (in_event ? 1 : 0);
+    const uint64_t steps_now = queue.StepsNow() - (in_event ? 1 : 0);
 
     if (!trace.On() || healing)
         return;
     fault_log +=
-        "at " + NemesisMs(now) +
+        "at " + NemesisMs(queue.Now()) +
         (steps_now > 0 ? "+" + std::to_string(steps_now) : "") + " " + fault +
-        (until && *until != kNever ? " for " + NemesisMs(*until - now) : "") +
+        (until && *until != kNever ? " for " + NemesisMs(*until - queue.Now())
+                                   : "") +
         "\n";
 }
 

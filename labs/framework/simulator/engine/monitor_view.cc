@@ -45,12 +45,12 @@ void Simulation::Break(const BrokenRule &broken)
 
 void Simulation::AdvanceTo(uint64_t time)
 {
-    if (time <= now)
+    if (time <= queue.Now())
         return;
     if (recorder)
         recorder->AdvanceTo(time);
     Notify(&Monitor::OnTimeAdvance, time);
-    now = time;
+    queue.AdvanceTo(time);
 }
 
 } // namespace judge::engine

@@ -81,7 +81,7 @@ void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
         return;
     }
     if (setup.order == Order::Chosen) {
-        PutInFlight(from, to, bytes, number, now, 0);
+        PutInFlight(from, to, bytes, number, queue.Now(), 0);
         return;
     }
     const uint64_t base_latency = LatencyUs(bytes);
@@ -165,10 +165,10 @@ void Simulation::PutInFlight(uint32_t from, uint32_t to, std::string_view bytes,
         number, InFlight{from, to, std::string(bytes), number, incarnation,
                          StableId(from, nodes[from].sent++), number, cause});
     if (setup.order == Order::Chosen)
-        MakeReady(
-            {now, 0, EventKind::Deliver, to, number, 0, nodes[from].depth + 1});
+        queue.MakeReady(EventKind::Deliver, to, number,
+                        in_flight.at(number).stable_id, nodes[from].depth + 1);
     else
-        At(arrives, EventKind::Deliver, to, number);
+        queue.At(arrives, EventKind::Deliver, to, number);
 }
 
 void Simulation::Deliver(const Event &event)
@@ -238,6 +238,7 @@ void Simulation::Lose(const Event &event, const char *why)
     if (found == in_flight.end())
         return;
     Log("lose").Number("m", event.id).Whole("why", why);
+    queue.CancelReadyDelivery(event.id);
     lost_hash += MixSeed(found->second.stable_id, 0);
     in_flight.erase(found);
 }
@@ -281,26 +282,21 @@ bool Simulation::HoldBack(const Event &event)
     return true;
 }
 
-std::optional<Simulation::Event>
-Simulation::Unschedule(EventKind kind, uint32_t node, uint64_t id)
+std::optional<Event> Simulation::Unschedule(EventKind kind, uint32_t node,
+                                            uint64_t id)
 {
     const auto matches = [&](const Event &event) {
         return event.kind == kind && event.node == node && event.id == id &&
                (kind != EventKind::Fire || IsLiveTimer(event));
     };
 
-    for (std::vector<Event> *events : {&overdue, &queue.Heap()}) {
-        const auto found =
-            std::find_if(events->begin(), events->end(), matches);
+    const auto found = std::find_if(overdue.begin(), overdue.end(), matches);
 
-        if (found == events->end())
-            continue;
-        const Event event = *found;
-        events->erase(found);
-        std::make_heap(queue.Heap().begin(), queue.Heap().end());
-        return event;
-    }
-    return std::nullopt;
+    if (found == overdue.end())
+        return queue.Remove(matches);
+    const Event event = *found;
+    overdue.erase(found);
+    return event;
 }
 
 } // namespace judge::engine

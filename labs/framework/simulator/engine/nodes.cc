@@ -14,7 +14,7 @@ uint64_t Simulation::ClockMs(uint32_t node)
 {
     Node &state = nodes[node];
     const int64_t local_ms =
-        static_cast<int64_t>(now / kMs) + state.skew_ms + 1000;
+        static_cast<int64_t>(queue.Now() / kMs) + state.skew_ms + 1000;
 
     state.clock_ms = std::max(
         state.clock_ms, static_cast<uint64_t>(std::max<int64_t>(local_ms, 0)));

@@ -39,7 +39,7 @@ void Simulation::Heal()
 
 void Simulation::Drain(uint64_t ms, const char *rule)
 {
-    const uint64_t until = now + ms * kMs;
+    const uint64_t until = queue.Now() + ms * kMs;
 
     while (unfinished > 0 && Step(until))
         continue;
@@ -49,13 +49,14 @@ void Simulation::Drain(uint64_t ms, const char *rule)
         recorder->ExpectRecovery();
     for (const Operation &operation : history)
         if (operation.returned == kNever && Pending(operation.id))
-            Fail(
-                rule,
-                Describe(operation) + " is still pending " +
-                    std::to_string(ms / 1000) +
-                    " seconds after all faults ended" +
-                    (queue.empty() ? ", and no messages or timers remain" : ""),
-                {operation.id});
+            Fail(rule,
+                 Describe(operation) + " is still pending " +
+                     std::to_string(ms / 1000) +
+                     " seconds after all faults ended" +
+                     (queue.Scheduled().empty()
+                          ? ", and no messages or timers remain"
+                          : ""),
+                 {operation.id});
     // No client operation is pending, so report an unfinished administrator
     // command instead.
     if (!commands.empty())
@@ -92,10 +93,10 @@ void Simulation::Run()
         Schedule(static_cast<int>(i));
     }
     if (setup.faults.strike > 0)
-        At(setup.faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
+        queue.At(setup.faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
     // The fault phase is long enough for faults to start and end. Any
     // unfinished operations continue in the healing phase.
-    const uint64_t until = now + kMaxFaultPhaseMs * kMs;
+    const uint64_t until = queue.Now() + kMaxFaultPhaseMs * kMs;
     while ((unfinished > 0 || !schedule.empty()) && Step(until))
         continue;
     BeginHealingPhase();

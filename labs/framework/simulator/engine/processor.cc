@@ -23,7 +23,7 @@ bool Simulation::WaitForProcessor(const Event &event)
     Processor &processor = state.processor;
 
     if (processor.serving_since ||
-        (processor.busy_until <= now && processor.queue.empty()))
+        (processor.busy_until <= queue.Now() && processor.queue.empty()))
         return false;
     assert(setup.order == Order::Timed);
     const bool is_full = processor.queue.size() >= kMaxQueuedEvents;
@@ -34,7 +34,7 @@ bool Simulation::WaitForProcessor(const Event &event)
                in_flight.at(event.id).from != event.node) {
         Lose(event, "loss");
     } else {
-        processor.queue.push_back({event, now});
+        processor.queue.push_back({event, queue.Now()});
         ScheduleServe(event.node);
     }
     return true;
@@ -47,7 +47,7 @@ void Simulation::ScheduleServe(uint32_t node)
     if (processor.is_scheduled || processor.queue.empty())
         return;
     processor.is_scheduled = true;
-    At(EffectTime(node), EventKind::Serve, node, 0);
+    queue.At(EffectTime(node), EventKind::Serve, node, 0);
 }
 
 void Simulation::Serve(uint32_t node)
@@ -57,7 +57,7 @@ void Simulation::Serve(uint32_t node)
     processor.is_scheduled = false;
     if (nodes[node].paused) // ResumeNow schedules the next event
         return;
-    if (!processor.queue.empty() && processor.busy_until <= now) {
+    if (!processor.queue.empty() && processor.busy_until <= queue.Now()) {
         const QueuedEvent first = processor.queue.front();
 
         processor.queue.pop_front();
@@ -83,7 +83,9 @@ void Simulation::LogQueueDelay(uint32_t node)
 {
     constexpr uint64_t kShortestLoggedMs = 5;
     const uint64_t waited_ms =
-        (now - nodes[node].processor.serving_since.value_or(now)) / kMs;
+        (queue.Now() -
+         nodes[node].processor.serving_since.value_or(queue.Now())) /
+        kMs;
 
     if (waited_ms >= kShortestLoggedMs)
         Log("note", node)
@@ -100,7 +102,7 @@ void Simulation::ResetProcessor(uint32_t node)
         Lose(queued.event, "down");
     }
     processor.queue.clear();
-    processor.busy_until = now;
+    processor.busy_until = queue.Now();
 }
 
 } // namespace judge::engine

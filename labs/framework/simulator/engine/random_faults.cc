@@ -16,7 +16,7 @@ void Simulation::FaultTick()
         ticking = false;
         return;
     }
-    At(now + faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
+    queue.At(queue.Now() + faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
     const uint64_t drawn = 999 - std::min<uint64_t>(t.Choose(1000), 999);
     if (drawn >= faults.strike)
         return;
@@ -109,7 +109,7 @@ void Simulation::Cut(CutGroup group, uint64_t until)
         SetCut(from, to, true);
     cuts.push_back(std::move(group));
     if (until != kNever)
-        At(until, EventKind::EndCut, 0, cuts.size() - 1);
+        queue.At(until, EventKind::EndCut, 0, cuts.size() - 1);
 }
 
 void Simulation::CutOff(uint32_t node, uint64_t until)
@@ -159,7 +159,7 @@ void Simulation::PauseUntil(uint32_t node, uint64_t until)
     RecordFault("pause " + Ids({node}), until);
     PauseNow(node);
     if (until != kNever)
-        At(until, EventKind::Resume, node, 0);
+        queue.At(until, EventKind::Resume, node, 0);
 }
 
 void Simulation::PauseNow(uint32_t node)
@@ -187,7 +187,8 @@ void Simulation::ResumeNow(uint32_t node)
         if (event.kind == EventKind::Next)
             DeliverWaitingRequest(event);
         else
-            At(now, event.kind, event.node, event.id, event.incarnation);
+            queue.At(queue.Now(), event.kind, event.node, event.id,
+                     event.incarnation);
     }
 }
 

@@ -80,7 +80,7 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
 
     void ScheduleEnd(const ActiveFault &fault, uint64_t us) override
     {
-        const uint64_t time = world_.now + us;
+        const uint64_t time = world_.queue.Now() + us;
         const Kind kind = fault.kind;
         // The "+3" in a time such as "12+3" counts events from the event queue.
         // A run with random faults queues an end event only for outages, and a
@@ -94,7 +94,7 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
         else if (world_.ReplaysRandomFaults())
             EndLikeRandomFault(fault, time);
         else
-            world_.At(time, EventKind::EndFault, 0, fault.id);
+            world_.queue.At(time, EventKind::EndFault, 0, fault.id);
     }
 
     SimulatedFaults *Simulated() override
@@ -116,7 +116,8 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
         state.crash_armed = true;
         state.crash_after = line.Number("after");
         state.crash_keep = keep;
-        state.restart_at = line.for_us ? world_.now + *line.for_us : kNever;
+        state.restart_at =
+            line.for_us ? world_.queue.Now() + *line.for_us : kNever;
     }
     void Skew(node_id node, int64_t ms) override
     {
@@ -175,14 +176,15 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
         faults.slow = kinds.Has("slow");
         faults.skew = kinds.Has("skew");
         if (line != nullptr && !std::exchange(world_.ticking, true))
-            world_.At(world_.now + faults.tick_ms * kMs, EventKind::FaultTick,
-                      0, 0);
+            world_.queue.At(world_.queue.Now() + faults.tick_ms * kMs,
+                            EventKind::FaultTick, 0, 0);
     }
 
     void Record(const std::string &fault,
                 std::optional<uint64_t> for_us) override
     {
-        world_.RecordFault(fault, for_us ? world_.now + *for_us : kNever);
+        world_.RecordFault(fault,
+                           for_us ? world_.queue.Now() + *for_us : kNever);
     }
     bool QueueMembershipChange(node_id who, bool joins) override
     {
@@ -217,8 +219,8 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
                               : fault.kind == Kind::Paused
                                   ? EventKind::Resume
                                   : EventKind::FreeDisk;
-        world_.At(time, end, fault.node - 1, 0,
-                  StateOf(fault.node).incarnation);
+        world_.queue.At(time, end, fault.node - 1, 0,
+                        StateOf(fault.node).incarnation);
     }
 
     Simulation &world_;

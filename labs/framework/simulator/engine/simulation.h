@@ -10,6 +10,7 @@
 #include "judge/api/placement_model.h"
 #include "judge/support/violation.h"
 #include "scenario/fault_interpreter.h"
+#include "simulator/engine/event_queue.h"
 #include "simulator/monitors/monitor_list.h"
 #include "simulator/node_hosts/call_recorder.h"
 #include "simulator/replay/step_recorder.h"
@@ -33,60 +34,15 @@ namespace judge::engine
 class Simulation final : public MonitoredCluster
 {
   public:
-    static constexpr uint64_t kMs = 1000;        // microseconds per millisecond
     static constexpr uint64_t kLatencyUs = 1000; // default message latency
     // The time allowed for operations to finish in the healing phase.
     static constexpr uint64_t kHealingMs = 60 * 1000;
     static constexpr size_t kMaxInFlight = 50 * 1000; // messages
     // The delay before a node restarts after a disk error.
     static constexpr uint64_t kDiskRestartMs = 100;
-    // The amount added to an event's depth when another event overtakes it.
-    // This is more than two request/reply round trips, so a single scheduling
-    // choice can delay a message past a whole phase of the protocol.
-    static constexpr uint64_t kLateDepth = 6;
 
     // The sender of the "versions?" messages that implement local gets.
     static constexpr node_id kClientSender = UINT32_MAX;
-
-    enum class EventKind : uint8_t {
-        Deliver,   // deliver message `id`
-        Fire,      // fire timer `id` of `node`
-        Next,      // start the next operation of client `id`
-        FaultTick, // possibly inject a random fault
-        Restart,   // restart `node`
-        EndCut,    // restore the links in cuts[id]
-        Resume,
-        FreeDisk, // end the full-disk fault of `node`
-        Command,  // send the administrator's command `id`
-        EndFault, // end the scripted fault `id`
-        Serve,    // handle the first event in the queue of `node`
-    };
-
-    struct Event {
-        uint64_t time, sequence;
-        EventKind kind;
-        uint32_t node;
-        uint64_t id;
-        // For timers and restarts, the node incarnation that the event applies
-        // to.
-        uint32_t incarnation;
-        // Order::Chosen: the length of the causal chain that led to this event.
-        uint64_t depth = 0;
-
-        // Reversed, so that the priority queue yields the earliest event first.
-        bool operator<(const Event &other) const
-        {
-            return time != other.time ? time > other.time
-                                      : sequence > other.sequence;
-        }
-    };
-
-    struct EventQueue : std::priority_queue<Event> {
-        std::vector<Event> &Heap()
-        {
-            return c;
-        }
-    };
 
     struct InFlight {
         uint32_t from = 0, to = 0;
@@ -208,9 +164,7 @@ class Simulation final : public MonitoredCluster
     std::vector<node_id> ids;
     std::vector<Node> nodes;
     std::vector<ClientState> clients;
-    EventQueue queue;
-    // Order::Chosen: the events that may run next, sorted.
-    std::deque<Event> ready;
+    EventQueue queue{setup};
     std::unordered_map<uint64_t, InFlight> in_flight;
     std::vector<bool> cut; // indexed by from * nodes.size() + to
     History history;
@@ -219,7 +173,7 @@ class Simulation final : public MonitoredCluster
     std::vector<std::string> contexts;
     TraceLog trace;
 
-    uint64_t now = 0, sequence = 0, next_message = 1;
+    uint64_t next_message = 1;
     // The current time in the trace. With Order::Chosen, it advances with every
     // event.
     uint64_t trace_time = 0;
@@ -240,10 +194,6 @@ class Simulation final : public MonitoredCluster
     uint32_t strikes = 0, losses = 0, crashes = 0, cut_offs = 0, wipes = 0;
     bool healing = false, ticking = false;
     std::multiset<ScheduledFault> schedule; // the script's remaining faults
-    // `steps` counts the events taken from the queue, excluding fault ticks.
-    // steps_before is the value that `steps` had before the first event at time
-    // steps_at.
-    uint64_t steps = 0, steps_before = 0, steps_at = 0;
     std::string fault_log; // the injected faults, as a fault script
     uint32_t current = 0;  // the node whose effects are being applied
     // Operations and commands that have not finished, including those not yet
@@ -291,7 +241,7 @@ class Simulation final : public MonitoredCluster
 
     uint64_t TraceTime()
     {
-        return trace_time = std::max(trace_time, now);
+        return trace_time = std::max(trace_time, queue.Now());
     }
     TraceLog::Line Log(const char *kind)
     {
@@ -330,7 +280,7 @@ class Simulation final : public MonitoredCluster
     }
     uint64_t NowUs() const override
     {
-        return now;
+        return queue.Now();
     }
     bool AssumesNoCrashes() const override
     {
@@ -364,19 +314,6 @@ class Simulation final : public MonitoredCluster
 
     void AdvanceTo(uint64_t time); // does nothing if `time` has passed
 
-    void At(uint64_t time, EventKind kind, uint32_t node, uint64_t id,
-            uint32_t incarnation = 0)
-    {
-        // With Order::Chosen, ties must be broken independently of the order in
-        // which the events were scheduled, or equivalent schedules would
-        // diverge.
-        const uint64_t rank =
-            setup.order == Order::Chosen
-                ? uint64_t(kind) << 60 | uint64_t{node} << 48 | id
-                : sequence++;
-        queue.push({time, rank, kind, node, id, incarnation});
-    }
-
     uint64_t ClockMs(uint32_t node);
 
     // ---- Nodes ----
@@ -393,7 +330,7 @@ class Simulation final : public MonitoredCluster
             action();
         } catch (Violation &violation) {
             violation.seen = "on node " + std::to_string(nodes[node].id) +
-                             ", at " + std::to_string(now / kMs) +
+                             ", at " + std::to_string(queue.Now() / kMs) +
                              " ms: " + violation.seen;
             Mark(violation.expected.empty() ? KindName(violation.kind)
                                             : violation.expected,
@@ -456,7 +393,7 @@ class Simulation final : public MonitoredCluster
     // Returns the time at which the effect that is being applied takes place.
     uint64_t EffectTime(uint32_t node) const
     {
-        return std::max(now, nodes[node].processor.busy_until);
+        return std::max(queue.Now(), nodes[node].processor.busy_until);
     }
 
     // ---- Handler effects ----
@@ -600,14 +537,12 @@ class Simulation final : public MonitoredCluster
     // only on the local history of its sender, never on the global order of
     // events.
 
-    // Adds an event to `ready`, which is sorted by depth and then by stable ID.
-    void MakeReady(const Event &event);
     // Identifies a message by its sender and the sender's message count.
     static uint64_t StableId(uint32_t node, uint64_t number)
     {
         return uint64_t{node + 1} << 40 | number;
     }
-    uint64_t StableId(const Event &event) const;
+
     // Adds an event to a node's history hash, and updates the node's depth.
     void RecordNodeEvent(uint32_t node, EventKind kind, uint64_t stable_id,
                          uint64_t depth);
@@ -623,7 +558,7 @@ class Simulation final : public MonitoredCluster
     }
     uint64_t RandomEndTime() // Returns a random time within the next 300 ms.
     {
-        return now + (1 + t.Choose(300)) * kMs;
+        return queue.Now() + (1 + t.Choose(300)) * kMs;
     }
 
     // Makes a random node crash at some point during its next handler.
@@ -693,11 +628,6 @@ class Simulation final : public MonitoredCluster
     bool CrashArmed(uint32_t node, size_t effects, size_t *count);
     bool ScriptMessage(uint64_t number, MessageFaults *faults);
 
-    // Returns the number of steps that have run at the current instant.
-    uint64_t StepsNow() const
-    {
-        return steps_at == now ? steps - steps_before : 0;
-    }
     // Appends a fault to fault_log as a script line, if tracing is on. If
     // `in_event` is true, the line's timestamp is just before the current
     // event.

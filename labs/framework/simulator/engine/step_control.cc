@@ -10,14 +10,14 @@
 namespace judge
 {
 
-using engine::Simulation;
+using namespace engine;
 
 void StepControl::SetHeld(bool held)
 {
     simulation_.held = held;
     if (!held)
         for (const auto &event : std::exchange(simulation_.overdue, {}))
-            simulation_.queue.push(event);
+            simulation_.queue.PutBack(event);
 }
 
 bool StepControl::IsHeld() const
@@ -46,7 +46,7 @@ std::vector<WaitingMessage> StepControl::Messages() const
     std::sort(sorted.begin(), sorted.end(),
               [](const auto *a, const auto *b) { return a->IsOlderThan(*b); });
     for (const auto *sent : sorted) {
-        const message decoded = engine::DecodeOrEmpty(sent->bytes);
+        const message decoded = DecodeOrEmpty(sent->bytes);
         const std::string kind = KindWord(decoded.kind);
         const node_id from = sent->from + 1, to = sent->to + 1;
         const size_t position = ++counts[{kind, from, to}];
@@ -60,17 +60,15 @@ std::vector<WaitingMessage> StepControl::Messages() const
 
 void StepControl::Deliver(uint64_t number)
 {
-    if (const auto event =
-            simulation_.Unschedule(Simulation::EventKind::Deliver,
-                                   simulation_.in_flight.at(number).to, number))
+    if (const auto event = simulation_.Unschedule(
+            EventKind::Deliver, simulation_.in_flight.at(number).to, number))
         simulation_.Deliver(*event);
 }
 
 void StepControl::Drop(uint64_t number)
 {
     simulation_.Lose(
-        {simulation_.now, 0, Simulation::EventKind::Deliver, 0, number, 0},
-        "loss");
+        {simulation_.queue.Now(), 0, EventKind::Deliver, 0, number, 0}, "loss");
 }
 
 void StepControl::Duplicate(uint64_t number)
@@ -83,27 +81,27 @@ void StepControl::Duplicate(uint64_t number)
     simulation_.Log("copy").Number("m", copy).Number("of", number);
     simulation_.cause = sent.cause;
     simulation_.PutInFlight(sent.from, sent.to, sent.bytes, copy,
-                            simulation_.now + Simulation::kLatencyUs, 0);
+                            simulation_.queue.Now() + Simulation::kLatencyUs,
+                            0);
     simulation_.in_flight.at(copy).original = sent.original;
 }
 
 void StepControl::Postpone(uint64_t number, uint64_t us)
 {
-    if (auto event = simulation_.Unschedule(Simulation::EventKind::Deliver,
-                                            simulation_.in_flight.at(number).to,
-                                            number)) {
-        event->time = simulation_.now + us;
-        simulation_.queue.push(*event);
+    if (auto event = simulation_.Unschedule(
+            EventKind::Deliver, simulation_.in_flight.at(number).to, number)) {
+        event->time = simulation_.queue.Now() + us;
+        simulation_.queue.PutBack(*event);
     }
 }
 
 std::optional<WaitingTimer> StepControl::NextTimer(node_id node) const
 {
-    const Simulation::Event *next = nullptr;
+    const Event *next = nullptr;
 
     // Event's ordering is reversed for the heap, so the maximum is the
     // earliest.
-    for (const auto &event : simulation_.queue.Heap())
+    for (const auto &event : simulation_.queue.Scheduled())
         if (event.node == node - 1 && simulation_.IsLiveTimer(event) &&
             (next == nullptr || *next < event))
             next = &event;
@@ -117,12 +115,12 @@ void StepControl::FireNextTimer(node_id node)
 {
     // An earlier event may cancel the timer or set another one.
     while (const auto timer = NextTimer(node)) {
-        if (timer->due_us > simulation_.now &&
+        if (timer->due_us > simulation_.queue.Now() &&
             simulation_.Step(timer->due_us - 1))
             continue;
         simulation_.AdvanceTo(timer->due_us);
-        simulation_.Fire(*simulation_.Unschedule(Simulation::EventKind::Fire,
-                                                 node - 1, timer->id));
+        simulation_.Fire(
+            *simulation_.Unschedule(EventKind::Fire, node - 1, timer->id));
         return;
     }
 }
@@ -131,7 +129,7 @@ void StepControl::RunUntil(uint64_t time_us)
 {
     const bool held = simulation_.held;
 
-    if (time_us <= simulation_.now)
+    if (time_us <= simulation_.queue.Now())
         return;
     SetHeld(false);
     while (simulation_.Step(time_us - 1))

@@ -8,7 +8,7 @@
 namespace judge
 {
 
-using engine::Simulation;
+using namespace engine;
 
 World::World(Trial &t, const Setup &setup)
 {
@@ -97,7 +97,7 @@ bool World::IsPending(int op) const
 
 uint64_t World::NowUs() const
 {
-    return simulation_->now;
+    return simulation_->queue.Now();
 }
 
 const std::string &World::ContextOf(int op) const
@@ -111,7 +111,7 @@ const std::string &World::ContextOf(int op) const
 
 void World::Quiet(uint64_t ms)
 {
-    const uint64_t until = simulation_->now + ms * Simulation::kMs;
+    const uint64_t until = simulation_->queue.Now() + ms * kMs;
 
     while (simulation_->Step(until))
         continue;
@@ -321,7 +321,7 @@ std::optional<int> World::AdminLeave(uint32_t node, node_id who)
 
 void World::Follow(const NemesisLine &line)
 {
-    simulation_->ScheduleLine(line, simulation_->now);
+    simulation_->ScheduleLine(line, simulation_->queue.Now());
 }
 
 bool World::HasFaultedMessage(uint64_t number) const
