@@ -16,7 +16,7 @@ void Simulation::SetReplicaLie(uint32_t node, ByzantineMode mode)
     if (nodes[node].replica_lie == mode)
         return;
     nodes[node].replica_lie = mode;
-    nodes[node].first_versions.clear();
+    nodes[node].first_versions.Wipe();
     Log("note", node).Whole("text", is_honest ? kStopsLying : kStartsLying);
     // The monitors would blame the node's program for the false replies.
     monitors.clear();
@@ -43,7 +43,8 @@ void Simulation::HandleAsByzantine(uint32_t node, const InFlight &sent)
     Node &state = nodes[node];
     const bool has_program = state.lie == ByzantineMode::None;
     const ByzantineMode lie = has_program ? state.replica_lie : state.lie;
-    Entries &first_versions = has_program ? state.first_versions : state.stored;
+    Disk &disk = has_program ? state.first_versions : state.disk;
+    const Entries &first_versions = disk.Stored();
     struct message incoming, response = {};
     version version = {0, 0};
     std::string value;
@@ -63,7 +64,10 @@ void Simulation::HandleAsByzantine(uint32_t node, const InFlight &sent)
 
         std::memcpy(first.data(), &incoming.version.counter, 8);
         std::memcpy(first.data() + 8, &incoming.version.writer, 4);
-        first_versions[key] = first + std::string(View(incoming.value));
+        first += View(incoming.value);
+        const slice stored = Slice(first);
+        disk.Write(key, &stored);
+        disk.Sync();
     }
     switch (lie) {
     case ByzantineMode::None:

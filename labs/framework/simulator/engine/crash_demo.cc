@@ -84,7 +84,7 @@ void Simulation::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
                        ("a later write in this handler stores " +
                         DescribeStoreKey(TraceBytes(unapplied_puts.back()))));
     try {
-        Die(node, nodes[node].undo.size());
+        Die(node, nodes[node].disk.UnsyncedWrites());
         Start(node);
         const uint64_t first = next_message;
 

@@ -35,12 +35,8 @@ void Simulation::CheckMemoryLimit(size_t more)
     size_t kept = reply_bytes + queue.Scheduled().size() * sizeof(Event);
     for (const auto &sent : in_flight)
         kept += sent.second.bytes.size();
-    for (const Node &node : nodes) {
-        for (const auto &[key, value] : node.stored)
-            kept += key.size() + value.size();
-        for (const Undo &undo : node.undo)
-            kept += undo.key.size() + undo.value.size();
-    }
+    for (const Node &node : nodes)
+        kept += node.disk.Bytes();
     if (kept > kMaxRetainedBytes)
         Fail("nodes store and send a bounded amount of data",
              "more than " + std::to_string(kMaxRetainedBytes >> 20) +
@@ -77,11 +73,11 @@ void Simulation::Apply(uint32_t node, const Effects &effects)
     CheckMemoryLimit(EffectsFootprint(effects));
     // If a write fails because the disk is full, none of the handler's effects
     // happen (env.h).
-    if (state.full && std::any_of(effects.list, effects.list + effects.count,
-                                  [](const effect &e) {
-                                      return e.kind == EFFECT_PUT ||
-                                             e.kind == EFFECT_DELETE;
-                                  })) {
+    if (state.disk.IsFull() &&
+        std::any_of(effects.list, effects.list + effects.count,
+                    [](const effect &e) {
+                        return e.kind == EFFECT_PUT || e.kind == EFFECT_DELETE;
+                    })) {
         CrashOnDiskError(node, kFailedByFullDisk);
         return;
     }
@@ -95,8 +91,9 @@ void Simulation::Apply(uint32_t node, const Effects &effects)
     for (size_t i = effects.count; trace.On() && i-- > 0;)
         if (effects.list[i].kind == EFFECT_PUT)
             unapplied_puts.emplace_back(View(effects.list[i].key));
+    bool unsynced = state.disk.UnsyncedWrites() > 0;
     if (effects_apply(effects.list, FirstEffects(effects, count).count,
-                      &state.unsynced, &actions, this) != DYN_OK) {
+                      &unsynced, &actions, this) != DYN_OK) {
         CrashOnDiskError(node, kFailedBySync);
         return;
     }
@@ -122,9 +119,8 @@ void Simulation::Apply(uint32_t node, const Effects &effects)
 
 int Simulation::Sync()
 {
-    if (nodes[current].sync_fails)
+    if (!nodes[current].disk.Sync())
         return DYN_EIO;
-    nodes[current].undo.clear();
     Occupy(current, setup.sync_us);
     Log("sync", current);
     return DYN_OK;
@@ -133,28 +129,16 @@ int Simulation::Sync()
 void Simulation::Put(slice key, const slice *value)
 {
     Node &state = nodes[current];
-    Undo undo;
 
     writes++;
-    undo.key = View(key);
-    const auto found = state.stored.find(View(key));
-    if (found != state.stored.end()) {
-        undo.had = true;
-        undo.value = found->second;
-    }
-    state.undo.push_back(std::move(undo));
+    state.disk.Write(View(key), value);
     Mix(key);
     if (value != nullptr) {
         Mix(*value);
-        if (found != state.stored.end())
-            found->second = View(*value);
-        else
-            state.stored.emplace(View(key), View(*value));
         TraceLog::Line line = Log("put", current);
         if (trace.On())
             LogEntry(&line, View(key), View(*value));
     } else {
-        state.stored.erase(std::string(View(key)));
         Log("delete", current).Text("key", View(key));
     }
     Notify(&Monitor::OnWrite, state.id, View(key), value);

@@ -12,7 +12,7 @@ NodeSetup Simulation::ConfigOf(node_id node) const
 
 const Entries &Simulation::StoreOf(node_id node) const
 {
-    return nodes.at(node - 1).stored;
+    return nodes.at(node - 1).disk.Stored();
 }
 
 const std::vector<node_id> &Simulation::OwnersOf(std::string_view key)

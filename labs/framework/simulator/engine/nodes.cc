@@ -47,8 +47,8 @@ void Simulation::Start(uint32_t node)
     Guarded(
         node,
         [&] {
-            code = state.host->Open(opened, ClockMs(node), seed, state.stored,
-                                    &effects);
+            code = state.host->Open(opened, ClockMs(node), seed,
+                                    state.disk.Stored(), &effects);
         },
         false);
     Log("open", node).Signed("code", code);
@@ -103,26 +103,13 @@ void Simulation::Mark(const std::string &rule, const std::string &text,
 void Simulation::Die(uint32_t node, size_t unsynced_kept)
 {
     Node &state = nodes[node];
-    size_t lost = 0;
 
     assert(state.host != nullptr);
-    assert(unsynced_kept <= state.undo.size());
     if (recorder)
         recorder->Crash(state.id, unsynced_kept);
-    while (state.undo.size() > unsynced_kept) {
-        const Undo &last = state.undo.back();
-
-        if (last.had)
-            state.stored[last.key] = last.value;
-        else
-            state.stored.erase(last.key);
-        state.undo.pop_back();
-        lost++;
-    }
+    const size_t lost = state.disk.Crash(unsynced_kept);
     // The number of lost writes is part of the node's state.
     state.history_hash = MixSeed(state.history_hash, MixSeed(lost, 2));
-    state.undo.clear(); // the surviving writes are now durable
-    state.unsynced = false;
     state.host.reset();
     state.crash_armed = false;
     state.crash_after.reset();
@@ -147,8 +134,10 @@ size_t Simulation::CrashNow(uint32_t node)
     if (state.host == nullptr)
         return 0;
     const size_t kept =
-        state.crash_after ? std::min(state.crash_keep, state.undo.size())
-                          : state.undo.size() - t.Choose(state.undo.size() + 1);
+        state.crash_after
+            ? std::min(state.crash_keep, state.disk.UnsyncedWrites())
+            : state.disk.UnsyncedWrites() -
+                  t.Choose(state.disk.UnsyncedWrites() + 1);
     Die(node, kept);
     return kept;
 }
@@ -188,6 +177,58 @@ void Simulation::Expect(const Finding &finding, std::optional<uint32_t> node)
         violation.harm = HarmOf(finding);
         throw violation;
     }
+}
+
+NodeSetup Simulation::SetupOf(uint32_t node) const
+{
+    NodeSetup opened = NodeOf(setup, nodes[node].id);
+
+    opened.is_peer = setup.uses_peers && node % 2 == 1;
+    opened.disk = nodes[node].disk.Number();
+    return opened;
+}
+
+void Simulation::Wipe(uint32_t node)
+{
+    Node &state = nodes[node];
+    std::vector<uint64_t> sent;
+
+    if (state.host != nullptr)
+        Die(node, 0);
+    RecordNodeStep(StepRecorder::Kind::Handler, "wipe", node);
+    SetFull(node, false);
+    state.disk.Wipe();
+    // The wiped node may have been the only one that knew of a membership
+    // change.
+    for (auto &member : joined)
+        member.second.reset();
+    state.wiped_at = trace.Next();
+    Log("wipe", node);
+    Notify(&Monitor::OnWipe, state.id);
+    for (const auto &[number, message] : in_flight)
+        if (message.from == node)
+            sent.push_back(number);
+    std::sort(sent.begin(), sent.end());
+    for (const uint64_t number : sent)
+        Lose({queue.Now(), 0, EventKind::Deliver, node, number, 0}, "wipe");
+}
+
+void Simulation::SetFull(uint32_t node, bool full)
+{
+    if (nodes[node].disk.IsFull() != full)
+        Log(full ? "full" : "room", node);
+    nodes[node].disk.SetFull(full);
+}
+
+void Simulation::CrashOnDiskError(uint32_t node, const char *failure)
+{
+    assert(nodes[node].disk.IsFull() || nodes[node].disk.HasFailingSync());
+    recorder.reset(); // disk errors are not recorded as steps
+    nodes[node].disk.SetFailingSync(false);
+    Log("fail", node).Whole("what", failure);
+    Die(node, 0);
+    queue.At(queue.Now() + kDiskRestartMs * kMs, EventKind::Restart, node, 0,
+             nodes[node].incarnation);
 }
 
 } // namespace judge::engine

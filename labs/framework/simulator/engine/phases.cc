@@ -29,7 +29,7 @@ void Simulation::Heal()
             Log("slow", i).Number("factor", 1);
         }
         nodes[i].slow = 1;
-        nodes[i].sync_fails = false;
+        nodes[i].disk.SetFailingSync(false);
         SetFull(i, false);
         if (nodes[i].lie == ByzantineMode::None && nodes[i].host == nullptr)
             Start(i);
@@ -121,8 +121,8 @@ uint64_t Simulation::EndState() const
             state = MixSeed(state, hash(value));
     }
     for (const Node &node : nodes) {
-        state = MixSeed(state, node.stored.size());
-        for (const auto &[key, value] : node.stored)
+        state = MixSeed(state, node.disk.Stored().size());
+        for (const auto &[key, value] : node.disk.Stored())
             state = MixSeed(state, MixSeed(hash(key), hash(value)));
     }
     return state;

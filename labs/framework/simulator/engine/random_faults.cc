@@ -1,5 +1,6 @@
 // random_faults.cc: node and link faults, whether random or requested by a test
 // or script.
+#include "consistency/causal.h"
 #include "simulator/engine/simulation.h"
 
 #include <algorithm>
@@ -225,6 +226,100 @@ void Simulation::SkewBy(uint32_t node, int64_t ms)
                    " by " + std::to_string(ms));
     Log("skew", node).Signed("ms", ms);
     Notify(&Monitor::OnClockFault, nodes[node].id);
+}
+
+bool Simulation::IsSafeToWipe(uint32_t node) const
+{
+    std::vector<const Operation *> puts;
+    std::vector<std::string> keys;
+    std::vector<std::set<std::string>> equivalent_values;
+
+    if (!setup.held || nodes[node].lie != ByzantineMode::None)
+        return false;
+    for (const Operation &operation : history)
+        if (operation.is_put &&
+            (Succeeded(operation) ||
+             (operation.returned == kNever && Pending(operation.id)))) {
+            puts.push_back(&operation);
+            keys.push_back(operation.key);
+            equivalent_values.push_back(DescendantValues(history, operation));
+        }
+    // Any unsynced put or delete may or may not survive a crash, so check every
+    // possible state of each disk.
+    std::vector<bool> here(puts.size()), elsewhere(puts.size());
+    for (uint32_t i = 0; i < nodes.size(); i++) {
+        if (nodes[i].lie != ByzantineMode::None)
+            continue;
+        std::vector<bool> always(puts.size(), true);
+        for (const Entries &disk : nodes[i].disk.AfterCrash()) {
+            const auto held = setup.held(SetupOf(i), disk, keys);
+
+            for (size_t put = 0; put < puts.size(); put++) {
+                const bool holds = std::any_of(
+                    held[put].begin(), held[put].end(),
+                    [&](const std::string &value) {
+                        return equivalent_values[put].count(value) > 0;
+                    });
+                if (i == node && holds)
+                    here[put] = true;
+                always[put] = always[put] && holds;
+            }
+        }
+        for (size_t put = 0; i != node && put < puts.size(); put++)
+            elsewhere[put] = elsewhere[put] || always[put];
+    }
+    for (size_t put = 0; put < puts.size(); put++)
+        if (here[put] && !elsewhere[put])
+            return false;
+    return true;
+}
+
+void Simulation::InjectFullDisk()
+{
+    const uint32_t node = AnyNode();
+
+    if (nodes[node].lie == ByzantineMode::None && !nodes[node].disk.IsFull())
+        FillUntil(node, RandomEndTime());
+}
+
+void Simulation::FillUntil(uint32_t node, uint64_t until)
+{
+    RecordFault("fill " + Ids({node}), until);
+    SetFull(node, true);
+    if (until != kNever)
+        queue.At(until, EventKind::FreeDisk, node, 0);
+}
+
+void Simulation::InjectWriteError()
+{
+    const uint32_t node = AnyNode();
+
+    if (nodes[node].lie == ByzantineMode::None)
+        FailNextWrite(node);
+}
+
+void Simulation::FailNextWrite(uint32_t node)
+{
+    RecordFault("fail " + Ids({node}));
+    nodes[node].disk.SetFailingSync(true);
+}
+
+void Simulation::InjectWipe()
+{
+    const uint32_t node = AnyNode();
+
+    if (wipes >= setup.faults.wipes || !IsSafeToWipe(node))
+        return;
+    wipes++;
+    WipeUntil(node, RandomEndTime());
+}
+
+void Simulation::WipeUntil(uint32_t node, uint64_t restart)
+{
+    RecordFault("wipe " + Ids({node}), restart);
+    recorder.reset(); // a scenario cannot leave a wiped node down
+    Wipe(node);
+    queue.At(restart, EventKind::Restart, node, 0, nodes[node].incarnation);
 }
 
 } // namespace judge::engine

@@ -36,7 +36,7 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     }
     uint32_t DiskOf(node_id node) const override
     {
-        return StateOf(node).disk;
+        return StateOf(node).disk.Number();
     }
     void Crash(node_id node) override
     {
@@ -110,7 +110,7 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
         const auto keep = static_cast<size_t>(line.Number("keep"));
 
         if (!line.Has("after")) {
-            world_.Die(node - 1, std::min(keep, state.undo.size()));
+            world_.Die(node - 1, std::min(keep, state.disk.UnsyncedWrites()));
             return;
         }
         state.crash_armed = true;
@@ -131,7 +131,7 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     }
     void SetFailingSync(node_id node, bool fails) override
     {
-        StateOf(node).sync_fails = fails && IsHonest(node);
+        StateOf(node).disk.SetFailingSync(fails && IsHonest(node));
     }
     void SetLie(node_id node, const NemesisLine *line) override
     {
@@ -147,7 +147,7 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
         if (fault.kind == Kind::ArmedCrash)
             return StateOf(fault.node).crash_armed;
         return fault.kind == Kind::FailingSync &&
-               StateOf(fault.node).sync_fails;
+               StateOf(fault.node).disk.HasFailingSync();
     }
 
     void SetRandomMessageFaults(const NemesisLine *line) override

@@ -10,6 +10,7 @@
 #include "judge/api/placement_model.h"
 #include "judge/support/violation.h"
 #include "scenario/fault_interpreter.h"
+#include "simulator/engine/disk.h"
 #include "simulator/engine/event_queue.h"
 #include "simulator/monitors/monitor_list.h"
 #include "simulator/node_hosts/call_recorder.h"
@@ -60,12 +61,6 @@ class Simulation final : public MonitoredCluster
         }
     };
 
-    struct Undo {
-        std::string key;
-        bool had = false;
-        std::string value;
-    };
-
     struct SetTimer {
         int kind = 0;
         uint64_t arg = 0;
@@ -92,12 +87,9 @@ class Simulation final : public MonitoredCluster
         // Set by the command "lie". In contrast to the field above, the program
         // keeps running, and only the requests to its replica are intercepted.
         ByzantineMode replica_lie = ByzantineMode::None;
-        Entries first_versions; // for a replica_lie of ByzantineMode::Replay
-        uint32_t incarnation = 0, disk = 1;
-        Entries stored; // includes unsynced writes
-        // The undo log of the unsynced writes, oldest first.
-        std::vector<Undo> undo;
-        bool unsynced = false;
+        Disk first_versions; // for a replica_lie of ByzantineMode::Replay
+        uint32_t incarnation = 0;
+        Disk disk;
         // Event numbers of the most recent wipe, crash and inbound link
         // failure.
         std::optional<uint64_t> wiped_at, crashed_at, cut_at;
@@ -113,8 +105,6 @@ class Simulation final : public MonitoredCluster
         std::map<uint64_t, int> requests;
         bool crash_armed = false; // crash in the next handler
         uint64_t restart_at = 0;  // restart time after the armed crash
-        bool full = false;        // the disk is full
-        bool sync_fails = false;  // the next sync will fail
         // For a scripted crash, crash_after is the number of effects left
         // before the crash, and crash_keep is the number of unsynced writes
         // that survive. effects_done counts the effects that the node has
@@ -370,10 +360,6 @@ class Simulation final : public MonitoredCluster
 
     // Crashes a node because of a disk error, and schedules its restart.
     void CrashOnDiskError(uint32_t node, const char *failure);
-
-    // Returns every state that a node's disk could be in after a crash,
-    // starting with the current state.
-    std::vector<Entries> AfterCrash(uint32_t node) const;
 
     // Returns true if no put depends on the node's disk (see Setup::held).
     bool IsSafeToWipe(uint32_t node) const;

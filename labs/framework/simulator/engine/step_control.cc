@@ -178,7 +178,7 @@ void StepControl::ExpectRepaired(Finding finding, node_id node)
         const std::string name = ". " + NodeName(node);
 
         if (stale.wiped_at)
-            finding.text += name + (stale.disk > 2 ? " last" : "") +
+            finding.text += name + (stale.disk.Number() > 2 ? " last" : "") +
                             " lost its disk at " + At(*stale.wiped_at);
         else if (stale.crashed_at > stale.cut_at)
             finding.text += name + " last crashed at " + At(*stale.crashed_at);

@@ -232,12 +232,12 @@ const std::vector<node_id> &World::Nodes() const
 
 uint32_t World::DiskOf(uint32_t node) const
 {
-    return simulation_->nodes.at(node).disk;
+    return simulation_->nodes.at(node).disk.Number();
 }
 
 const Entries &World::Stored(uint32_t node) const
 {
-    return simulation_->nodes.at(node).stored;
+    return simulation_->nodes.at(node).disk.Stored();
 }
 
 uint64_t World::Events() const
