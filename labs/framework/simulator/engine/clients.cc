@@ -42,7 +42,7 @@ void Simulation::Finished(int op)
     assert(unfinished > 0);
     unfinished--;
     if (setup.on_finish)
-        setup.on_finish(op, EffectTime(history[op].node - 1));
+        setup.on_finish(op, nodes[history[op].node - 1].processor.FreeAt());
     if (client < 0 || static_cast<size_t>(client) >= clients.size())
         return;
     clients[client].pending = -1;

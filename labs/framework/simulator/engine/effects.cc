@@ -68,7 +68,7 @@ void Simulation::Apply(uint32_t node, const Effects &effects)
 
     assert(state.host != nullptr && state.lie == ByzantineMode::None);
     LogQueueDelay(node);
-    Occupy(node, setup.handler_us);
+    nodes[node].processor.Occupy(setup.handler_us);
     LogPrinted(node);
     CheckMemoryLimit(EffectsFootprint(effects));
     // If a write fails because the disk is full, none of the handler's effects
@@ -121,7 +121,7 @@ int Simulation::Sync()
 {
     if (!nodes[current].disk.Sync())
         return DYN_EIO;
-    Occupy(current, setup.sync_us);
+    nodes[current].processor.Occupy(setup.sync_us);
     Log("sync", current);
     return DYN_OK;
 }

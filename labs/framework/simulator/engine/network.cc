@@ -68,7 +68,7 @@ void Simulation::CheckNetworkLimit()
 void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
                           uint64_t number)
 {
-    const uint64_t departs = EffectTime(from);
+    const uint64_t departs = nodes[from].processor.FreeAt();
 
     CheckNetworkLimit();
     // A message from a node to itself is lost only if the node crashes.
@@ -106,7 +106,8 @@ void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
         in_flight.at(duplicate).original = number;
     }
     uint64_t latency = base_latency + faults.late_us;
-    latency *= std::max(nodes[from].slow, nodes[to].slow);
+    latency *= std::max(nodes[from].processor.Slowdown(),
+                        nodes[to].processor.Slowdown());
     PutInFlight(from, to, bytes, number, departs + latency, 0);
     if (recorder && faults.copied_us) {
         RecordMessageStep(StepRecorder::Kind::Action, "duplicate", number);

@@ -117,7 +117,11 @@ void Simulation::Die(uint32_t node, size_t unsynced_kept)
     for (const Event &event : state.parked)
         Lose(event, "down");
     state.parked.clear();
-    ResetProcessor(node);
+    for (const Event &event : state.processor.Reset()) {
+        if (event.kind == EventKind::Next)
+            waiting_requests.erase(event.id);
+        Lose(event, "down");
+    }
     state.crashed_at = trace.Next();
     Log("crash", node).Number("lost", lost);
     Notify(&Monitor::OnCrash, state.id);
@@ -229,6 +233,47 @@ void Simulation::CrashOnDiskError(uint32_t node, const char *failure)
     Die(node, 0);
     queue.At(queue.Now() + kDiskRestartMs * kMs, EventKind::Restart, node, 0,
              nodes[node].incarnation);
+}
+
+bool Simulation::WaitForProcessor(const Event &event)
+{
+    Node &state = nodes[event.node];
+
+    if (!state.processor.IsBusy())
+        return false;
+    assert(setup.order == Order::Timed);
+    const bool is_full = state.processor.IsFull();
+
+    if (is_full && event.kind == EventKind::Next)
+        Abandon(state.requests.extract(event.id).mapped());
+    else if (is_full && event.kind == EventKind::Deliver &&
+             in_flight.at(event.id).from != event.node)
+        Lose(event, "loss");
+    else
+        state.processor.Enqueue(event);
+    return true;
+}
+
+void Simulation::Serve(uint32_t node)
+{
+    nodes[node].processor.Serve(nodes[node].paused, [this](const Event &event) {
+        if (event.kind == EventKind::Next)
+            DeliverWaitingRequest(event);
+        else if (event.kind == EventKind::Fire)
+            Fire(event);
+        else
+            Deliver(event);
+    });
+}
+
+void Simulation::LogQueueDelay(uint32_t node)
+{
+    constexpr uint64_t kShortestLoggedMs = 5;
+    const uint64_t waited_ms = nodes[node].processor.WaitedUs() / kMs;
+
+    if (waited_ms >= kShortestLoggedMs)
+        Log("note", node)
+            .Whole("text", "queued for " + std::to_string(waited_ms) + " ms");
 }
 
 } // namespace judge::engine

@@ -24,11 +24,11 @@ void Simulation::Heal()
             SetCut(i, j, false);
     for (uint32_t i = 0; i < nodes.size(); i++) {
         nodes[i].crash_armed = false;
-        if (nodes[i].slow > 1) {
+        if (nodes[i].processor.Slowdown() > 1) {
             RecordNodeStep(StepRecorder::Kind::Action, "slow", i, " by 1");
             Log("slow", i).Number("factor", 1);
         }
-        nodes[i].slow = 1;
+        nodes[i].processor.SetSlowdown(1);
         nodes[i].disk.SetFailingSync(false);
         SetFull(i, false);
         if (nodes[i].lie == ByzantineMode::None && nodes[i].host == nullptr)

@@ -1,108 +1,56 @@
-// processor.cc: the time that handlers and syncs take, and the queues
-// that form at busy nodes. With the default Setup, a node is never busy.
-//
-// A handler runs at the instant at which it leaves the queue, and then occupies
-// the node. Its messages and replies leave when the work before them is done.
-#include "simulator/engine/simulation.h"
-
-#include <cassert>
+#include "simulator/engine/processor.h"
 
 namespace judge::engine
 {
-namespace
+
+bool Processor::IsFull() const
 {
+    // The capacity of a node's queue, which stands for its socket buffers.
+    constexpr size_t kMaxQueuedEvents = 2000;
 
-// The capacity of a node's queue, which stands for its socket buffers.
-constexpr size_t kMaxQueuedEvents = 2000;
-
-} // namespace
-
-bool Simulation::WaitForProcessor(const Event &event)
-{
-    Node &state = nodes[event.node];
-    Processor &processor = state.processor;
-
-    if (processor.serving_since ||
-        (processor.busy_until <= queue.Now() && processor.queue.empty()))
-        return false;
-    assert(setup.order == Order::Timed);
-    const bool is_full = processor.queue.size() >= kMaxQueuedEvents;
-
-    if (is_full && event.kind == EventKind::Next) {
-        Abandon(state.requests.extract(event.id).mapped());
-    } else if (is_full && event.kind == EventKind::Deliver &&
-               in_flight.at(event.id).from != event.node) {
-        Lose(event, "loss");
-    } else {
-        processor.queue.push_back({event, queue.Now()});
-        ScheduleServe(event.node);
-    }
-    return true;
+    return waiting_.size() >= kMaxQueuedEvents;
 }
 
-void Simulation::ScheduleServe(uint32_t node)
+void Processor::Enqueue(const Event &event)
 {
-    Processor &processor = nodes[node].processor;
+    waiting_.push_back({event, queue_.Now()});
+    ScheduleServe();
+}
 
-    if (processor.is_scheduled || processor.queue.empty())
+void Processor::Serve(bool is_paused,
+                      const std::function<void(const Event &)> &handle)
+{
+    is_scheduled_ = false;
+    if (is_paused)
         return;
-    processor.is_scheduled = true;
-    queue.At(EffectTime(node), EventKind::Serve, node, 0);
+    if (!waiting_.empty() && busy_until_ <= queue_.Now()) {
+        const QueuedEvent first = waiting_.front();
+
+        waiting_.pop_front();
+        serving_since_ = first.since;
+        handle(first.event);
+        serving_since_.reset();
+    }
+    ScheduleServe();
 }
 
-void Simulation::Serve(uint32_t node)
+void Processor::ScheduleServe()
 {
-    Processor &processor = nodes[node].processor;
-
-    processor.is_scheduled = false;
-    if (nodes[node].paused) // ResumeNow schedules the next event
+    if (is_scheduled_ || waiting_.empty())
         return;
-    if (!processor.queue.empty() && processor.busy_until <= queue.Now()) {
-        const QueuedEvent first = processor.queue.front();
-
-        processor.queue.pop_front();
-        processor.serving_since = first.since;
-        if (first.event.kind == EventKind::Next)
-            DeliverWaitingRequest(first.event);
-        else
-            Handle(first.event);
-        processor.serving_since.reset();
-    }
-    ScheduleServe(node);
+    is_scheduled_ = true;
+    queue_.At(FreeAt(), EventKind::Serve, node_, 0);
 }
 
-void Simulation::Occupy(uint32_t node, uint64_t us)
+std::vector<Event> Processor::Reset()
 {
-    Processor &processor = nodes[node].processor;
+    std::vector<Event> events;
 
-    processor.busy_until = EffectTime(node) + us * nodes[node].slow;
-    processor.work_us += us;
-}
-
-void Simulation::LogQueueDelay(uint32_t node)
-{
-    constexpr uint64_t kShortestLoggedMs = 5;
-    const uint64_t waited_ms =
-        (queue.Now() -
-         nodes[node].processor.serving_since.value_or(queue.Now())) /
-        kMs;
-
-    if (waited_ms >= kShortestLoggedMs)
-        Log("note", node)
-            .Whole("text", "queued for " + std::to_string(waited_ms) + " ms");
-}
-
-void Simulation::ResetProcessor(uint32_t node)
-{
-    Processor &processor = nodes[node].processor;
-
-    for (const QueuedEvent &queued : processor.queue) {
-        if (queued.event.kind == EventKind::Next)
-            waiting_requests.erase(queued.event.id);
-        Lose(queued.event, "down");
-    }
-    processor.queue.clear();
-    processor.busy_until = queue.Now();
+    for (const QueuedEvent &queued : waiting_)
+        events.push_back(queued.event);
+    waiting_.clear();
+    busy_until_ = queue_.Now();
+    return events;
 }
 
 } // namespace judge::engine

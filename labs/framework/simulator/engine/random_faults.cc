@@ -183,7 +183,7 @@ void Simulation::ResumeNow(uint32_t node)
     Log("resume", node);
     Notify(&Monitor::OnClockFault, nodes[node].id);
     parked.swap(state.parked);
-    ScheduleServe(node);
+    state.processor.ScheduleServe();
     for (const Event &event : parked) {
         if (event.kind == EventKind::Next)
             DeliverWaitingRequest(event);
@@ -197,13 +197,13 @@ void Simulation::InjectSlowNode()
 {
     const uint32_t node = AnyNode();
 
-    SlowBy(node, nodes[node].slow > 1 ? 1 : 10);
+    SlowBy(node, nodes[node].processor.Slowdown() > 1 ? 1 : 10);
 }
 
 void Simulation::SlowBy(uint32_t node, uint32_t factor)
 {
     RecordFault("slow " + Ids({node}) + " by " + std::to_string(factor));
-    nodes[node].slow = factor;
+    nodes[node].processor.SetSlowdown(factor);
     RecordNodeStep(StepRecorder::Kind::Action, "slow", node,
                    " by " + std::to_string(factor));
     Log("slow", node).Number("factor", factor);

@@ -12,6 +12,7 @@
 #include "scenario/fault_interpreter.h"
 #include "simulator/engine/disk.h"
 #include "simulator/engine/event_queue.h"
+#include "simulator/engine/processor.h"
 #include "simulator/monitors/monitor_list.h"
 #include "simulator/node_hosts/call_recorder.h"
 #include "simulator/replay/step_recorder.h"
@@ -66,22 +67,13 @@ class Simulation final : public MonitoredCluster
         uint64_t arg = 0;
     };
 
-    struct QueuedEvent {
-        Event event;
-        uint64_t since; // the time at which it entered the queue
-    };
-
-    // A node's processor, which handles one event at a time.
-    struct Processor {
-        uint64_t busy_until = 0, work_us = 0;
-        std::deque<QueuedEvent> queue;
-        bool is_scheduled = false; // a Serve event is pending
-        // Set while Serve passes on an event, which must not be queued again.
-        std::optional<uint64_t> serving_since;
-    };
-
     struct Node {
-        node_id id = 0;
+        Node(uint32_t index, EventQueue &queue)
+            : id(index + 1), processor(index, queue)
+        {
+        }
+
+        node_id id;
         std::unique_ptr<NodeHost> host; // null while the node is down
         ByzantineMode lie = ByzantineMode::None;
         // Set by the command "lie". In contrast to the field above, the program
@@ -96,7 +88,6 @@ class Simulation final : public MonitoredCluster
         bool paused = false;
         std::vector<Event> parked; // events queued during a pause
         Processor processor;
-        uint32_t slow = 1;
         int64_t skew_ms = 0;
         uint64_t clock_ms = 0; // never goes backwards
         std::unordered_map<uint64_t, SetTimer> timers;
@@ -152,7 +143,7 @@ class Simulation final : public MonitoredCluster
     Trial &t;
     Setup setup;
     std::vector<node_id> ids;
-    std::vector<Node> nodes;
+    std::deque<Node> nodes;
     std::vector<ClientState> clients;
     EventQueue queue{setup};
     std::unordered_map<uint64_t, InFlight> in_flight;
@@ -199,7 +190,8 @@ class Simulation final : public MonitoredCluster
     {
         for (uint32_t i = 0; i < setup.nodes; i++)
             ids.push_back(i + 1);
-        nodes.resize(setup.nodes);
+        for (uint32_t i = 0; i < setup.nodes; i++)
+            nodes.emplace_back(i, queue);
         cut.assign(size_t(setup.nodes) * setup.nodes, false);
         // A script replaces the random faults.
         if (setup.faults.script != nullptr) {
@@ -214,7 +206,6 @@ class Simulation final : public MonitoredCluster
         for (uint32_t i = 0; i < setup.nodes; i++) {
             const auto lie = setup.liars.find(i);
 
-            nodes[i].id = ids[i];
             nodes[i].lie =
                 lie == setup.liars.end() ? ByzantineMode::None : lie->second;
         }
@@ -369,18 +360,9 @@ class Simulation final : public MonitoredCluster
     // If the event's node is busy, queues the event and returns true. A full
     // queue drops messages from other nodes and refuses requests.
     bool WaitForProcessor(const Event &event);
-    void ScheduleServe(uint32_t node);
     void Serve(uint32_t node);
-    // Occupies a node for the duration of a handler or a sync.
-    void Occupy(uint32_t node, uint64_t us);
     // Adds a note to the trace if the current event was queued for long.
     void LogQueueDelay(uint32_t node);
-    void ResetProcessor(uint32_t node);
-    // Returns the time at which the effect that is being applied takes place.
-    uint64_t EffectTime(uint32_t node) const
-    {
-        return std::max(queue.Now(), nodes[node].processor.busy_until);
-    }
 
     // ---- Handler effects ----
 

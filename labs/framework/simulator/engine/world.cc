@@ -285,10 +285,9 @@ void World::Break(const std::string &rule, const std::string &text,
 
 NodeLoad World::LoadOf(uint32_t node) const
 {
-    const Simulation::Processor &processor =
-        simulation_->nodes.at(node).processor;
+    const Processor &processor = simulation_->nodes.at(node).processor;
 
-    return {processor.work_us, processor.queue.size()};
+    return {processor.WorkUs(), processor.Queued()};
 }
 
 void World::Administrator(std::vector<AdminCommand> commands)
