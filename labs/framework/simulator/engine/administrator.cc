@@ -27,12 +27,12 @@ std::optional<int> Simulation::SendCommand(uint32_t node, node_id who,
 
     if (state.host == nullptr || state.paused)
         return std::nullopt;
-    RecordNodeStep(StepRecorder::Kind::Handler, "admin", node,
-                   " member " + std::to_string(who) + " weight " +
-                       std::to_string(weight));
+    observers.RecordNodeStep(StepRecorder::Kind::Handler, "admin", node,
+                             " member " + std::to_string(who) + " weight " +
+                                 std::to_string(weight));
     command = state.request_count++ * nodes.size() + node + 1;
     command_result.reset();
-    Log("note", node)
+    observers.Log("note", node)
         .Whole("text", AdminCommandText(who, weight))
         .Number("request", command);
     RecordNodeEvent(node, EventKind::Command, MixSeed(who, weight),
@@ -42,7 +42,7 @@ std::optional<int> Simulation::SendCommand(uint32_t node, node_id who,
     Guarded(node, [&] {
         effects = state.host->Request(ClockMs(node), command, Slice(bytes));
     });
-    Notify(&Monitor::OnCommand, state.id, who, weight);
+    observers.Notify(&Monitor::OnCommand, state.id, who, weight);
     Apply(node, effects);
     joined[who] = command_result && IsCommandApplied(*command_result)
                       ? std::optional<bool>(weight > 0)

@@ -17,9 +17,10 @@ void Simulation::SetReplicaLie(uint32_t node, ByzantineMode mode)
         return;
     nodes[node].replica_lie = mode;
     nodes[node].first_versions.Wipe();
-    Log("note", node).Whole("text", is_honest ? kStopsLying : kStartsLying);
+    observers.Log("note", node)
+        .Whole("text", is_honest ? kStopsLying : kStartsLying);
     // The monitors would blame the node's program for the false replies.
-    monitors.clear();
+    observers.SetMonitors({});
 }
 
 bool Simulation::IsHandledAsByzantine(const InFlight &sent) const
@@ -51,7 +52,7 @@ void Simulation::HandleAsByzantine(uint32_t node, const InFlight &sent)
 
     assert(lie != ByzantineMode::None);
     events++;
-    Log("recv", node)
+    observers.Log("recv", node)
         .Number("from", nodes[sent.from].id)
         .Number("m", sent.number);
     if (message_decode(&incoming, Slice(sent.bytes)) != DYN_OK)

@@ -70,7 +70,8 @@ void Simulation::Abandon(int op)
     Operation &operation = history[op];
 
     assert(operation.returned == kNever);
-    Log("abandon").Number("op", op).Signed("client", operation.client);
+    observers.Log("abandon").Number("op", op).Signed("client",
+                                                     operation.client);
     observed_hash += MixSeed(op_ids[op], 1);
     Finished(op);
 }
@@ -128,7 +129,7 @@ int Simulation::StartOperation(int client, uint32_t node, bool is_put,
     operation.is_put = is_put;
     operation.key = key;
     operation.value = value;
-    operation.invoked = trace.Next();
+    operation.invoked = observers.Trace().Next();
     operation.invoked_us = queue.Now();
     operation.node = state.id;
     operation.context_of = carried.get;
@@ -136,8 +137,8 @@ int Simulation::StartOperation(int client, uint32_t node, bool is_put,
     history.push_back(operation);
     contexts.push_back(carried.context);
     if (!carried.get && !carried.context.empty())
-        recorder.reset(); // a scenario cannot forge a context
-    if (recorder)
+        observers.StopRecorder(); // a scenario cannot forge a context
+    if (StepRecorder *recorder = observers.Recorder())
         recorder->Invoke([this](int other) { return Pending(other); });
     op_ids.push_back(
         client < 0 ? MixSeed(0, op)
@@ -150,7 +151,7 @@ int Simulation::StartOperation(int client, uint32_t node, bool is_put,
     req.value = Slice(value);
     req.context = Slice(carried.context);
     {
-        TraceLog::Line line = Log("invoke", node);
+        TraceLog::Line line = observers.Log("invoke", node);
 
         line.Number("op", op)
             .Signed("client", client)
@@ -190,7 +191,7 @@ void Simulation::DeliverRequest(uint32_t node, uint64_t request, int op,
             waiting_requests.emplace(request, bytes);
         return;
     }
-    Log("request", node).Number("op", op).Number("request", request);
+    observers.Log("request", node).Number("op", op).Number("request", request);
     const int client = history[op].client;
     RecordNodeEvent(node, EventKind::Next, op_ids[op],
                     client < 0 ? state.depth : clients[client].depth + 1);
@@ -205,7 +206,7 @@ void Simulation::DeliverRequest(uint32_t node, uint64_t request, int op,
                                       Slice(bytes), &decoded)
                 : state.host->Request(ClockMs(node), request, Slice(bytes));
     });
-    Notify(&Monitor::OnRequest, history[op], contexts[op]);
+    observers.Notify(&Monitor::OnRequest, history[op], contexts[op]);
     Apply(node, effects);
 }
 

@@ -62,23 +62,19 @@ void Simulation::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
 {
     const uint32_t node = broken->node - 1;
     const Setup original = setup;
-    // Keep the suspended monitors alive, because one of them is our caller.
-    auto suspended = std::exchange(monitors, {});
     bool found = false;
 
-    monitors.push_back(
+    observers.BeginDemo(
         std::make_unique<DamageWatcher>(*this, demo, broken, &found));
-    demonstrating = healing = true;
+    healing = true;
     setup.order = Order::Timed;
     setup.handler_us = setup.sync_us = 0;
     setup.latencies_us.clear();
     setup.on_send = nullptr;
     setup.on_finish = nullptr;
-    if (recorder)
-        recorder->BeginDemo();
     // Log the pending write, so the student can see it was late, not missing.
     if (current == node && !unapplied_puts.empty())
-        Log("note", node)
+        observers.Log("note", node)
             .Whole("text",
                    kPowerFails +
                        ("a later write in this handler stores " +
@@ -99,9 +95,8 @@ void Simulation::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
     } catch (const Violation &) {
         // Ignore further violations so that the original one is reported.
     }
-    demonstrating = false;
+    observers.EndDemo();
     setup = original;
-    monitors = std::move(suspended);
 }
 
 void Simulation::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
@@ -114,8 +109,9 @@ void Simulation::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
 
         // Scenario scripts cannot duplicate an already delivered message, so
         // record a timer firing on the sender instead.
-        RecordNodeStep(StepRecorder::Kind::Handler, "fire", demo.peer - 1);
-        Log("copy").Number("m", number).Number("of", demo.original);
+        observers.RecordNodeStep(StepRecorder::Kind::Handler, "fire",
+                                 demo.peer - 1);
+        observers.Log("copy").Number("m", number).Number("of", demo.original);
         PutInFlight(demo.peer - 1, node, demo.bytes, number, queue.Now(), 0);
         return;
     }

@@ -16,11 +16,11 @@ namespace judge::engine
 // event.
 void Simulation::LogPrinted(uint32_t node)
 {
-    if (!trace.On())
+    if (!observers.Trace().On())
         return;
     for (const std::string &text :
          PrintedNotes(nodes[node].host->TakePrinted()))
-        trace.Debug(TraceTime(), nodes[node].id, text);
+        observers.Debug(node, text);
 }
 
 // Fails the test if the simulator holds too much data for the nodes, as happens
@@ -38,9 +38,9 @@ void Simulation::CheckMemoryLimit(size_t more)
     for (const Node &node : nodes)
         kept += node.disk.Bytes();
     if (kept > kMaxRetainedBytes)
-        Fail("nodes store and send a bounded amount of data",
-             "more than " + std::to_string(kMaxRetainedBytes >> 20) +
-                 " MB of data is stored or in flight");
+        observers.Fail("nodes store and send a bounded amount of data",
+                       "more than " + std::to_string(kMaxRetainedBytes >> 20) +
+                           " MB of data is stored or in flight");
 }
 
 void Simulation::Apply(uint32_t node, const Effects &effects)
@@ -88,7 +88,7 @@ void Simulation::Apply(uint32_t node, const Effects &effects)
     assert(count <= total);
     current = node;
     unapplied_puts.clear();
-    for (size_t i = effects.count; trace.On() && i-- > 0;)
+    for (size_t i = effects.count; observers.Trace().On() && i-- > 0;)
         if (effects.list[i].kind == EFFECT_PUT)
             unapplied_puts.emplace_back(View(effects.list[i].key));
     bool unsynced = state.disk.UnsyncedWrites() > 0;
@@ -98,10 +98,10 @@ void Simulation::Apply(uint32_t node, const Effects &effects)
         return;
     }
     state.effects_done += count;
-    if (recorder)
+    if (StepRecorder *recorder = observers.Recorder())
         recorder->CountEffects(count);
     if (count == total)
-        Notify(&Monitor::OnHandlerEnd, state.id);
+        observers.Notify(&Monitor::OnHandlerEnd, state.id);
     if (dies && state.host != nullptr) {
         const size_t kept = CrashNow(node);
         // A mostly idle node may crash after its planned restart time has
@@ -109,7 +109,7 @@ void Simulation::Apply(uint32_t node, const Effects &effects)
         const uint64_t restart = state.restart_at >= queue.Now()
                                      ? state.restart_at
                                      : queue.Now() + 5 * kMs;
-        if (recorder)
+        if (StepRecorder *recorder = observers.Recorder())
             recorder->CrashInHandler();
         RecordCrash(node, kept, restart);
         if (restart != kNever)
@@ -122,7 +122,7 @@ int Simulation::Sync()
     if (!nodes[current].disk.Sync())
         return DYN_EIO;
     nodes[current].processor.Occupy(setup.sync_us);
-    Log("sync", current);
+    observers.Log("sync", current);
     return DYN_OK;
 }
 
@@ -135,18 +135,18 @@ void Simulation::Put(slice key, const slice *value)
     Mix(key);
     if (value != nullptr) {
         Mix(*value);
-        TraceLog::Line line = Log("put", current);
-        if (trace.On())
+        TraceLog::Line line = observers.Log("put", current);
+        if (observers.Trace().On())
             LogEntry(&line, View(key), View(*value));
     } else {
-        Log("delete", current).Text("key", View(key));
+        observers.Log("delete", current).Text("key", View(key));
     }
-    Notify(&Monitor::OnWrite, state.id, View(key), value);
+    observers.Notify(&Monitor::OnWrite, state.id, View(key), value);
 }
 
 void Simulation::Note(slice text)
 {
-    trace.Debug(TraceTime(), nodes[current].id, TraceNote(View(text)));
+    observers.Debug(current, TraceNote(View(text)));
 }
 
 void Simulation::Timer(uint64_t timer, uint64_t after_ms, int kind,
@@ -158,15 +158,15 @@ void Simulation::Timer(uint64_t timer, uint64_t after_ms, int kind,
     Mix(after_ms);
     Mix(static_cast<uint64_t>(kind));
     Mix(arg);
-    Log("timer", current)
+    observers.Log("timer", current)
         .Number("timer", timer)
         .Number("after_ms", after_ms)
         .Signed("kind", kind)
         .Number("arg", arg);
     if (state.timers.size() >= kMaxTimers)
-        Fail("a node has at most 10,000 pending timers",
-             "node " + std::to_string(state.id) +
-                 " set a timer while 10,000 others were pending");
+        observers.Fail("a node has at most 10,000 pending timers",
+                       "node " + std::to_string(state.id) +
+                           " set a timer while 10,000 others were pending");
     state.timers[timer] = {kind, arg};
     if (after_ms <= kMaxTimerMs)
         queue.At(queue.Now() + after_ms * kMs, EventKind::Fire, current, timer,
@@ -177,7 +177,7 @@ void Simulation::Cancel(uint64_t timer)
 {
     Mix(timer);
     if (nodes[current].timers.erase(timer) > 0)
-        Log("cancel", current).Number("timer", timer);
+        observers.Log("cancel", current).Number("timer", timer);
 }
 
 void Simulation::Reply(uint64_t request, slice bytes)
@@ -194,9 +194,9 @@ void Simulation::Reply(uint64_t request, slice bytes)
         command_result = reply.code;
         if (reply.code == DYN_ETODO)
             t.SawUnimplemented();
-        Log("note", current)
+        observers.Log("note", current)
             .Whole("text", "replies with " + std::string(CodeName(reply.code)));
-        Notify(&Monitor::OnCommandReply, state.id, reply.code);
+        observers.Notify(&Monitor::OnCommandReply, state.id, reply.code);
         return;
     }
     if (found == state.requests.end()) {
@@ -205,15 +205,15 @@ void Simulation::Reply(uint64_t request, slice bytes)
             (request - 1) % nodes.size() == current &&
             (request - 1) / nodes.size() < state.request_count;
 
-        trace.Debug(TraceTime(), state.id, IgnoredReplyText(request, received));
+        observers.Debug(current, IgnoredReplyText(request, received));
         return;
     }
     const int op = found->second;
     state.requests.erase(found);
     if (reply_decode(&reply, values.data(), bytes) != DYN_OK)
-        Fail("every reply is well formed",
-             "node " + std::to_string(state.id) +
-                 " sent a reply that cannot be decoded");
+        observers.Fail("every reply is well formed",
+                       "node " + std::to_string(state.id) +
+                           " sent a reply that cannot be decoded");
     std::string list;
     Operation &operation = history[op];
     assert(operation.node == state.id);
@@ -223,7 +223,7 @@ void Simulation::Reply(uint64_t request, slice bytes)
     if (reply.code == DYN_ETODO)
         t.SawUnimplemented();
     // the number of the "return" event below
-    operation.returned = trace.Next() + 1;
+    operation.returned = observers.Trace().Next() + 1;
     observed_hash += MixSeed(op_ids[op], 0);
     completed_hash += op_ids[op];
     operation.returned_us = queue.Now();
@@ -232,27 +232,28 @@ void Simulation::Reply(uint64_t request, slice bytes)
     for (size_t i = 0; i < reply.count; i++) {
         if (!operation.is_put)
             operation.values.emplace_back(View(reply.values[i]));
-        if (trace.On())
+        if (observers.Trace().On())
             list += (list.empty() ? "" : ",") +
                     JsonString(TraceBytes(View(reply.values[i])));
     }
-    Log("reply", current)
+    observers.Log("reply", current)
         .Number("op", op)
         .Number("request", request)
         .Signed("code", reply.code)
         .Raw("values", "[" + list + "]");
-    Log("return")
+    observers.Log("return")
         .Number("op", op)
         .Signed("client", operation.client)
         .Signed("code", reply.code)
         .Raw("values", "[" + list + "]");
     if (operation.is_put && reply.count > 0)
-        Fail("the reply to a put contains no values",
-             "node " + std::to_string(state.id) + " replied to a put with " +
-                 std::to_string(reply.count) +
-                 (reply.count == 1 ? " value" : " values"),
-             {op});
-    Notify(&Monitor::OnReply, operation, View(reply.context));
+        observers.Fail("the reply to a put contains no values",
+                       "node " + std::to_string(state.id) +
+                           " replied to a put with " +
+                           std::to_string(reply.count) +
+                           (reply.count == 1 ? " value" : " values"),
+                       {op});
+    observers.Notify(&Monitor::OnReply, operation, View(reply.context));
     Finished(op);
 }
 

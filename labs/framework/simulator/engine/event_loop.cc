@@ -69,7 +69,8 @@ void Simulation::Fire(const Event &event)
     assert(event.incarnation <= state.incarnation);
     if (!IsLiveTimer(event))
         return;
-    RecordNodeStep(StepRecorder::Kind::Routine, "fire", event.node, " now");
+    observers.RecordNodeStep(StepRecorder::Kind::Routine, "fire", event.node,
+                             " now");
     if (state.paused) {
         state.parked.push_back(event);
         return;
@@ -78,7 +79,7 @@ void Simulation::Fire(const Event &event)
         return;
     const SetTimer timer = state.timers.extract(event.id).mapped();
     RecordNodeEvent(event.node, event.kind, event.id, state.depth + 1);
-    Log("fire", event.node)
+    observers.Log("fire", event.node)
         .Number("timer", event.id)
         .Signed("kind", timer.kind)
         .Number("arg", timer.arg);
@@ -90,7 +91,7 @@ void Simulation::Fire(const Event &event)
         effects = state.host->Timer(ClockMs(event.node), event.id, timer.kind,
                                     timer.arg);
     });
-    Notify(&Monitor::OnTimer, state.id);
+    observers.Notify(&Monitor::OnTimer, state.id);
     Apply(event.node, effects);
 }
 
@@ -99,28 +100,31 @@ void Simulation::CheckEventLimits()
     assert(queue.Now() >= moment); // simulated time never goes backwards
     assert(setup.order == Order::Chosen || queue.Ready().empty());
     if (events - polls > setup.event_limit)
-        Fail("a few operations finish within a few thousand events",
-             "the run has not finished after " +
-                 std::to_string(setup.event_limit) +
-                 " events; look for a loop in which nodes keep sending "
-                 "messages or setting timers");
+        observers.Fail(
+            "a few operations finish within a few thousand events",
+            "the run has not finished after " +
+                std::to_string(setup.event_limit) +
+                " events; look for a loop in which nodes keep sending "
+                "messages or setting timers");
     if (queue.Now() != moment) {
         moment = queue.Now();
         events_before_moment = events;
     }
     if (setup.order != Order::Chosen &&
         events - events_before_moment > setup.event_limit / 20)
-        Fail("simulated time keeps advancing",
-             "more than " + std::to_string(setup.event_limit / 20) +
-                 " events occurred at the same instant; look for a node that "
-                 "keeps setting 0 ms timers or sending messages to itself");
-    if (trace.CountedEvents() >
+        observers.Fail(
+            "simulated time keeps advancing",
+            "more than " + std::to_string(setup.event_limit / 20) +
+                " events occurred at the same instant; look for a node that "
+                "keeps setting 0 ms timers or sending messages to itself");
+    if (observers.Trace().CountedEvents() >
             4 * setup.event_limit + (1 + kEffectsPerPoll) * polls ||
-        trace.CountedBytes() > kMaxTraceBytes)
-        Fail("handlers produce a bounded number of effects",
-             "the trace is too large: " + std::to_string(events) +
-                 " handler calls produced " +
-                 std::to_string(trace.CountedEvents()) + " events");
+        observers.Trace().CountedBytes() > kMaxTraceBytes)
+        observers.Fail("handlers produce a bounded number of effects",
+                       "the trace is too large: " + std::to_string(events) +
+                           " handler calls produced " +
+                           std::to_string(observers.Trace().CountedEvents()) +
+                           " events");
 }
 
 bool Simulation::Step(uint64_t until)
@@ -157,7 +161,7 @@ void Simulation::StepChosen()
 
     assert(count > 0 && pick < options);
     assert(losses <= setup.max_losses && crashes <= setup.max_crashes);
-    trace_time = TraceTime() + 1;
+    observers.AdvanceTraceTime();
     if (pick < count) {
         Handle(queue.TakeReady(pick));
         return;

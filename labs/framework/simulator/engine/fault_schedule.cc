@@ -103,7 +103,7 @@ void Simulation::RecordFault(const std::string &fault,
 {
     const uint64_t steps_now = queue.StepsNow() - (in_event ? 1 : 0);
 
-    if (!trace.On() || healing)
+    if (!observers.Trace().On() || healing)
         return;
     fault_log +=
         "at " + NemesisMs(queue.Now()) +
@@ -126,7 +126,7 @@ void Simulation::RecordMessageFaults(uint64_t number,
 {
     const std::string which = " message " + std::to_string(number);
 
-    if (!trace.On())
+    if (!observers.Trace().On())
         return;
     if (faults.lost)
         fault_log += "lose" + which + "\n";

@@ -33,10 +33,11 @@ void Simulation::Break(const BrokenRule &broken)
     BrokenRule shown = broken;
 
     shown.at = broken.at.value_or(LatestEvent());
-    if (broken.demo && trace.On() &&
+    if (broken.demo && observers.Trace().On() &&
         (!broken.demo->needs_late_write || !unapplied_puts.empty()))
         Demonstrate(*broken.demo, &shown);
-    Mark(shown.rule, shown.seen, shown.ops, IndexOf(shown.node), {}, shown.at);
+    observers.Mark(shown.rule, shown.seen, shown.ops, IndexOf(shown.node), {},
+                   shown.at);
     violation.seen = shown.seen;
     violation.harm = broken.harm;
     violation.rule = broken.rule;
@@ -47,9 +48,9 @@ void Simulation::AdvanceTo(uint64_t time)
 {
     if (time <= queue.Now())
         return;
-    if (recorder)
+    if (StepRecorder *recorder = observers.Recorder())
         recorder->AdvanceTo(time);
-    Notify(&Monitor::OnTimeAdvance, time);
+    observers.Notify(&Monitor::OnTimeAdvance, time);
     queue.AdvanceTo(time);
 }
 

@@ -32,21 +32,21 @@ void Simulation::Send(node_id to, slice message)
     Mix(to);
     Mix(message);
     {
-        TraceLog::Line line = Log("send", current);
+        TraceLog::Line line = observers.Log("send", current);
 
         line.Number("to", to).Number("m", number);
-        if (trace.On())
+        if (observers.Trace().On())
             LogMessage(&line, message);
     }
     if (!target)
-        Fail("messages are sent only to members of the cluster",
-             "node " + std::to_string(nodes[current].id) +
-                 " sent a message to node " + std::to_string(to) +
-                 ", which does not exist");
+        observers.Fail("messages are sent only to members of the cluster",
+                       "node " + std::to_string(nodes[current].id) +
+                           " sent a message to node " + std::to_string(to) +
+                           ", which does not exist");
     struct message decoded;
-    if (nodes[current].lie == ByzantineMode::None && !monitors.empty() &&
+    if (nodes[current].lie == ByzantineMode::None && observers.HasMonitors() &&
         message_decode(&decoded, message) == DYN_OK)
-        Notify(&Monitor::OnSend, nodes[current].id, to, decoded);
+        observers.Notify(&Monitor::OnSend, nodes[current].id, to, decoded);
     if (setup.on_send)
         setup.on_send(current, *target, View(message));
     Transmit(current, *target, View(message), number);
@@ -59,10 +59,11 @@ void Simulation::CheckNetworkLimit()
     constexpr size_t kMaxRecordedInFlight = 2000;
 
     if (in_flight.size() >= kMaxRecordedInFlight)
-        recorder.reset();
+        observers.StopRecorder();
     if (in_flight.size() >= kMaxInFlight)
-        Fail("nodes do not flood the network",
-             std::to_string(kMaxInFlight) + " messages are in flight at once");
+        observers.Fail("nodes do not flood the network",
+                       std::to_string(kMaxInFlight) +
+                           " messages are in flight at once");
 }
 
 void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
@@ -77,7 +78,7 @@ void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
         return;
     }
     if (cut[from * nodes.size() + to]) {
-        Log("lose").Number("m", number).Whole("why", "cut");
+        observers.Log("lose").Number("m", number).Whole("why", "cut");
         return;
     }
     if (setup.order == Order::Chosen) {
@@ -88,19 +89,19 @@ void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
     const MessageFaults faults =
         healing ? MessageFaults{} : FaultsOfMessage(number);
     if (faults.lost) {
-        if (recorder) {
+        if (observers.Recorder()) {
             // In a replay, the message is in flight until a step drops it.
             in_flight[number] = {from, to,    std::string(bytes), number, 0,
                                  0,    number};
             RecordMessageStep(StepRecorder::Kind::Action, "drop", number);
             in_flight.erase(number);
         }
-        Log("lose").Number("m", number).Whole("why", "loss");
+        observers.Log("lose").Number("m", number).Whole("why", "loss");
         return;
     }
     const uint64_t duplicate = faults.copied_us ? next_message++ : 0;
     if (faults.copied_us) {
-        Log("copy").Number("m", duplicate).Number("of", number);
+        observers.Log("copy").Number("m", duplicate).Number("of", number);
         PutInFlight(from, to, bytes, duplicate,
                     departs + base_latency + *faults.copied_us, 0);
         in_flight.at(duplicate).original = number;
@@ -109,13 +110,13 @@ void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
     latency *= std::max(nodes[from].processor.Slowdown(),
                         nodes[to].processor.Slowdown());
     PutInFlight(from, to, bytes, number, departs + latency, 0);
-    if (recorder && faults.copied_us) {
+    if (observers.Recorder() && faults.copied_us) {
         RecordMessageStep(StepRecorder::Kind::Action, "duplicate", number);
-        recorder->Postpone(DescriptionOf(duplicate),
-                           base_latency + *faults.copied_us);
+        observers.Recorder()->Postpone(DescriptionOf(duplicate),
+                                       base_latency + *faults.copied_us);
     }
-    if (recorder && base_latency + faults.late_us != kLatencyUs)
-        recorder->Postpone(DescriptionOf(number), latency);
+    if (observers.Recorder() && base_latency + faults.late_us != kLatencyUs)
+        observers.Recorder()->Postpone(DescriptionOf(number), latency);
 }
 
 MessageFaults Simulation::FaultsOfMessage(uint64_t number)
@@ -208,7 +209,7 @@ void Simulation::Deliver(const Event &event)
     }
     if (WaitForProcessor(event))
         return;
-    Log("recv", event.node)
+    observers.Log("recv", event.node)
         .Number("from", nodes[sent.from].id)
         .Number("m", event.id);
     const InFlight taken = std::move(found->second);
@@ -224,9 +225,10 @@ void Simulation::Deliver(const Event &event)
                                       Slice(taken.bytes), &decoded);
     });
     message received;
-    if (!monitors.empty() &&
+    if (observers.HasMonitors() &&
         message_decode(&received, Slice(taken.bytes)) == DYN_OK)
-        Notify(&Monitor::OnReceive, state.id, nodes[taken.from].id, received);
+        observers.Notify(&Monitor::OnReceive, state.id, nodes[taken.from].id,
+                         received);
     Apply(event.node, effects);
 }
 
@@ -238,7 +240,7 @@ void Simulation::Lose(const Event &event, const char *why)
 
     if (found == in_flight.end())
         return;
-    Log("lose").Number("m", event.id).Whole("why", why);
+    observers.Log("lose").Number("m", event.id).Whole("why", why);
     queue.CancelReadyDelivery(event.id);
     lost_hash += MixSeed(found->second.stable_id, 0);
     in_flight.erase(found);
@@ -261,15 +263,8 @@ std::string Simulation::DescriptionOf(uint64_t number) const
 void Simulation::RecordMessageStep(StepRecorder::Kind kind, const char *verb,
                                    uint64_t number)
 {
-    if (recorder)
+    if (StepRecorder *recorder = observers.Recorder())
         recorder->Add(kind, verb + (" " + DescriptionOf(number)));
-}
-
-void Simulation::RecordNodeStep(StepRecorder::Kind kind, const char *verb,
-                                uint32_t node, const std::string &rest)
-{
-    if (recorder)
-        recorder->Add(kind, verb + (" " + std::to_string(ids[node])) + rest);
 }
 
 bool Simulation::HoldBack(const Event &event)

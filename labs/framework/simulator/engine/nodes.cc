@@ -38,12 +38,12 @@ void Simulation::Start(uint32_t node)
     const NodeSetup opened = SetupOf(node);
     // Each incarnation of each node gets a different seed, even if all choices
     // are 0.
-    const uint64_t choice = demonstrating ? 0 : t.Choose(1u << 30);
+    const uint64_t choice = observers.IsInDemo() ? 0 : t.Choose(1u << 30);
     const uint64_t seed =
         MixSeed(choice, uint64_t{state.id} << 32 | state.incarnation);
-    if (recorder)
+    if (StepRecorder *recorder = observers.Recorder())
         recorder->Start(state.id, state.incarnation, choice);
-    CallRecorder::TraceNextNode(trace);
+    CallRecorder::TraceNextNode(observers.Trace());
     Guarded(
         node,
         [&] {
@@ -51,53 +51,19 @@ void Simulation::Start(uint32_t node)
                                     state.disk.Stored(), &effects);
         },
         false);
-    Log("open", node).Signed("code", code);
+    observers.Log("open", node).Signed("code", code);
     events++;
     if (code != DYN_OK) {
         LogPrinted(node);
         if (code == DYN_ETODO)
             t.SawUnimplemented(UnimplementedInOpen(opened, effects));
-        Fail("open returns DYN_OK (0)",
-             DescribeOpenFailure(opened, code, effects,
-                                 "open on node " + std::to_string(state.id)));
+        observers.Fail(
+            "open returns DYN_OK (0)",
+            DescribeOpenFailure(opened, code, effects,
+                                "open on node " + std::to_string(state.id)));
     }
-    Notify(&Monitor::OnOpen, state.id);
+    observers.Notify(&Monitor::OnOpen, state.id);
     Apply(node, effects);
-}
-
-void Simulation::Fail(const std::string &expected, const std::string &seen,
-                      const std::vector<int> &ops)
-{
-    Mark(expected, seen, ops, {});
-    throw t.ViolationOf(expected, seen);
-}
-
-void Simulation::Mark(const std::string &rule, const std::string &text,
-                      const std::vector<int> &ops, std::optional<uint32_t> node,
-                      std::optional<int> missing, std::optional<uint64_t> at,
-                      bool is_symptom)
-{
-    std::string list;
-
-    if (demonstrating)
-        return;
-    if (recorder)
-        recorder->Fail(rule, true);
-    for (const int op : ops)
-        list += (list.empty() ? "" : ",") + std::to_string(op);
-    TraceLog::Line line = Log("violation");
-    line.Whole("rule", rule).Whole("text", text);
-    line.Raw("ops", "[" + list + "]");
-    if (t.ConcernedKey())
-        line.Text("key", *t.ConcernedKey());
-    if (missing)
-        line.Signed("missing", *missing);
-    if (node)
-        line.Number("n", nodes[*node].id);
-    if (at)
-        line.Number("at", *at);
-    if (at && is_symptom)
-        line.Raw("symptom", "true");
 }
 
 void Simulation::Die(uint32_t node, size_t unsynced_kept)
@@ -105,7 +71,7 @@ void Simulation::Die(uint32_t node, size_t unsynced_kept)
     Node &state = nodes[node];
 
     assert(state.host != nullptr);
-    if (recorder)
+    if (StepRecorder *recorder = observers.Recorder())
         recorder->Crash(state.id, unsynced_kept);
     const size_t lost = state.disk.Crash(unsynced_kept);
     // The number of lost writes is part of the node's state.
@@ -122,9 +88,9 @@ void Simulation::Die(uint32_t node, size_t unsynced_kept)
             waiting_requests.erase(event.id);
         Lose(event, "down");
     }
-    state.crashed_at = trace.Next();
-    Log("crash", node).Number("lost", lost);
-    Notify(&Monitor::OnCrash, state.id);
+    state.crashed_at = observers.Trace().Next();
+    observers.Log("crash", node).Number("lost", lost);
+    observers.Notify(&Monitor::OnCrash, state.id);
     for (const auto &[request, op] : state.requests)
         Abandon(op);
     state.requests.clear();
@@ -157,26 +123,28 @@ void Simulation::Expect(const Finding &finding, std::optional<uint32_t> node)
         if (op.code == DYN_ETODO) {
             const char *const rule = "every handler is implemented";
 
-            if (recorder)
+            if (StepRecorder *recorder = observers.Recorder())
                 recorder->Fail(rule, false);
-            Fail(rule, DescribeOperation(op) + " returned DYN_ETODO", {op.id});
+            observers.Fail(rule, DescribeOperation(op) + " returned DYN_ETODO",
+                           {op.id});
         }
     if (finding.verdict == Finding::Verdict::Broken) {
         std::string text = finding.text;
 
         // Tracing is enabled only for runs that appear in a report.
-        if (trace.On() && finding.at) {
-            const std::string where = DescribeHolders(trace.Text(), finding);
+        if (observers.Trace().On() && finding.at) {
+            const std::string where =
+                DescribeHolders(observers.Trace().Text(), finding);
 
             text += (where.empty() ? "" : ". ") + where;
         }
-        if (recorder) {
+        if (StepRecorder *recorder = observers.Recorder()) {
             recorder->Fail(finding.rule, false);
             recorder->ExpectGuarantees();
         }
         t.Concerns(finding.key);
-        Mark(finding.rule, text, finding.operations, node, finding.missing,
-             finding.at, /*is_symptom=*/true);
+        observers.Mark(finding.rule, text, finding.operations, node,
+                       finding.missing, finding.at, /*is_symptom=*/true);
         Violation violation = t.ViolationOf(finding.rule, text);
         violation.harm = HarmOf(finding);
         throw violation;
@@ -199,16 +167,16 @@ void Simulation::Wipe(uint32_t node)
 
     if (state.host != nullptr)
         Die(node, 0);
-    RecordNodeStep(StepRecorder::Kind::Handler, "wipe", node);
+    observers.RecordNodeStep(StepRecorder::Kind::Handler, "wipe", node);
     SetFull(node, false);
     state.disk.Wipe();
     // The wiped node may have been the only one that knew of a membership
     // change.
     for (auto &member : joined)
         member.second.reset();
-    state.wiped_at = trace.Next();
-    Log("wipe", node);
-    Notify(&Monitor::OnWipe, state.id);
+    state.wiped_at = observers.Trace().Next();
+    observers.Log("wipe", node);
+    observers.Notify(&Monitor::OnWipe, state.id);
     for (const auto &[number, message] : in_flight)
         if (message.from == node)
             sent.push_back(number);
@@ -220,16 +188,16 @@ void Simulation::Wipe(uint32_t node)
 void Simulation::SetFull(uint32_t node, bool full)
 {
     if (nodes[node].disk.IsFull() != full)
-        Log(full ? "full" : "room", node);
+        observers.Log(full ? "full" : "room", node);
     nodes[node].disk.SetFull(full);
 }
 
 void Simulation::CrashOnDiskError(uint32_t node, const char *failure)
 {
     assert(nodes[node].disk.IsFull() || nodes[node].disk.HasFailingSync());
-    recorder.reset(); // disk errors are not recorded as steps
+    observers.StopRecorder(); // disk errors are not recorded as steps
     nodes[node].disk.SetFailingSync(false);
-    Log("fail", node).Whole("what", failure);
+    observers.Log("fail", node).Whole("what", failure);
     Die(node, 0);
     queue.At(queue.Now() + kDiskRestartMs * kMs, EventKind::Restart, node, 0,
              nodes[node].incarnation);
@@ -272,7 +240,7 @@ void Simulation::LogQueueDelay(uint32_t node)
     const uint64_t waited_ms = nodes[node].processor.WaitedUs() / kMs;
 
     if (waited_ms >= kShortestLoggedMs)
-        Log("note", node)
+        observers.Log("note", node)
             .Whole("text", "queued for " + std::to_string(waited_ms) + " ms");
 }
 

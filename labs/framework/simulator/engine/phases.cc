@@ -13,7 +13,7 @@ void Simulation::BeginHealingPhase()
 {
     healing = true;
     schedule.clear();
-    Log("phase").Whole("name", "calm");
+    observers.Log("phase").Whole("name", "calm");
     Heal();
 }
 
@@ -25,8 +25,9 @@ void Simulation::Heal()
     for (uint32_t i = 0; i < nodes.size(); i++) {
         nodes[i].crash_armed = false;
         if (nodes[i].processor.Slowdown() > 1) {
-            RecordNodeStep(StepRecorder::Kind::Action, "slow", i, " by 1");
-            Log("slow", i).Number("factor", 1);
+            observers.RecordNodeStep(StepRecorder::Kind::Action, "slow", i,
+                                     " by 1");
+            observers.Log("slow", i).Number("factor", 1);
         }
         nodes[i].processor.SetSlowdown(1);
         nodes[i].disk.SetFailingSync(false);
@@ -45,26 +46,27 @@ void Simulation::Drain(uint64_t ms, const char *rule)
         continue;
     if (unfinished == 0)
         return;
-    if (recorder)
+    if (StepRecorder *recorder = observers.Recorder())
         recorder->ExpectRecovery();
     for (const Operation &operation : history)
         if (operation.returned == kNever && Pending(operation.id))
-            Fail(rule,
-                 Describe(operation) + " is still pending " +
-                     std::to_string(ms / 1000) +
-                     " seconds after all faults ended" +
-                     (queue.Scheduled().empty()
-                          ? ", and no messages or timers remain"
-                          : ""),
-                 {operation.id});
+            observers.Fail(rule,
+                           Describe(operation) + " is still pending " +
+                               std::to_string(ms / 1000) +
+                               " seconds after all faults ended" +
+                               (queue.Scheduled().empty()
+                                    ? ", and no messages or timers remain"
+                                    : ""),
+                           {operation.id});
     // No client operation is pending, so report an unfinished administrator
     // command instead.
     if (!commands.empty())
-        Fail("an administrator's join or leave eventually succeeds, or is "
-             "reported as already applied",
-             "the last attempt got " +
-                 (command_result ? CodeName(*command_result) : "no reply"));
-    Fail(rule, "an operation never completed");
+        observers.Fail(
+            "an administrator's join or leave eventually succeeds, or is "
+            "reported as already applied",
+            "the last attempt got " +
+                (command_result ? CodeName(*command_result) : "no reply"));
+    observers.Fail(rule, "an operation never completed");
 }
 
 bool Simulation::Pending(int op) const
@@ -86,7 +88,7 @@ std::string Simulation::Describe(const Operation &operation)
 
 void Simulation::Run()
 {
-    Log("phase").Whole("name", "faults");
+    observers.Log("phase").Whole("name", "faults");
     ReadScript();
     for (size_t i = 0; i < clients.size(); i++) {
         unfinished += clients[i].operations.size();
@@ -166,12 +168,12 @@ void Simulation::ReadAll()
     for (size_t i = setup.final_reads_must_succeed ? before : afterwards;
          i < history.size(); i++)
         if (history[i].code != DYN_OK) {
-            if (recorder)
+            if (StepRecorder *recorder = observers.Recorder())
                 recorder->ExpectRecovery();
-            Fail("operations succeed once all faults have ended",
-                 Describe(history[i]) + " returned " +
-                     CodeName(history[i].code),
-                 {history[i].id});
+            observers.Fail("operations succeed once all faults have ended",
+                           Describe(history[i]) + " returned " +
+                               CodeName(history[i].code),
+                           {history[i].id});
         }
 }
 

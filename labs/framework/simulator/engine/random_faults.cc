@@ -138,11 +138,11 @@ void Simulation::SetCut(uint32_t from, uint32_t to, bool on)
     if (cut[from * nodes.size() + to] == on)
         return;
     cut[from * nodes.size() + to] = on;
-    if (recorder)
+    if (StepRecorder *recorder = observers.Recorder())
         recorder->Link(ids[from], ids[to], on);
     if (on)
-        nodes[to].cut_at = trace.Next();
-    Log(on ? "cut" : "join")
+        nodes[to].cut_at = observers.Trace().Next();
+    observers.Log(on ? "cut" : "join")
         .Number("from", nodes[from].id)
         .Number("to", nodes[to].id);
 }
@@ -166,9 +166,9 @@ void Simulation::PauseUntil(uint32_t node, uint64_t until)
 void Simulation::PauseNow(uint32_t node)
 {
     nodes[node].paused = true;
-    RecordNodeStep(StepRecorder::Kind::Action, "pause", node);
-    Log("pause", node);
-    Notify(&Monitor::OnClockFault, nodes[node].id);
+    observers.RecordNodeStep(StepRecorder::Kind::Action, "pause", node);
+    observers.Log("pause", node);
+    observers.Notify(&Monitor::OnClockFault, nodes[node].id);
 }
 
 void Simulation::ResumeNow(uint32_t node)
@@ -179,9 +179,9 @@ void Simulation::ResumeNow(uint32_t node)
     if (!state.paused)
         return;
     state.paused = false;
-    RecordNodeStep(StepRecorder::Kind::Handler, "resume", node);
-    Log("resume", node);
-    Notify(&Monitor::OnClockFault, nodes[node].id);
+    observers.RecordNodeStep(StepRecorder::Kind::Handler, "resume", node);
+    observers.Log("resume", node);
+    observers.Notify(&Monitor::OnClockFault, nodes[node].id);
     parked.swap(state.parked);
     state.processor.ScheduleServe();
     for (const Event &event : parked) {
@@ -204,9 +204,9 @@ void Simulation::SlowBy(uint32_t node, uint32_t factor)
 {
     RecordFault("slow " + Ids({node}) + " by " + std::to_string(factor));
     nodes[node].processor.SetSlowdown(factor);
-    RecordNodeStep(StepRecorder::Kind::Action, "slow", node,
-                   " by " + std::to_string(factor));
-    Log("slow", node).Number("factor", factor);
+    observers.RecordNodeStep(StepRecorder::Kind::Action, "slow", node,
+                             " by " + std::to_string(factor));
+    observers.Log("slow", node).Number("factor", factor);
 }
 
 void Simulation::InjectSkew()
@@ -222,10 +222,10 @@ void Simulation::InjectSkew()
 void Simulation::SkewBy(uint32_t node, int64_t ms)
 {
     nodes[node].skew_ms = ms;
-    RecordNodeStep(StepRecorder::Kind::Action, "skew", node,
-                   " by " + std::to_string(ms));
-    Log("skew", node).Signed("ms", ms);
-    Notify(&Monitor::OnClockFault, nodes[node].id);
+    observers.RecordNodeStep(StepRecorder::Kind::Action, "skew", node,
+                             " by " + std::to_string(ms));
+    observers.Log("skew", node).Signed("ms", ms);
+    observers.Notify(&Monitor::OnClockFault, nodes[node].id);
 }
 
 bool Simulation::IsSafeToWipe(uint32_t node) const
@@ -317,7 +317,7 @@ void Simulation::InjectWipe()
 void Simulation::WipeUntil(uint32_t node, uint64_t restart)
 {
     RecordFault("wipe " + Ids({node}), restart);
-    recorder.reset(); // a scenario cannot leave a wiped node down
+    observers.StopRecorder(); // a scenario cannot leave a wiped node down
     Wipe(node);
     queue.At(restart, EventKind::Restart, node, 0, nodes[node].incarnation);
 }

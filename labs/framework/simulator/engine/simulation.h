@@ -12,6 +12,7 @@
 #include "scenario/fault_interpreter.h"
 #include "simulator/engine/disk.h"
 #include "simulator/engine/event_queue.h"
+#include "simulator/engine/observers.h"
 #include "simulator/engine/processor.h"
 #include "simulator/monitors/monitor_list.h"
 #include "simulator/node_hosts/call_recorder.h"
@@ -146,18 +147,15 @@ class Simulation final : public MonitoredCluster
     std::deque<Node> nodes;
     std::vector<ClientState> clients;
     EventQueue queue{setup};
+    Observers observers{t, queue};
     std::unordered_map<uint64_t, InFlight> in_flight;
     std::vector<bool> cut; // indexed by from * nodes.size() + to
     History history;
     // The context that each get returned or each put carried, by operation
     // number.
     std::vector<std::string> contexts;
-    TraceLog trace;
 
     uint64_t next_message = 1;
-    // The current time in the trace. With Order::Chosen, it advances with every
-    // event.
-    uint64_t trace_time = 0;
     // Hashes of the clients' observations, the completed operations and the
     // lost messages. They are sums, so they do not depend on the order of
     // concurrent events.
@@ -184,7 +182,6 @@ class Simulation final : public MonitoredCluster
         std::vector<struct slice>(REPLY_VALUES_MAX);
     std::optional<Placement> placement; // built on first use
     std::map<std::string, std::vector<node_id>, std::less<>> owners;
-    std::vector<std::unique_ptr<Monitor>> monitors;
 
     Simulation(Trial &trial, const Setup &initial) : t(trial), setup(initial)
     {
@@ -200,9 +197,10 @@ class Simulation final : public MonitoredCluster
             setup.faults = Faults{};
             setup.faults.script = script;
         }
-        trace.Record(t.Tracing());
-        if (trace.On())
-            BeginTrace(&trace, t.TraceHead(), NodeOf(setup, 0), ids);
+
+        if (observers.Trace().On())
+            BeginTrace(&observers.Trace(), t.TraceHead(), NodeOf(setup, 0),
+                       ids);
         for (uint32_t i = 0; i < setup.nodes; i++) {
             const auto lie = setup.liars.find(i);
 
@@ -210,27 +208,14 @@ class Simulation final : public MonitoredCluster
                 lie == setup.liars.end() ? ByzantineMode::None : lie->second;
         }
         if (t.IsMonitored())
-            monitors = MonitorsFor(setup.program, *this);
+            observers.SetMonitors(MonitorsFor(setup.program, *this));
         for (const auto &[node, ms] : setup.ahead_ms)
             SkewBy(node, ms);
         // A scenario cannot express handlers that take time.
         if (CallRecorder::IsActive() && setup.handler_us == 0)
-            recorder.emplace(setup, history, trace);
+            observers.StartRecorder(setup, history);
         for (uint32_t i = 0; i < setup.nodes; i++)
             Start(i);
-    }
-
-    uint64_t TraceTime()
-    {
-        return trace_time = std::max(trace_time, queue.Now());
-    }
-    TraceLog::Line Log(const char *kind)
-    {
-        return trace.Event(kind, TraceTime());
-    }
-    TraceLog::Line Log(const char *kind, uint32_t node)
-    {
-        return trace.Event(kind, TraceTime(), nodes[node].id);
     }
 
     void Mix(uint64_t number)
@@ -243,14 +228,6 @@ class Simulation final : public MonitoredCluster
     }
 
     // ---- Monitors (monitors/monitor.h) ----
-
-    // Reports an event to every monitor.
-    template <typename Callback, typename... Arguments>
-    void Notify(Callback callback, const Arguments &...arguments)
-    {
-        for (const std::unique_ptr<Monitor> &monitor : monitors)
-            (monitor.get()->*callback)(arguments...);
-    }
 
     NodeSetup ConfigOf(node_id node) const override;
     const Entries &StoreOf(node_id node) const override;
@@ -269,7 +246,7 @@ class Simulation final : public MonitoredCluster
     }
     uint64_t LatestEvent() const override
     {
-        return trace.Next() - 1;
+        return observers.Trace().Next() - 1;
     }
     uint64_t latest_delivery = 0;
     uint64_t LatestDelivery() const override
@@ -280,7 +257,6 @@ class Simulation final : public MonitoredCluster
 
     // ---- Crash demonstrations (CrashDemo in monitors/monitor.h) ----
 
-    bool demonstrating = false;
     // Keys of the current handler's pending writes, in reverse order.
     // Maintained only when tracing is enabled.
     std::vector<std::string> unapplied_puts;
@@ -313,24 +289,17 @@ class Simulation final : public MonitoredCluster
             violation.seen = "on node " + std::to_string(nodes[node].id) +
                              ", at " + std::to_string(queue.Now() / kMs) +
                              " ms: " + violation.seen;
-            Mark(violation.expected.empty() ? KindName(violation.kind)
-                                            : violation.expected,
-                 violation.seen, {}, node, {},
-                 is_logged ? std::optional(LatestEvent()) : std::nullopt);
+            observers.Mark(violation.expected.empty() ? KindName(violation.kind)
+                                                      : violation.expected,
+                           violation.seen, {}, node, {},
+                           is_logged ? std::optional(LatestEvent())
+                                     : std::nullopt);
             throw;
         }
     }
 
-    [[noreturn]] void Fail(const std::string &expected, const std::string &seen,
-                           const std::vector<int> &ops = {});
-
     // Implements World::Expect. `node` is the affected node, if any.
     void Expect(const Finding &finding, std::optional<uint32_t> node);
-
-    void Mark(const std::string &rule, const std::string &text,
-              const std::vector<int> &ops, std::optional<uint32_t> node,
-              std::optional<int> missing = {}, std::optional<uint64_t> at = {},
-              bool is_symptom = false);
 
     void Die(uint32_t node, size_t unsynced_kept);
 
@@ -482,7 +451,6 @@ class Simulation final : public MonitoredCluster
     bool held = false;
     std::vector<Event> overdue; // deliveries that became due while held
     int cause = -1; // the operation that led to the current handler, if known
-    std::optional<StepRecorder> recorder;
 
     // If the event is a delivery and the network is held, moves the event to
     // `overdue` and returns true.
@@ -495,8 +463,6 @@ class Simulation final : public MonitoredCluster
     // functions do nothing if recording is off.
     void RecordMessageStep(StepRecorder::Kind kind, const char *verb,
                            uint64_t number);
-    void RecordNodeStep(StepRecorder::Kind kind, const char *verb,
-                        uint32_t node, const std::string &rest = "");
 
     // ---- Order::Chosen ----
     //

@@ -78,7 +78,7 @@ void StepControl::Duplicate(uint64_t number)
 
     simulation_.CheckNetworkLimit();
     simulation_.CheckMemoryLimit(sent.bytes.size());
-    simulation_.Log("copy").Number("m", copy).Number("of", number);
+    simulation_.observers.Log("copy").Number("m", copy).Number("of", number);
     simulation_.cause = sent.cause;
     simulation_.PutInFlight(sent.from, sent.to, sent.bytes, copy,
                             simulation_.queue.Now() + Simulation::kLatencyUs,
@@ -165,8 +165,8 @@ void StepControl::Finish(int op, uint64_t deadline_us)
 
 void StepControl::Mark(const ViolationEvent &violation)
 {
-    simulation_.Mark(violation.rule, violation.text, violation.ops, {}, {},
-                     violation.at);
+    simulation_.observers.Mark(violation.rule, violation.text, violation.ops,
+                               {}, {}, violation.at);
 }
 
 void StepControl::ExpectRepaired(Finding finding, node_id node)

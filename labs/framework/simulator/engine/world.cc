@@ -18,11 +18,12 @@ World::World(Trial &t, const Setup &setup)
 
 World::~World()
 {
-    if (simulation_->recorder)
-        CallRecorder::KeepSteps(simulation_->trace,
-                                simulation_->recorder->Scenario());
-    simulation_->t.KeepRun(simulation_->trace.Text(), simulation_->fault_log,
-                           simulation_->events, simulation_->last_moment);
+    if (Recorder() != nullptr)
+        CallRecorder::KeepSteps(simulation_->observers.Trace(),
+                                Recorder()->Scenario());
+    simulation_->t.KeepRun(simulation_->observers.Trace().Text(),
+                           simulation_->fault_log, simulation_->events,
+                           simulation_->last_moment);
 }
 
 void World::Client(std::vector<ClientOperation> operations)
@@ -166,7 +167,8 @@ void World::Resume(uint32_t node)
 
 void World::Wipe(uint32_t node)
 {
-    simulation_->recorder.reset(); // a scenario cannot leave a wiped node down
+    simulation_->observers
+        .StopRecorder(); // a scenario cannot leave a wiped node down
     simulation_->Wipe(node);
 }
 
@@ -257,17 +259,17 @@ uint64_t World::Digest() const
 
 const TraceLog &World::Trace() const
 {
-    return simulation_->trace;
+    return simulation_->observers.Trace();
 }
 
 void World::SetTracing(bool on)
 {
-    simulation_->trace.Record(on);
+    simulation_->observers.Trace().Record(on);
 }
 
 StepRecorder *World::Recorder()
 {
-    return simulation_->recorder ? &*simulation_->recorder : nullptr;
+    return simulation_->observers.Recorder();
 }
 
 void World::Expect(const Finding &finding)
@@ -280,7 +282,7 @@ void World::Break(const std::string &rule, const std::string &text,
 {
     if (Recorder() != nullptr)
         Recorder()->Fail(rule, false);
-    simulation_->Fail(rule, text, ops);
+    simulation_->observers.Fail(rule, text, ops);
 }
 
 NodeLoad World::LoadOf(uint32_t node) const
