@@ -66,7 +66,7 @@ void Simulation::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
 
     observers.BeginDemo(
         std::make_unique<DamageWatcher>(*this, demo, broken, &found));
-    healing = true;
+    faults.BeginHealingPhase();
     setup.order = Order::Timed;
     setup.handler_us = setup.sync_us = 0;
     setup.latencies_us.clear();

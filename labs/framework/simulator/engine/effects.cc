@@ -83,7 +83,7 @@ void Simulation::Apply(uint32_t node, const Effects &effects)
     }
     if (std::exchange(state.effects_step, queue.Steps()) != queue.Steps())
         state.effects_done = 0;
-    if (state.crash_armed && !healing)
+    if (state.crash_armed && !faults.IsHealing())
         dies = CrashArmed(node, total, &count);
     assert(count <= total);
     current = node;

@@ -22,7 +22,8 @@ void Simulation::Handle(const Event &event)
         Next(static_cast<int>(event.id));
         break;
     case EventKind::FaultTick:
-        FaultTick();
+        if (const std::optional<Strike> strike = faults.Tick())
+            Inject(*strike);
         break;
     case EventKind::Restart:
         if (nodes[event.node].host == nullptr &&
@@ -38,8 +39,8 @@ void Simulation::Handle(const Event &event)
             ResumeNow(event.node);
         break;
     case EventKind::EndFault:
-        if (!healing)
-            EndScriptedFault(event.id);
+        if (!faults.IsHealing())
+            ScriptedFaults().End(event.id);
         break;
     case EventKind::FreeDisk:
         SetFull(event.node, false);
@@ -134,8 +135,10 @@ bool Simulation::Step(uint64_t until)
         StepChosen();
         return true;
     }
-    if (ApplyDueFault(until))
+    if (const std::optional<ScheduledFault> fault = faults.TakeDue(until)) {
+        ApplyScriptedFault(*fault);
         return true;
+    }
     if (queue.Scheduled().empty() || queue.Scheduled().front().time > until)
         return false;
     const Event event = queue.PopEarliest();
@@ -151,13 +154,14 @@ bool Simulation::Step(uint64_t until)
 void Simulation::StepChosen()
 {
     const size_t count = queue.Ready().size();
-    const bool may_lose = !healing && losses < setup.max_losses;
-    const bool may_crash = !healing && crashes < setup.max_crashes;
-    const bool may_cut = !healing && cut_offs < setup.max_cuts;
+    const bool may_lose = !faults.IsHealing() && losses < setup.max_losses;
+    const bool may_crash = !faults.IsHealing() && crashes < setup.max_crashes;
+    const bool may_cut = !faults.IsHealing() && cut_offs < setup.max_cuts;
     const uint64_t options = count + (may_lose ? count : 0) +
                              (may_crash ? nodes.size() : 0) +
                              (may_cut ? nodes.size() : 0);
-    uint64_t pick = healing ? t.Choose(options) : t.Turn(options, StateNow());
+    uint64_t pick =
+        faults.IsHealing() ? t.Choose(options) : t.Turn(options, StateNow());
 
     assert(count > 0 && pick < options);
     assert(losses <= setup.max_losses && crashes <= setup.max_crashes);
@@ -221,6 +225,16 @@ uint64_t Simulation::StateNow() const
         for (const bool is_cut : cut)
             state = MixSeed(state, is_cut ? 2 : 1);
     return MixSeed(state, cut_offs);
+}
+
+void Simulation::ApplyScriptedFault(const ScheduledFault &fault)
+{
+    AdvanceTo(fault.time);
+    if (fault.line == nullptr)
+        ScriptedFaults().End(fault.number);
+    else
+        ScriptedFaults().Apply(*fault.line, fault.number,
+                               [this] { return AnyNode() + 1; });
 }
 
 } // namespace judge::engine

@@ -1,140 +1,201 @@
-// fault_schedule.cc: schedules fault scripts, and records the faults of a
-// run as a script.
-#include "scenario/fault_interpreter.h"
-#include "simulator/engine/simulation.h"
+#include "simulator/engine/fault_schedule.h"
+
+#include <algorithm>
+#include <utility>
 
 namespace judge::engine
 {
 
-bool Simulation::CrashArmed(uint32_t node, size_t effects, size_t *count)
+FaultSchedule::FaultSchedule(Trial &t, const Faults &faults, EventQueue &queue,
+                             const TraceLog &trace)
+    : t_(t), queue_(queue), trace_(trace), script_(faults.script),
+      // A script replaces the random faults.
+      random_(script_ != nullptr ? Faults{} : faults)
 {
-    std::optional<uint64_t> &after = nodes[node].crash_after;
-
-    if (!after) {
-        // Crash at a random point, possibly before the first effect or after
-        // the last.
-        *count = effects - t.Choose(effects + 1);
-        return true;
-    }
-    if (*after > effects) {
-        *after -= effects;
-        return false;
-    }
-    *count = *after;
-    return true;
 }
 
-// ---- Running a script ----
-
-void Simulation::ReadScript()
+void FaultSchedule::BeginFaultPhase(uint32_t nodes)
 {
-    const std::shared_ptr<const Nemesis> &script = setup.faults.script;
 
-    t.RunBegins();
-    if (script == nullptr)
+    t_.RunBegins();
+    if (random_.strike > 0)
+        queue_.At(random_.tick_ms * kMs, EventKind::FaultTick, 0, 0);
+    if (script_ == nullptr)
         return;
-    runs_script = true;
-    for (const NemesisLine &line : script->lines) {
-        if (line.highest_node > nodes.size())
-            throw NemesisError(script->file + ":" +
+    runs_script_ = true;
+    for (const NemesisLine &line : script_->lines) {
+        if (line.highest_node > nodes)
+            throw NemesisError(script_->file + ":" +
                                std::to_string(line.number) + ": node " +
                                std::to_string(line.highest_node) +
                                " does not exist; this run has nodes 1 to " +
-                               std::to_string(nodes.size()));
+                               std::to_string(nodes));
         ScheduleLine(line, 0);
     }
 }
 
-void Simulation::ScheduleLine(const NemesisLine &line, uint64_t base_us)
+// ---- Faults of single messages ----
+
+MessageFaults FaultSchedule::OfMessage(uint64_t number)
+{
+    if (healing_)
+        return {};
+    const bool is_scripted =
+        script_ != nullptr && script_->messages.count(number) > 0;
+    const MessageFaults faults =
+        is_scripted ? script_->messages.at(number) : DrawMessageFaults();
+
+    if (is_scripted)
+        faulted_messages_.insert(number);
+    RecordMessageFaults(number, faults);
+    return faults;
+}
+
+MessageFaults FaultSchedule::DrawMessageFaults()
+{
+
+    const uint64_t chances = random_.loss + random_.copy + random_.late;
+    MessageFaults result;
+
+    if (chances > 0) {
+        // Invert the choice, so that 0 means no fault.
+        const uint64_t drawn = 999 - std::min<uint64_t>(t_.Choose(1000), 999);
+
+        if (drawn < random_.loss)
+            result.lost = true;
+        else if (drawn < random_.loss + random_.copy)
+            result.copied_us = t_.Choose(random_.late_ms * kMs + 1);
+        else if (drawn < chances)
+            result.late_us = 1 + t_.Choose(random_.late_ms * kMs);
+    }
+    if (random_.jitter_us > 0 && !result.lost)
+        result.late_us += t_.Choose(random_.jitter_us + 1);
+
+    return result;
+}
+
+// ---- Random faults ----
+
+std::optional<Strike> FaultSchedule::Tick()
+{
+
+    if (healing_ || random_.strike == 0 || strikes_ >= random_.max_strikes) {
+        ticking_ = false;
+        return std::nullopt;
+    }
+    queue_.At(queue_.Now() + random_.tick_ms * kMs, EventKind::FaultTick, 0, 0);
+    const uint64_t drawn = 999 - std::min<uint64_t>(t_.Choose(1000), 999);
+    if (drawn >= random_.strike)
+        return std::nullopt;
+    strikes_++;
+    std::vector<Strike> kinds;
+    if (random_.crashes)
+        kinds.push_back(Strike::Crash);
+    if (random_.cuts)
+        kinds.push_back(Strike::Cut);
+    if (random_.one_way_cuts)
+        kinds.push_back(Strike::OneWayCut);
+    if (random_.pauses)
+        kinds.push_back(Strike::Pause);
+    if (random_.slow)
+        kinds.push_back(Strike::SlowNode);
+    if (random_.skew)
+        kinds.push_back(Strike::Skew);
+    if (random_.full_disks)
+        kinds.push_back(Strike::FullDisk);
+    if (random_.write_errors)
+        kinds.push_back(Strike::WriteError);
+    if (random_.wipes > 0)
+        kinds.push_back(Strike::Wipe);
+    if (kinds.empty())
+        return std::nullopt;
+    return kinds[t_.Choose(kinds.size())];
+}
+
+void FaultSchedule::SetRandomMessageFaults(const NemesisLine *line)
+{
+    const NemesisLine rates = line != nullptr ? *line : NemesisLine();
+
+    random_.loss = uint32_t(rates.Number("lose"));
+    random_.copy = uint32_t(rates.Number("copy"));
+    random_.late = uint32_t(rates.Number("delay"));
+    random_.late_ms = uint32_t(rates.Number("by", Faults().late_ms));
+    random_.jitter_us = uint32_t(rates.Number("jitter"));
+}
+
+void FaultSchedule::SetStrikes(const NemesisLine *line)
+{
+    const NemesisLine kinds = line != nullptr ? *line : NemesisLine();
+
+    random_.strike = uint32_t(kinds.Number("strike"));
+    random_.max_strikes = UINT32_MAX;
+    random_.crashes = kinds.Has("crash");
+    random_.cuts = kinds.Has("cut");
+    random_.one_way_cuts = kinds.Has("one-way");
+    random_.pauses = kinds.Has("pause");
+    random_.slow = kinds.Has("slow");
+    random_.skew = kinds.Has("skew");
+    if (line != nullptr && !std::exchange(ticking_, true))
+        queue_.At(queue_.Now() + random_.tick_ms * kMs, EventKind::FaultTick, 0,
+                  0);
+}
+
+// ---- Scripted faults ----
+
+void FaultSchedule::ScheduleLine(const NemesisLine &line, uint64_t base_us)
 {
     for (uint64_t round = 0; round < line.Rounds(); round++)
-        schedule.insert({base_us + line.at_us + round * line.every_us,
-                         line.after_events, &line, round});
+        scheduled_.insert({base_us + line.at_us + round * line.every_us,
+                           line.after_events, &line, round});
 }
 
-bool Simulation::ApplyDueFault(uint64_t until)
+std::optional<ScheduledFault> FaultSchedule::TakeDue(uint64_t until)
 {
-    if (schedule.empty())
-        return false;
-    const ScheduledFault next = *schedule.begin();
+    if (scheduled_.empty())
+        return std::nullopt;
+    const ScheduledFault next = *scheduled_.begin();
     const uint64_t event =
-        queue.Scheduled().empty() ? kNever : queue.Scheduled().front().time;
+        queue_.Scheduled().empty() ? kNever : queue_.Scheduled().front().time;
     if (next.time > until || next.time > event)
-        return false;
+        return std::nullopt;
     if (next.time == event &&
-        (queue.Now() == event ? queue.StepsNow() : 0) < next.after_events)
-        return false;
-    AdvanceTo(next.time);
-    schedule.erase(schedule.begin());
-    if (next.line == nullptr)
-        EndScriptedFault(next.number);
-    else
-        ScriptedFaults().Apply(*next.line, next.number,
-                               [this] { return AnyNode() + 1; });
-    return true;
-}
-
-bool Simulation::ScriptMessage(uint64_t number, MessageFaults *faults)
-{
-    if (setup.faults.script == nullptr)
-        return false;
-    const auto found = setup.faults.script->messages.find(number);
-    if (found == setup.faults.script->messages.end())
-        return false;
-    *faults = found->second;
-    faulted_messages.insert(number);
-    RecordMessageFaults(number, *faults);
-    return true;
+        (queue_.Now() == event ? queue_.StepsNow() : 0) < next.after_events)
+        return std::nullopt;
+    scheduled_.erase(scheduled_.begin());
+    return next;
 }
 
 // ---- Recording faults ----
 
-std::string Simulation::Ids(const std::vector<uint32_t> &indexes) const
+void FaultSchedule::Record(const std::string &fault,
+                           std::optional<uint64_t> until, bool in_event)
 {
-    std::string text;
+    const uint64_t steps_now = queue_.StepsNow() - (in_event ? 1 : 0);
 
-    for (const uint32_t node : indexes)
-        text += (text.empty() ? "" : " ") + std::to_string(nodes[node].id);
-    return text;
-}
-
-void Simulation::RecordFault(const std::string &fault,
-                             std::optional<uint64_t> until, bool in_event)
-{
-    const uint64_t steps_now = queue.StepsNow() - (in_event ? 1 : 0);
-
-    if (!observers.Trace().On() || healing)
+    if (!trace_.On() || healing_)
         return;
-    fault_log +=
-        "at " + NemesisMs(queue.Now()) +
+    recorded_ +=
+        "at " + NemesisMs(queue_.Now()) +
         (steps_now > 0 ? "+" + std::to_string(steps_now) : "") + " " + fault +
-        (until && *until != kNever ? " for " + NemesisMs(*until - queue.Now())
+        (until && *until != kNever ? " for " + NemesisMs(*until - queue_.Now())
                                    : "") +
         "\n";
 }
 
-void Simulation::RecordCrash(uint32_t node, size_t kept, uint64_t restart)
-{
-    RecordFault("crash " + Ids({node}) + " after " +
-                    std::to_string(nodes[node].effects_done) +
-                    (kept > 0 ? " keep " + std::to_string(kept) : ""),
-                restart, true);
-}
-
-void Simulation::RecordMessageFaults(uint64_t number,
-                                     const MessageFaults &faults)
+void FaultSchedule::RecordMessageFaults(uint64_t number,
+                                        const MessageFaults &faults)
 {
     const std::string which = " message " + std::to_string(number);
 
-    if (!observers.Trace().On())
+    if (!trace_.On())
         return;
     if (faults.lost)
-        fault_log += "lose" + which + "\n";
+        recorded_ += "lose" + which + "\n";
     if (faults.copied_us)
-        fault_log +=
+        recorded_ +=
             "copy" + which + " by " + NemesisMs(*faults.copied_us) + "\n";
     if (faults.late_us > 0)
-        fault_log +=
+        recorded_ +=
             "delay" + which + " by " + NemesisMs(faults.late_us) + "\n";
 }
 

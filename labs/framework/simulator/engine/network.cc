@@ -86,8 +86,7 @@ void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
         return;
     }
     const uint64_t base_latency = LatencyUs(bytes);
-    const MessageFaults faults =
-        healing ? MessageFaults{} : FaultsOfMessage(number);
+    const MessageFaults faults = this->faults.OfMessage(number);
     if (faults.lost) {
         if (observers.Recorder()) {
             // In a replay, the message is in flight until a step drops it.
@@ -117,31 +116,6 @@ void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
     }
     if (observers.Recorder() && base_latency + faults.late_us != kLatencyUs)
         observers.Recorder()->Postpone(DescriptionOf(number), latency);
-}
-
-MessageFaults Simulation::FaultsOfMessage(uint64_t number)
-{
-    const Faults &faults = setup.faults;
-    const uint64_t chances = faults.loss + faults.copy + faults.late;
-    MessageFaults result;
-
-    if (ScriptMessage(number, &result))
-        return result;
-    if (chances > 0) {
-        // Invert the choice, so that 0 means no fault.
-        const uint64_t drawn = 999 - std::min<uint64_t>(t.Choose(1000), 999);
-
-        if (drawn < faults.loss)
-            result.lost = true;
-        else if (drawn < faults.loss + faults.copy)
-            result.copied_us = t.Choose(faults.late_ms * kMs + 1);
-        else if (drawn < chances)
-            result.late_us = 1 + t.Choose(faults.late_ms * kMs);
-    }
-    if (faults.jitter_us > 0 && !result.lost)
-        result.late_us += t.Choose(faults.jitter_us + 1);
-    RecordMessageFaults(number, result);
-    return result;
 }
 
 uint64_t Simulation::LatencyUs(std::string_view bytes)

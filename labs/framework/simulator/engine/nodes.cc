@@ -244,4 +244,30 @@ void Simulation::LogQueueDelay(uint32_t node)
             .Whole("text", "queued for " + std::to_string(waited_ms) + " ms");
 }
 
+bool Simulation::CrashArmed(uint32_t node, size_t effects, size_t *count)
+{
+    std::optional<uint64_t> &after = nodes[node].crash_after;
+
+    if (!after) {
+        // Crash at a random point, possibly before the first effect or after
+        // the last.
+        *count = effects - t.Choose(effects + 1);
+        return true;
+    }
+    if (*after > effects) {
+        *after -= effects;
+        return false;
+    }
+    *count = *after;
+    return true;
+}
+
+void Simulation::RecordCrash(uint32_t node, size_t kept, uint64_t restart)
+{
+    faults.Record("crash " + Ids({node}) + " after " +
+                      std::to_string(nodes[node].effects_done) +
+                      (kept > 0 ? " keep " + std::to_string(kept) : ""),
+                  restart, true);
+}
+
 } // namespace judge::engine

@@ -11,8 +11,7 @@ namespace judge::engine
 
 void Simulation::BeginHealingPhase()
 {
-    healing = true;
-    schedule.clear();
+    faults.BeginHealingPhase();
     observers.Log("phase").Whole("name", "calm");
     Heal();
 }
@@ -89,17 +88,16 @@ std::string Simulation::Describe(const Operation &operation)
 void Simulation::Run()
 {
     observers.Log("phase").Whole("name", "faults");
-    ReadScript();
+
     for (size_t i = 0; i < clients.size(); i++) {
         unfinished += clients[i].operations.size();
         Schedule(static_cast<int>(i));
     }
-    if (setup.faults.strike > 0)
-        queue.At(setup.faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
+    faults.BeginFaultPhase(setup.nodes);
     // The fault phase is long enough for faults to start and end. Any
     // unfinished operations continue in the healing phase.
     const uint64_t until = queue.Now() + kMaxFaultPhaseMs * kMs;
-    while ((unfinished > 0 || !schedule.empty()) && Step(until))
+    while ((unfinished > 0 || faults.HasScheduledFaults()) && Step(until))
         continue;
     BeginHealingPhase();
     Drain(

@@ -9,40 +9,28 @@
 namespace judge::engine
 {
 
-void Simulation::FaultTick()
+void Simulation::Inject(Strike strike)
 {
-    const Faults &faults = setup.faults;
-
-    if (healing || faults.strike == 0 || strikes >= faults.max_strikes) {
-        ticking = false;
-        return;
+    switch (strike) {
+    case Strike::Crash:
+        return InjectCrash();
+    case Strike::Cut:
+        return InjectCut();
+    case Strike::OneWayCut:
+        return InjectOneWayCut();
+    case Strike::Pause:
+        return InjectPause();
+    case Strike::SlowNode:
+        return InjectSlowNode();
+    case Strike::Skew:
+        return InjectSkew();
+    case Strike::FullDisk:
+        return InjectFullDisk();
+    case Strike::WriteError:
+        return InjectWriteError();
+    case Strike::Wipe:
+        return InjectWipe();
     }
-    queue.At(queue.Now() + faults.tick_ms * kMs, EventKind::FaultTick, 0, 0);
-    const uint64_t drawn = 999 - std::min<uint64_t>(t.Choose(1000), 999);
-    if (drawn >= faults.strike)
-        return;
-    strikes++;
-    std::vector<void (Simulation::*)()> kinds;
-    if (faults.crashes)
-        kinds.push_back(&Simulation::InjectCrash);
-    if (faults.cuts)
-        kinds.push_back(&Simulation::InjectCut);
-    if (faults.one_way_cuts)
-        kinds.push_back(&Simulation::InjectOneWayCut);
-    if (faults.pauses)
-        kinds.push_back(&Simulation::InjectPause);
-    if (faults.slow)
-        kinds.push_back(&Simulation::InjectSlowNode);
-    if (faults.skew)
-        kinds.push_back(&Simulation::InjectSkew);
-    if (faults.full_disks)
-        kinds.push_back(&Simulation::InjectFullDisk);
-    if (faults.write_errors)
-        kinds.push_back(&Simulation::InjectWriteError);
-    if (faults.wipes > 0)
-        kinds.push_back(&Simulation::InjectWipe);
-    if (!kinds.empty())
-        (this->*kinds[t.Choose(kinds.size())])();
 }
 
 void Simulation::InjectCrash()
@@ -98,9 +86,9 @@ void Simulation::CutApart(const std::vector<uint32_t> &a,
                 group.links.emplace_back(j, i);
         }
     std::sort(group.links.begin(), group.links.end());
-    RecordFault("cut " + Ids(a) + (one_way ? " to " : " from ") +
-                    (b.empty() ? "others" : Ids(b)),
-                until);
+    faults.Record("cut " + Ids(a) + (one_way ? " to " : " from ") +
+                      (b.empty() ? "others" : Ids(b)),
+                  until);
     Cut(std::move(group), until);
 }
 
@@ -157,7 +145,7 @@ void Simulation::InjectPause()
 
 void Simulation::PauseUntil(uint32_t node, uint64_t until)
 {
-    RecordFault("pause " + Ids({node}), until);
+    faults.Record("pause " + Ids({node}), until);
     PauseNow(node);
     if (until != kNever)
         queue.At(until, EventKind::Resume, node, 0);
@@ -202,7 +190,7 @@ void Simulation::InjectSlowNode()
 
 void Simulation::SlowBy(uint32_t node, uint32_t factor)
 {
-    RecordFault("slow " + Ids({node}) + " by " + std::to_string(factor));
+    faults.Record("slow " + Ids({node}) + " by " + std::to_string(factor));
     nodes[node].processor.SetSlowdown(factor);
     observers.RecordNodeStep(StepRecorder::Kind::Action, "slow", node,
                              " by " + std::to_string(factor));
@@ -215,7 +203,7 @@ void Simulation::InjectSkew()
     const auto forward_ms = static_cast<int64_t>(t.Choose(2001));
     const int64_t ms = forward_ms - (t.Choose(2) ? 1000 : 0);
 
-    RecordFault("skew " + Ids({node}) + " by " + std::to_string(ms));
+    faults.Record("skew " + Ids({node}) + " by " + std::to_string(ms));
     SkewBy(node, ms);
 }
 
@@ -284,7 +272,7 @@ void Simulation::InjectFullDisk()
 
 void Simulation::FillUntil(uint32_t node, uint64_t until)
 {
-    RecordFault("fill " + Ids({node}), until);
+    faults.Record("fill " + Ids({node}), until);
     SetFull(node, true);
     if (until != kNever)
         queue.At(until, EventKind::FreeDisk, node, 0);
@@ -300,7 +288,7 @@ void Simulation::InjectWriteError()
 
 void Simulation::FailNextWrite(uint32_t node)
 {
-    RecordFault("fail " + Ids({node}));
+    faults.Record("fail " + Ids({node}));
     nodes[node].disk.SetFailingSync(true);
 }
 
@@ -308,7 +296,7 @@ void Simulation::InjectWipe()
 {
     const uint32_t node = AnyNode();
 
-    if (wipes >= setup.faults.wipes || !IsSafeToWipe(node))
+    if (wipes >= faults.MaxWipes() || !IsSafeToWipe(node))
         return;
     wipes++;
     WipeUntil(node, RandomEndTime());
@@ -316,10 +304,19 @@ void Simulation::InjectWipe()
 
 void Simulation::WipeUntil(uint32_t node, uint64_t restart)
 {
-    RecordFault("wipe " + Ids({node}), restart);
+    faults.Record("wipe " + Ids({node}), restart);
     observers.StopRecorder(); // a scenario cannot leave a wiped node down
     Wipe(node);
     queue.At(restart, EventKind::Restart, node, 0, nodes[node].incarnation);
+}
+
+std::string Simulation::Ids(const std::vector<uint32_t> &indexes) const
+{
+    std::string text;
+
+    for (const uint32_t node : indexes)
+        text += (text.empty() ? "" : " ") + std::to_string(nodes[node].id);
+    return text;
 }
 
 } // namespace judge::engine

@@ -90,8 +90,8 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
                                kind == Kind::Cut || kind == Kind::FullDisk;
 
         if (!is_outage)
-            world_.schedule.insert({time, 0, nullptr, fault.id});
-        else if (world_.ReplaysRandomFaults())
+            world_.faults.ScheduleEnd(fault.id, time);
+        else if (world_.faults.ReplaysRandomFaults())
             EndLikeRandomFault(fault, time);
         else
             world_.queue.At(time, EventKind::EndFault, 0, fault.id);
@@ -121,8 +121,8 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     }
     void Skew(node_id node, int64_t ms) override
     {
-        world_.RecordFault("skew " + std::to_string(node) + " by " +
-                           std::to_string(ms));
+        world_.faults.Record("skew " + std::to_string(node) + " by " +
+                             std::to_string(ms));
         world_.SkewBy(node - 1, ms);
     }
     void SetFullDisk(node_id node, bool full) override
@@ -152,45 +152,25 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
 
     void SetRandomMessageFaults(const NemesisLine *line) override
     {
-        const NemesisLine rates = line != nullptr ? *line : NemesisLine();
-        Faults &faults = world_.setup.faults;
-
-        faults.loss = uint32_t(rates.Number("lose"));
-        faults.copy = uint32_t(rates.Number("copy"));
-        faults.late = uint32_t(rates.Number("delay"));
-        faults.late_ms = uint32_t(rates.Number("by", Faults().late_ms));
-        faults.jitter_us = uint32_t(rates.Number("jitter"));
+        world_.faults.SetRandomMessageFaults(line);
     }
 
     void SetStrikes(const NemesisLine *line) override
     {
-        const NemesisLine kinds = line != nullptr ? *line : NemesisLine();
-        Faults &faults = world_.setup.faults;
-
-        faults.strike = uint32_t(kinds.Number("strike"));
-        faults.max_strikes = UINT32_MAX;
-        faults.crashes = kinds.Has("crash");
-        faults.cuts = kinds.Has("cut");
-        faults.one_way_cuts = kinds.Has("one-way");
-        faults.pauses = kinds.Has("pause");
-        faults.slow = kinds.Has("slow");
-        faults.skew = kinds.Has("skew");
-        if (line != nullptr && !std::exchange(world_.ticking, true))
-            world_.queue.At(world_.queue.Now() + faults.tick_ms * kMs,
-                            EventKind::FaultTick, 0, 0);
+        world_.faults.SetStrikes(line);
     }
 
     void Record(const std::string &fault,
                 std::optional<uint64_t> for_us) override
     {
-        world_.RecordFault(fault,
-                           for_us ? world_.queue.Now() + *for_us : kNever);
+        world_.faults.Record(fault,
+                             for_us ? world_.queue.Now() + *for_us : kNever);
     }
     bool QueueMembershipChange(node_id who, bool joins) override
     {
-        if (world_.runs_script)
+        if (world_.faults.RunsScript())
             world_.ScheduleCommand({0, who - 1, who, joins ? 1u : 0u, true});
-        return world_.runs_script;
+        return world_.faults.RunsScript();
     }
 
   private:
@@ -233,22 +213,12 @@ FaultInterpreter &Simulation::ScriptedFaults()
     return script_target->interpreter;
 }
 
-void Simulation::EndScriptedFault(uint64_t id)
-{
-    ScriptedFaults().End(id);
-}
-
-bool Simulation::ReplaysRandomFaults() const
-{
-    return setup.faults.script != nullptr &&
-           setup.faults.script->ReplaysRandomFaults();
-}
-
 bool Simulation::ScriptPrevents(EventKind end, uint32_t node, uint32_t peer)
 {
     using Kind = ActiveFault::Kind;
 
-    if (script_target == nullptr || healing || ReplaysRandomFaults())
+    if (script_target == nullptr || faults.IsHealing() ||
+        faults.ReplaysRandomFaults())
         return false;
     if (end == EventKind::EndCut)
         return ScriptedFaults().CutLinks().count({node + 1, peer + 1}) > 0;

@@ -12,6 +12,7 @@
 #include "scenario/fault_interpreter.h"
 #include "simulator/engine/disk.h"
 #include "simulator/engine/event_queue.h"
+#include "simulator/engine/fault_schedule.h"
 #include "simulator/engine/observers.h"
 #include "simulator/engine/processor.h"
 #include "simulator/monitors/monitor_list.h"
@@ -124,23 +125,6 @@ class Simulation final : public MonitoredCluster
         std::string context;
     };
 
-    // The scheduled start or end of a scripted fault. At equal times, ends sort
-    // before starts.
-    struct ScheduledFault {
-        uint64_t time = 0, after_events = 0;
-        const NemesisLine *line = nullptr; // null for the end of a fault
-        // The iteration number of `line` or, if `line` is null, the ID of the
-        // fault to end.
-        uint64_t number = 0;
-
-        bool operator<(const ScheduledFault &other) const
-        {
-            return std::tuple(time, after_events, line != nullptr) <
-                   std::tuple(other.time, other.after_events,
-                              other.line != nullptr);
-        }
-    };
-
     Trial &t;
     Setup setup;
     std::vector<node_id> ids;
@@ -148,6 +132,7 @@ class Simulation final : public MonitoredCluster
     std::vector<ClientState> clients;
     EventQueue queue{setup};
     Observers observers{t, queue};
+    FaultSchedule faults{t, setup.faults, queue, observers.Trace()};
     std::unordered_map<uint64_t, InFlight> in_flight;
     std::vector<bool> cut; // indexed by from * nodes.size() + to
     History history;
@@ -170,11 +155,8 @@ class Simulation final : public MonitoredCluster
     uint64_t events = 0, writes = 0, digest = 0xcbf29ce484222325u;
     uint64_t polls = 0;       // the events that setup.event_limit ignores
     uint64_t last_moment = 0; // Trial::NextMoment of the last event
-    uint32_t strikes = 0, losses = 0, crashes = 0, cut_offs = 0, wipes = 0;
-    bool healing = false, ticking = false;
-    std::multiset<ScheduledFault> schedule; // the script's remaining faults
-    std::string fault_log; // the injected faults, as a fault script
-    uint32_t current = 0;  // the node whose effects are being applied
+    uint32_t losses = 0, crashes = 0, cut_offs = 0;
+    uint32_t current = 0; // the node whose effects are being applied
     // Operations and commands that have not finished, including those not yet
     // started.
     size_t unfinished = 0;
@@ -190,13 +172,6 @@ class Simulation final : public MonitoredCluster
         for (uint32_t i = 0; i < setup.nodes; i++)
             nodes.emplace_back(i, queue);
         cut.assign(size_t(setup.nodes) * setup.nodes, false);
-        // A script replaces the random faults.
-        if (setup.faults.script != nullptr) {
-            const std::shared_ptr<const Nemesis> script = setup.faults.script;
-
-            setup.faults = Faults{};
-            setup.faults.script = script;
-        }
 
         if (observers.Trace().On())
             BeginTrace(&observers.Trace(), t.TraceHead(), NodeOf(setup, 0),
@@ -376,10 +351,6 @@ class Simulation final : public MonitoredCluster
     void Transmit(uint32_t from, uint32_t to, std::string_view bytes,
                   uint64_t number);
 
-    // Returns the faults to apply to a message, either from the script or drawn
-    // at random.
-    MessageFaults FaultsOfMessage(uint64_t number);
-
     // Returns the latency of a message in the absence of faults.
     uint64_t LatencyUs(std::string_view bytes);
 
@@ -484,7 +455,9 @@ class Simulation final : public MonitoredCluster
 
     // ---- Faults ----
 
-    void FaultTick();
+    uint32_t wipes = 0;
+    void Inject(Strike strike);
+    void ApplyScriptedFault(const ScheduledFault &fault);
 
     uint32_t AnyNode()
     {
@@ -536,39 +509,21 @@ class Simulation final : public MonitoredCluster
 
     class ScriptTarget; // the back end of the fault interpreter
     std::shared_ptr<ScriptTarget> script_target; // created on first use
-    bool runs_script = false;                    // Run is following a script
-    std::set<uint64_t> faulted_messages;         // see World::HasFaultedMessage
 
     FaultInterpreter &ScriptedFaults();
-    void EndScriptedFault(uint64_t id);
-    bool ReplaysRandomFaults() const;
     // Returns true if a Restart, Resume or EndCut event must be ignored because
     // a scripted fault still affects the node or link. For a link, `peer` is
     // the receiver.
     bool ScriptPrevents(EventKind end, uint32_t node, uint32_t peer = 0);
 
-    void ReadScript();
-    // Appends every occurrence of `line` to `schedule`, with times relative to
-    // `base_us`.
-    void ScheduleLine(const NemesisLine &line, uint64_t base_us);
     // Ends all node, disk and link faults.
     void Heal();
-    // Applies the next scripted fault if it is due by `until` and no event
-    // precedes it. Returns true if a fault was applied.
-    bool ApplyDueFault(uint64_t until);
     // Returns true if the armed crash occurs in the current handler, whose
     // number of effects is `effects`. If so, sets *count to the number of
     // effects that are applied before the crash.
     bool CrashArmed(uint32_t node, size_t effects, size_t *count);
-    bool ScriptMessage(uint64_t number, MessageFaults *faults);
 
-    // Appends a fault to fault_log as a script line, if tracing is on. If
-    // `in_event` is true, the line's timestamp is just before the current
-    // event.
-    void RecordFault(const std::string &fault,
-                     std::optional<uint64_t> until = {}, bool in_event = false);
     void RecordCrash(uint32_t node, size_t kept, uint64_t restart);
-    void RecordMessageFaults(uint64_t number, const MessageFaults &faults);
     std::string Ids(const std::vector<uint32_t> &indexes) const;
 
     // ---- Byzantine nodes ----

@@ -22,7 +22,7 @@ World::~World()
         CallRecorder::KeepSteps(simulation_->observers.Trace(),
                                 Recorder()->Scenario());
     simulation_->t.KeepRun(simulation_->observers.Trace().Text(),
-                           simulation_->fault_log, simulation_->events,
+                           simulation_->faults.Recorded(), simulation_->events,
                            simulation_->last_moment);
 }
 
@@ -322,12 +322,12 @@ std::optional<int> World::AdminLeave(uint32_t node, node_id who)
 
 void World::Follow(const NemesisLine &line)
 {
-    simulation_->ScheduleLine(line, simulation_->queue.Now());
+    simulation_->faults.ScheduleLine(line, simulation_->queue.Now());
 }
 
 bool World::HasFaultedMessage(uint64_t number) const
 {
-    return simulation_->faulted_messages.count(number) > 0;
+    return simulation_->faults.HasFaultedMessage(number);
 }
 
 FaultInterpreter &World::ScriptedFaults()
