@@ -52,9 +52,6 @@ void Simulation::HandleAsByzantine(uint32_t node, const InFlight &sent)
 
     assert(lie != ByzantineMode::None);
     events++;
-    observers.Log("recv", node)
-        .Number("from", nodes[sent.from].id)
-        .Number("m", sent.number);
     if (message_decode(&incoming, Slice(sent.bytes)) != DYN_OK)
         return;
     const std::string key(View(incoming.key));

@@ -82,16 +82,16 @@ void Simulation::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
     try {
         Die(node, nodes[node].disk.UnsyncedWrites());
         Start(node);
-        const uint64_t first = next_message;
+        const uint64_t first = network.NextNumber();
 
         if (Serves(node))
             SendDemoInput(demo, broken);
-        for (uint64_t number = first; !found && number < next_message &&
+        for (uint64_t number = first; !found && number < network.NextNumber() &&
                                       number < first + kMaxDemoMessages;
              number++)
             if (IsDemoMessage(demo, node, number))
                 Deliver({queue.Now(), 0, EventKind::Deliver,
-                         in_flight.at(number).to, number, 0});
+                         network.Find(number)->to, number, 0});
     } catch (const Violation &) {
         // Ignore further violations so that the original one is reported.
     }
@@ -105,19 +105,20 @@ void Simulation::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
     uint32_t coordinator = node;
 
     if (demo.input == CrashDemo::Duplicate) {
-        const uint64_t number = next_message++;
+        const uint64_t number = network.NewNumber();
 
         // Scenario scripts cannot duplicate an already delivered message, so
         // record a timer firing on the sender instead.
         observers.RecordNodeStep(StepRecorder::Kind::Handler, "fire",
                                  demo.peer - 1);
         observers.Log("copy").Number("m", number).Number("of", demo.original);
-        PutInFlight(demo.peer - 1, node, demo.bytes, number, queue.Now(), 0);
+        network.PutInFlight({demo.peer - 1, node, demo.bytes, number},
+                            {queue.Now(), 0});
         return;
     }
     for (uint32_t other = 0; other < nodes.size(); other++) {
-        SetCut(node, other, false);
-        SetCut(other, node, false);
+        network.SetCut(node, other, false);
+        network.SetCut(other, node, false);
         if (demo.input == CrashDemo::GetAtPeer && other != node &&
             Serves(other) && !nodes[other].paused &&
             (coordinator == node || ids[other] == demo.peer))
@@ -133,12 +134,12 @@ void Simulation::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
 bool Simulation::IsDemoMessage(const CrashDemo &demo, uint32_t node,
                                uint64_t number) const
 {
-    const auto found = in_flight.find(number);
+    const InFlight *const found = network.Find(number);
     message decoded;
 
-    if (found == in_flight.end() || IsHandledAsByzantine(found->second))
+    if (found == nullptr || IsHandledAsByzantine(*found))
         return false;
-    const InFlight &sent = found->second;
+    const InFlight &sent = *found;
 
     if (demo.input == CrashDemo::GetAtPeer ||
         demo.input == CrashDemo::Duplicate || sent.from == sent.to)

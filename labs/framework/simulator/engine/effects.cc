@@ -33,7 +33,7 @@ void Simulation::CheckMemoryLimit(size_t more)
         return;
     unchecked_bytes = 0;
     size_t kept = reply_bytes + queue.Scheduled().size() * sizeof(Event);
-    for (const auto &sent : in_flight)
+    for (const auto &sent : network.Messages())
         kept += sent.second.bytes.size();
     for (const Node &node : nodes)
         kept += node.disk.Bytes();
@@ -255,6 +255,40 @@ void Simulation::Reply(uint64_t request, slice bytes)
                        {op});
     observers.Notify(&Monitor::OnReply, operation, View(reply.context));
     Finished(op);
+}
+
+void Simulation::Send(node_id to, slice message)
+{
+    if (to == kClientSender && ReplyToLocalGet(message))
+        return;
+    const auto target = IndexOf(to);
+    const uint64_t number = network.NewNumber();
+
+    Mix(to);
+    Mix(message);
+    {
+        TraceLog::Line line = observers.Log("send", current);
+
+        line.Number("to", to).Number("m", number);
+        if (observers.Trace().On())
+            LogMessage(&line, message);
+    }
+    if (!target)
+        observers.Fail("messages are sent only to members of the cluster",
+                       "node " + std::to_string(nodes[current].id) +
+                           " sent a message to node " + std::to_string(to) +
+                           ", which does not exist");
+    struct message decoded;
+    if (nodes[current].lie == ByzantineMode::None && observers.HasMonitors() &&
+        message_decode(&decoded, message) == DYN_OK)
+        observers.Notify(&Monitor::OnSend, nodes[current].id, to, decoded);
+    if (setup.on_send)
+        setup.on_send(current, *target, View(message));
+    network.Transmit({current, *target, std::string(View(message)), number,
+                      nodes[current].incarnation, cause},
+                     {nodes[current].processor.FreeAt(), nodes[current].depth},
+                     std::max(nodes[current].processor.Slowdown(),
+                              nodes[*target].processor.Slowdown()));
 }
 
 } // namespace judge::engine

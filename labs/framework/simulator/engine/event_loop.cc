@@ -32,7 +32,9 @@ void Simulation::Handle(const Event &event)
             Start(event.node);
         break;
     case EventKind::EndCut:
-        RestoreLinks(event.id);
+        for (const auto &[from, to] : network.LinksOf(event.id))
+            if (!ScriptPrevents(event.kind, from, to))
+                network.SetCut(from, to, false);
         break;
     case EventKind::Resume:
         if (!ScriptPrevents(event.kind, event.node))
@@ -142,7 +144,7 @@ bool Simulation::Step(uint64_t until)
     if (queue.Scheduled().empty() || queue.Scheduled().front().time > until)
         return false;
     const Event event = queue.PopEarliest();
-    if (HoldBack(event))
+    if (network.HoldBack(event))
         return true;
     AdvanceTo(event.time);
     if (event.kind != EventKind::FaultTick)
@@ -174,14 +176,13 @@ void Simulation::StepChosen()
     if (may_lose && pick < count) {
         const Event event = queue.Ready()[pick];
 
-        assert(event.kind != EventKind::Deliver ||
-               in_flight.count(event.id) == 1);
         if (event.kind == EventKind::Deliver &&
-            in_flight[event.id].from != in_flight[event.id].to) {
+            network.Find(event.id)->from != event.node) {
             losses++;
 
-            RecordMessageStep(StepRecorder::Kind::Action, "drop", event.id);
-            Lose(event, "loss");
+            network.RecordStep(StepRecorder::Kind::Action, "drop",
+                               *network.Find(event.id));
+            network.Lose(event.id, "loss");
         }
         return;
     }
@@ -198,7 +199,7 @@ void Simulation::StepChosen()
     pick -= may_crash ? nodes.size() : 0;
     assert(may_cut && pick < nodes.size());
     cut_offs++;
-    CutOff(static_cast<uint32_t>(pick), queue.Now() + 20 * kMs);
+    network.IsolateUntil(static_cast<uint32_t>(pick), queue.Now() + 20 * kMs);
 }
 
 void Simulation::RecordNodeEvent(uint32_t node, EventKind kind,
@@ -215,15 +216,17 @@ void Simulation::RecordNodeEvent(uint32_t node, EventKind kind,
 
 uint64_t Simulation::StateNow() const
 {
-    uint64_t state = MixSeed(MixSeed(observed_hash, lost_hash), queue.Now());
+    uint64_t state =
+        MixSeed(MixSeed(observed_hash, network.LostHash()), queue.Now());
 
     for (const Node &node : nodes)
         state = MixSeed(state, node.history_hash);
     for (const Event &event : queue.Ready())
         state = MixSeed(state, MixSeed(event.rank, event.depth));
     if (setup.max_cuts > 0)
-        for (const bool is_cut : cut)
-            state = MixSeed(state, is_cut ? 2 : 1);
+        for (uint32_t from = 0; from < setup.nodes; from++)
+            for (uint32_t to = 0; to < setup.nodes; to++)
+                state = MixSeed(state, network.IsCut(from, to) ? 2 : 1);
     return MixSeed(state, cut_offs);
 }
 

@@ -1,20 +1,19 @@
-// network.cc: the simulated network, which can lose, duplicate and delay
-// messages.
+#include "simulator/engine/network.h"
+
 #include "scenario/message_pattern.h"
-#include "simulator/engine/simulation.h"
-#include "simulator/tracing/trace_message.h"
 #include "trace/reader.h"
+
+extern "C" {
+#include "wire/wire.h"
+}
 
 #include <algorithm>
 #include <cassert>
-#include <utility>
 
 namespace judge::engine
 {
 
-// Decodes a message, which points into `bytes`. Returns a zeroed message if the
-// input is malformed.
-message DecodeOrEmpty(const std::string &bytes)
+message InFlight::Decoded() const
 {
     message decoded = {};
 
@@ -22,251 +21,246 @@ message DecodeOrEmpty(const std::string &bytes)
                                                             : message{};
 }
 
-void Simulation::Send(node_id to, slice message)
+Network::Network(Trial &t, const Setup &setup, EventQueue &queue,
+                 FaultSchedule &faults, Observers &observers)
+    : t_(t), setup_(setup), queue_(queue), faults_(faults),
+      observers_(observers), sent_(setup.nodes),
+      cut_(size_t(setup.nodes) * setup.nodes), cut_at_(setup.nodes)
 {
-    if (to == kClientSender && ReplyToLocalGet(message))
-        return;
-    const auto target = IndexOf(to);
-    const uint64_t number = next_message++;
-
-    Mix(to);
-    Mix(message);
-    {
-        TraceLog::Line line = observers.Log("send", current);
-
-        line.Number("to", to).Number("m", number);
-        if (observers.Trace().On())
-            LogMessage(&line, message);
-    }
-    if (!target)
-        observers.Fail("messages are sent only to members of the cluster",
-                       "node " + std::to_string(nodes[current].id) +
-                           " sent a message to node " + std::to_string(to) +
-                           ", which does not exist");
-    struct message decoded;
-    if (nodes[current].lie == ByzantineMode::None && observers.HasMonitors() &&
-        message_decode(&decoded, message) == DYN_OK)
-        observers.Notify(&Monitor::OnSend, nodes[current].id, to, decoded);
-    if (setup.on_send)
-        setup.on_send(current, *target, View(message));
-    Transmit(current, *target, View(message), number);
 }
 
-void Simulation::CheckNetworkLimit()
+// ---- Messages ----
+
+void Network::Transmit(InFlight sent, Moment departs, uint32_t slowdown)
 {
+    const uint64_t number = sent.number;
+    // A message from a node to itself is lost only if the node crashes.
+    const bool is_local = sent.from == sent.to;
+
+    CheckLimit();
+    if (!is_local && IsCut(sent.from, sent.to)) {
+        observers_.Log("lose").Number("m", number).Whole("why", "cut");
+        return;
+    }
+    if (is_local || setup_.order == Order::Chosen) {
+        PutInFlight(std::move(sent), departs);
+        return;
+    }
+    const uint64_t base_latency = LatencyUs(sent.bytes);
+    const MessageFaults faults = faults_.OfMessage(number);
+    if (faults.lost) {
+        RecordStep(StepRecorder::Kind::Action, "drop", sent);
+        observers_.Log("lose").Number("m", number).Whole("why", "loss");
+        return;
+    }
+    const uint64_t duplicate = faults.copied_us ? NewNumber() : 0;
+    if (faults.copied_us) {
+        InFlight copy = sent;
+
+        copy.number = duplicate;
+
+        observers_.Log("copy").Number("m", duplicate).Number("of", number);
+        PutInFlight(std::move(copy),
+                    {departs.time_us + base_latency + *faults.copied_us,
+                     departs.depth});
+    }
+    const uint64_t latency = (base_latency + faults.late_us) * slowdown;
+    PutInFlight(std::move(sent), {departs.time_us + latency, departs.depth});
+    StepRecorder *const recorder = observers_.Recorder();
+    if (recorder && faults.copied_us) {
+        RecordStep(StepRecorder::Kind::Action, "duplicate", *Find(number));
+        recorder->Postpone(DescriptionOf(*Find(duplicate)),
+                           base_latency + *faults.copied_us);
+    }
+    if (recorder && base_latency + faults.late_us != kLatencyUs)
+        recorder->Postpone(DescriptionOf(*Find(number)), latency);
+}
+
+void Network::CheckLimit()
+{
+    constexpr size_t kMaxInFlight = 50 * 1000; // messages
     // Recording a step is linear in the number of in-flight messages, so stop
     // recording if there are too many.
     constexpr size_t kMaxRecordedInFlight = 2000;
 
-    if (in_flight.size() >= kMaxRecordedInFlight)
-        observers.StopRecorder();
-    if (in_flight.size() >= kMaxInFlight)
-        observers.Fail("nodes do not flood the network",
-                       std::to_string(kMaxInFlight) +
-                           " messages are in flight at once");
+    if (in_flight_.size() >= kMaxRecordedInFlight)
+        observers_.StopRecorder();
+    if (in_flight_.size() >= kMaxInFlight)
+        observers_.Fail("nodes do not flood the network",
+                        std::to_string(kMaxInFlight) +
+                            " messages are in flight at once");
 }
 
-void Simulation::Transmit(uint32_t from, uint32_t to, std::string_view bytes,
-                          uint64_t number)
-{
-    const uint64_t departs = nodes[from].processor.FreeAt();
-
-    CheckNetworkLimit();
-    // A message from a node to itself is lost only if the node crashes.
-    if (from == to) {
-        PutInFlight(from, to, bytes, number, departs, nodes[from].incarnation);
-        return;
-    }
-    if (cut[from * nodes.size() + to]) {
-        observers.Log("lose").Number("m", number).Whole("why", "cut");
-        return;
-    }
-    if (setup.order == Order::Chosen) {
-        PutInFlight(from, to, bytes, number, queue.Now(), 0);
-        return;
-    }
-    const uint64_t base_latency = LatencyUs(bytes);
-    const MessageFaults faults = this->faults.OfMessage(number);
-    if (faults.lost) {
-        if (observers.Recorder()) {
-            // In a replay, the message is in flight until a step drops it.
-            in_flight[number] = {from, to,    std::string(bytes), number, 0,
-                                 0,    number};
-            RecordMessageStep(StepRecorder::Kind::Action, "drop", number);
-            in_flight.erase(number);
-        }
-        observers.Log("lose").Number("m", number).Whole("why", "loss");
-        return;
-    }
-    const uint64_t duplicate = faults.copied_us ? next_message++ : 0;
-    if (faults.copied_us) {
-        observers.Log("copy").Number("m", duplicate).Number("of", number);
-        PutInFlight(from, to, bytes, duplicate,
-                    departs + base_latency + *faults.copied_us, 0);
-        in_flight.at(duplicate).original = number;
-    }
-    uint64_t latency = base_latency + faults.late_us;
-    latency *= std::max(nodes[from].processor.Slowdown(),
-                        nodes[to].processor.Slowdown());
-    PutInFlight(from, to, bytes, number, departs + latency, 0);
-    if (observers.Recorder() && faults.copied_us) {
-        RecordMessageStep(StepRecorder::Kind::Action, "duplicate", number);
-        observers.Recorder()->Postpone(DescriptionOf(duplicate),
-                                       base_latency + *faults.copied_us);
-    }
-    if (observers.Recorder() && base_latency + faults.late_us != kLatencyUs)
-        observers.Recorder()->Postpone(DescriptionOf(number), latency);
-}
-
-uint64_t Simulation::LatencyUs(std::string_view bytes)
+uint64_t Network::LatencyUs(std::string_view bytes)
 {
     struct message m;
 
-    if (setup.latencies_us.empty() ||
+    if (setup_.latencies_us.empty() ||
         message_decode(&m, Slice(bytes)) != DYN_OK)
         return kLatencyUs;
-    const auto found = setup.latencies_us.find(m.kind);
-    if (found == setup.latencies_us.end())
+    const auto found = setup_.latencies_us.find(m.kind);
+    if (found == setup_.latencies_us.end())
         return kLatencyUs;
-    return found->second.at(t.Choose(found->second.size()));
+    return found->second.at(t_.Choose(found->second.size()));
 }
 
-void Simulation::PutInFlight(uint32_t from, uint32_t to, std::string_view bytes,
-                             uint64_t number, uint64_t arrives,
-                             uint32_t incarnation)
+void Network::PutInFlight(InFlight sent, Moment arrives)
 {
-    assert(from < nodes.size() && to < nodes.size());
-    assert(number < next_message && in_flight.count(number) == 0);
-    in_flight.emplace(
-        number, InFlight{from, to, std::string(bytes), number, incarnation,
-                         StableId(from, nodes[from].sent++), number, cause});
-    if (setup.order == Order::Chosen)
-        queue.MakeReady(EventKind::Deliver, to, number,
-                        in_flight.at(number).stable_id, nodes[from].depth + 1);
+    const uint64_t number = sent.number;
+
+    assert(sent.from < setup_.nodes && sent.to < setup_.nodes);
+    assert(number < next_number_ && in_flight_.count(number) == 0);
+    sent.stable_id = uint64_t{sent.from + 1} << 40 | sent_[sent.from]++;
+
+    if (setup_.order == Order::Chosen)
+        queue_.MakeReady(EventKind::Deliver, sent.to, number, sent.stable_id,
+                         arrives.depth + 1);
     else
-        queue.At(arrives, EventKind::Deliver, to, number);
+        queue_.At(arrives.time_us, EventKind::Deliver, sent.to, number);
+    in_flight_.emplace(number, std::move(sent));
 }
 
-void Simulation::Deliver(const Event &event)
+void Network::Duplicate(uint64_t number)
 {
-    const auto found = in_flight.find(event.id);
-    Node &state = nodes[event.node];
+    InFlight copy = in_flight_.at(number);
 
-    if (found == in_flight.end())
-        return;
-    const InFlight &sent = found->second;
-    assert(sent.number == event.id && sent.to == event.node);
-    assert(sent.incarnation <= nodes[sent.from].incarnation);
-    // Always record the delivery of a duplicate explicitly. A replay enqueues
-    // duplicates later, which could reorder simultaneous events.
-    RecordMessageStep(sent.original == sent.number
-                          ? StepRecorder::Kind::Routine
-                          : StepRecorder::Kind::Handler,
-                      "deliver", event.id);
-    if (IsHandledAsByzantine(sent)) {
-        const InFlight taken = std::move(found->second);
-
-        in_flight.erase(found);
-        RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
-        cause = taken.cause;
-        HandleAsByzantine(event.node, taken);
-        return;
-    }
-    if (state.host == nullptr ||
-        (sent.from == sent.to && sent.incarnation != state.incarnation)) {
-        Lose(event, "down");
-        return;
-    }
-    if (state.paused) {
-        state.parked.push_back(event);
-        return;
-    }
-    if (WaitForProcessor(event))
-        return;
-    observers.Log("recv", event.node)
-        .Number("from", nodes[sent.from].id)
-        .Number("m", event.id);
-    const InFlight taken = std::move(found->second);
-    in_flight.erase(found);
-    RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
-    cause = taken.cause;
-    latest_delivery = taken.original;
-    Effects effects;
-    int decoded = DYN_OK;
-    events++;
-    Guarded(event.node, [&] {
-        effects = state.host->Message(ClockMs(event.node), nodes[taken.from].id,
-                                      Slice(taken.bytes), &decoded);
-    });
-    message received;
-    if (observers.HasMonitors() &&
-        message_decode(&received, Slice(taken.bytes)) == DYN_OK)
-        observers.Notify(&Monitor::OnReceive, state.id, nodes[taken.from].id,
-                         received);
-    Apply(event.node, effects);
+    copy.number = NewNumber();
+    copy.incarnation = 0;
+    CheckLimit();
+    observers_.Log("copy").Number("m", copy.number).Number("of", number);
+    PutInFlight(std::move(copy), {queue_.Now() + kLatencyUs, 0});
 }
 
-void Simulation::Lose(const Event &event, const char *why)
+const InFlight *Network::Find(uint64_t number) const
 {
-    const auto found = event.kind == EventKind::Deliver
-                           ? in_flight.find(event.id)
-                           : in_flight.end();
+    const auto found = in_flight_.find(number);
 
-    if (found == in_flight.end())
+    return found == in_flight_.end() ? nullptr : &found->second;
+}
+
+InFlight Network::Receive(uint64_t number)
+{
+    InFlight sent = std::move(in_flight_.extract(number).mapped());
+
+    observers_.Log("recv", sent.to)
+        .Number("from", sent.from + 1)
+        .Number("m", number);
+    return sent;
+}
+
+void Network::Lose(uint64_t number, const char *why)
+{
+    const auto found = in_flight_.find(number);
+
+    if (found == in_flight_.end())
         return;
-    observers.Log("lose").Number("m", event.id).Whole("why", why);
-    queue.CancelReadyDelivery(event.id);
-    lost_hash += MixSeed(found->second.stable_id, 0);
-    in_flight.erase(found);
+    observers_.Log("lose").Number("m", number).Whole("why", why);
+    queue_.CancelReadyDelivery(number);
+    lost_hash_ += MixSeed(found->second.stable_id, 0);
+    in_flight_.erase(found);
 }
 
-std::string Simulation::DescriptionOf(uint64_t number) const
+void Network::LoseAllFrom(uint32_t node, const char *why)
 {
-    const InFlight &sent = in_flight.at(number);
-    const message_kind kind = DecodeOrEmpty(sent.bytes).kind;
-    size_t position = 1;
+    std::vector<uint64_t> numbers;
 
-    for (const auto &[other_number, other] : in_flight)
-        position += other.from == sent.from && other.to == sent.to &&
-                    other.IsOlderThan(sent) &&
-                    DecodeOrEmpty(other.bytes).kind == kind;
-    return MessageDescription(position, KindWord(kind), ids[sent.from],
-                              ids[sent.to]);
+    for (const auto &[number, sent] : in_flight_)
+        if (sent.from == node)
+            numbers.push_back(number);
+    std::sort(numbers.begin(), numbers.end());
+    for (const uint64_t number : numbers)
+        Lose(number, why);
 }
 
-void Simulation::RecordMessageStep(StepRecorder::Kind kind, const char *verb,
-                                   uint64_t number)
+// ---- Links ----
+
+void Network::SetCut(uint32_t from, uint32_t to, bool on)
 {
-    if (StepRecorder *recorder = observers.Recorder())
-        recorder->Add(kind, verb + (" " + DescriptionOf(number)));
+    if (IsCut(from, to) == on)
+        return;
+    cut_[from * setup_.nodes + to] = on;
+    if (StepRecorder *recorder = observers_.Recorder())
+        recorder->Link(from + 1, to + 1, on);
+    if (on)
+        cut_at_[to] = observers_.Trace().Next();
+    observers_.Log(on ? "cut" : "join")
+        .Number("from", from + 1)
+        .Number("to", to + 1);
 }
 
-bool Simulation::HoldBack(const Event &event)
+void Network::CutUntil(Links links, uint64_t until)
 {
-    if (!held || event.kind != EventKind::Deliver)
+    for (const auto &[from, to] : links)
+        SetCut(from, to, true);
+    queue_.At(until, EventKind::EndCut, 0, cuts_.size());
+    cuts_.push_back(std::move(links));
+}
+
+void Network::IsolateUntil(uint32_t node, uint64_t until)
+{
+    Links links;
+
+    for (uint32_t other = 0; other < setup_.nodes; other++)
+        if (other != node) {
+            links.emplace_back(node, other);
+            links.emplace_back(other, node);
+        }
+    CutUntil(std::move(links), until);
+}
+
+// ---- Single steps ----
+
+void Network::SetHeld(bool held)
+{
+    held_ = held;
+    if (!held)
+        for (const Event &event : std::exchange(overdue_, {}))
+            queue_.PutBack(event);
+}
+
+bool Network::HoldBack(const Event &event)
+{
+    if (!held_ || event.kind != EventKind::Deliver)
         return false;
-    const auto found = in_flight.find(event.id);
-    if (found == in_flight.end() || found->second.from == found->second.to)
+    const InFlight *const sent = Find(event.id);
+    if (sent == nullptr || sent->from == sent->to)
         return false;
-    overdue.push_back(event);
+    overdue_.push_back(event);
     return true;
 }
 
-std::optional<Event> Simulation::Unschedule(EventKind kind, uint32_t node,
-                                            uint64_t id)
+std::optional<Event> Network::Unschedule(uint64_t number)
 {
     const auto matches = [&](const Event &event) {
-        return event.kind == kind && event.node == node && event.id == id &&
-               (kind != EventKind::Fire || IsLiveTimer(event));
+        return event.kind == EventKind::Deliver && event.id == number;
     };
+    const auto found = std::find_if(overdue_.begin(), overdue_.end(), matches);
 
-    const auto found = std::find_if(overdue.begin(), overdue.end(), matches);
-
-    if (found == overdue.end())
-        return queue.Remove(matches);
+    if (found == overdue_.end())
+        return queue_.Remove(matches);
     const Event event = *found;
-    overdue.erase(found);
+    overdue_.erase(found);
     return event;
+}
+
+void Network::RecordStep(StepRecorder::Kind kind, const char *verb,
+                         const InFlight &sent)
+{
+    if (StepRecorder *recorder = observers_.Recorder())
+        recorder->Add(kind, verb + (" " + DescriptionOf(sent)));
+}
+
+std::string Network::DescriptionOf(const InFlight &sent) const
+{
+
+    const message_kind kind = sent.Decoded().kind;
+    size_t position = 1;
+
+    for (const auto &[number, other] : in_flight_)
+        position += other.from == sent.from && other.to == sent.to &&
+                    other.IsOlderThan(sent) && other.Decoded().kind == kind;
+    return MessageDescription(position, KindWord(kind), sent.from + 1,
+                              sent.to + 1);
 }
 
 } // namespace judge::engine

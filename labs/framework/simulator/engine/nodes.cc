@@ -81,12 +81,14 @@ void Simulation::Die(uint32_t node, size_t unsynced_kept)
     state.crash_after.reset();
     state.paused = false;
     for (const Event &event : state.parked)
-        Lose(event, "down");
+        if (event.kind == EventKind::Deliver)
+            network.Lose(event.id, "down");
     state.parked.clear();
     for (const Event &event : state.processor.Reset()) {
         if (event.kind == EventKind::Next)
             waiting_requests.erase(event.id);
-        Lose(event, "down");
+        if (event.kind == EventKind::Deliver)
+            network.Lose(event.id, "down");
     }
     state.crashed_at = observers.Trace().Next();
     observers.Log("crash", node).Number("lost", lost);
@@ -163,7 +165,6 @@ NodeSetup Simulation::SetupOf(uint32_t node) const
 void Simulation::Wipe(uint32_t node)
 {
     Node &state = nodes[node];
-    std::vector<uint64_t> sent;
 
     if (state.host != nullptr)
         Die(node, 0);
@@ -177,12 +178,7 @@ void Simulation::Wipe(uint32_t node)
     state.wiped_at = observers.Trace().Next();
     observers.Log("wipe", node);
     observers.Notify(&Monitor::OnWipe, state.id);
-    for (const auto &[number, message] : in_flight)
-        if (message.from == node)
-            sent.push_back(number);
-    std::sort(sent.begin(), sent.end());
-    for (const uint64_t number : sent)
-        Lose({queue.Now(), 0, EventKind::Deliver, node, number, 0}, "wipe");
+    network.LoseAllFrom(node, "wipe");
 }
 
 void Simulation::SetFull(uint32_t node, bool full)
@@ -215,8 +211,8 @@ bool Simulation::WaitForProcessor(const Event &event)
     if (is_full && event.kind == EventKind::Next)
         Abandon(state.requests.extract(event.id).mapped());
     else if (is_full && event.kind == EventKind::Deliver &&
-             in_flight.at(event.id).from != event.node)
-        Lose(event, "loss");
+             network.Find(event.id)->from != event.node)
+        network.Lose(event.id, "loss");
     else
         state.processor.Enqueue(event);
     return true;
@@ -268,6 +264,60 @@ void Simulation::RecordCrash(uint32_t node, size_t kept, uint64_t restart)
                       std::to_string(nodes[node].effects_done) +
                       (kept > 0 ? " keep " + std::to_string(kept) : ""),
                   restart, true);
+}
+
+void Simulation::Deliver(const Event &event)
+{
+    const InFlight *const found = network.Find(event.id);
+    Node &state = nodes[event.node];
+
+    if (found == nullptr)
+        return;
+    const InFlight &sent = *found;
+    assert(sent.number == event.id && sent.to == event.node);
+    assert(sent.incarnation <= nodes[sent.from].incarnation);
+    // Always record the delivery of a duplicate explicitly. A replay enqueues
+    // duplicates later, which could reorder simultaneous events.
+    network.RecordStep(sent.original == sent.number
+                           ? StepRecorder::Kind::Routine
+                           : StepRecorder::Kind::Handler,
+                       "deliver", sent);
+    if (IsHandledAsByzantine(sent)) {
+        const InFlight taken = network.Receive(event.id);
+
+        RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
+        cause = taken.cause;
+        HandleAsByzantine(event.node, taken);
+        return;
+    }
+    if (state.host == nullptr ||
+        (sent.from == sent.to && sent.incarnation != state.incarnation)) {
+        network.Lose(event.id, "down");
+        return;
+    }
+    if (state.paused) {
+        state.parked.push_back(event);
+        return;
+    }
+    if (WaitForProcessor(event))
+        return;
+    const InFlight taken = network.Receive(event.id);
+    RecordNodeEvent(event.node, event.kind, taken.stable_id, event.depth);
+    cause = taken.cause;
+    latest_delivery = taken.original;
+    Effects effects;
+    int decoded = DYN_OK;
+    events++;
+    Guarded(event.node, [&] {
+        effects = state.host->Message(ClockMs(event.node), nodes[taken.from].id,
+                                      Slice(taken.bytes), &decoded);
+    });
+    message received;
+    if (observers.HasMonitors() &&
+        message_decode(&received, Slice(taken.bytes)) == DYN_OK)
+        observers.Notify(&Monitor::OnReceive, state.id, nodes[taken.from].id,
+                         received);
+    Apply(event.node, effects);
 }
 
 } // namespace judge::engine

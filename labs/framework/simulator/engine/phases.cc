@@ -20,7 +20,7 @@ void Simulation::Heal()
 {
     for (uint32_t i = 0; i < nodes.size(); i++)
         for (uint32_t j = 0; j < nodes.size(); j++)
-            SetCut(i, j, false);
+            network.SetCut(i, j, false);
     for (uint32_t i = 0; i < nodes.size(); i++) {
         nodes[i].crash_armed = false;
         if (nodes[i].processor.Slowdown() > 1) {

@@ -76,63 +76,20 @@ void Simulation::CutApart(const std::vector<uint32_t> &a,
                           const std::vector<uint32_t> &b, bool one_way,
                           uint64_t until)
 {
-    CutGroup group;
+    Network::Links links;
 
     for (const uint32_t i : a)
         for (const uint32_t j : b) {
             if (i != j)
-                group.links.emplace_back(i, j);
+                links.emplace_back(i, j);
             if (i != j && !one_way)
-                group.links.emplace_back(j, i);
+                links.emplace_back(j, i);
         }
-    std::sort(group.links.begin(), group.links.end());
+    std::sort(links.begin(), links.end());
     faults.Record("cut " + Ids(a) + (one_way ? " to " : " from ") +
                       (b.empty() ? "others" : Ids(b)),
                   until);
-    Cut(std::move(group), until);
-}
-
-void Simulation::Cut(CutGroup group, uint64_t until)
-{
-    for (const auto &[from, to] : group.links)
-        SetCut(from, to, true);
-    cuts.push_back(std::move(group));
-    if (until != kNever)
-        queue.At(until, EventKind::EndCut, 0, cuts.size() - 1);
-}
-
-void Simulation::CutOff(uint32_t node, uint64_t until)
-{
-    CutGroup group;
-
-    for (uint32_t other = 0; other < nodes.size(); other++)
-        if (other != node) {
-            group.links.emplace_back(node, other);
-            group.links.emplace_back(other, node);
-        }
-    Cut(std::move(group), until);
-}
-
-void Simulation::RestoreLinks(uint64_t number)
-{
-    assert(number < cuts.size());
-    for (const auto &[from, to] : cuts[number].links)
-        if (!ScriptPrevents(EventKind::EndCut, from, to))
-            SetCut(from, to, false);
-}
-
-void Simulation::SetCut(uint32_t from, uint32_t to, bool on)
-{
-    if (cut[from * nodes.size() + to] == on)
-        return;
-    cut[from * nodes.size() + to] = on;
-    if (StepRecorder *recorder = observers.Recorder())
-        recorder->Link(ids[from], ids[to], on);
-    if (on)
-        nodes[to].cut_at = observers.Trace().Next();
-    observers.Log(on ? "cut" : "join")
-        .Number("from", nodes[from].id)
-        .Number("to", nodes[to].id);
+    network.CutUntil(std::move(links), until);
 }
 
 void Simulation::InjectPause()

@@ -62,7 +62,7 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     }
     void SetCut(node_id from, node_id to, bool cut) override
     {
-        world_.SetCut(from - 1, to - 1, cut);
+        world_.network.SetCut(from - 1, to - 1, cut);
     }
     void Slow(node_id node, uint32_t factor) override
     {
@@ -188,11 +188,11 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     void EndLikeRandomFault(const ActiveFault &fault, uint64_t time)
     {
         if (fault.kind == Kind::Cut) {
-            CutGroup group;
+            Network::Links links;
 
             for (const auto &[from, to] : fault.links)
-                group.links.emplace_back(from - 1, to - 1);
-            world_.Cut(std::move(group), time);
+                links.emplace_back(from - 1, to - 1);
+            world_.network.CutUntil(std::move(links), time);
             return;
         }
         const EventKind end = fault.kind == Kind::Down ? EventKind::Restart

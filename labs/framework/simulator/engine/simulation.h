@@ -13,6 +13,7 @@
 #include "simulator/engine/disk.h"
 #include "simulator/engine/event_queue.h"
 #include "simulator/engine/fault_schedule.h"
+#include "simulator/engine/network.h"
 #include "simulator/engine/observers.h"
 #include "simulator/engine/processor.h"
 #include "simulator/monitors/monitor_list.h"
@@ -38,31 +39,13 @@ namespace judge::engine
 class Simulation final : public MonitoredCluster
 {
   public:
-    static constexpr uint64_t kLatencyUs = 1000; // default message latency
     // The time allowed for operations to finish in the healing phase.
     static constexpr uint64_t kHealingMs = 60 * 1000;
-    static constexpr size_t kMaxInFlight = 50 * 1000; // messages
     // The delay before a node restarts after a disk error.
     static constexpr uint64_t kDiskRestartMs = 100;
 
     // The sender of the "versions?" messages that implement local gets.
     static constexpr node_id kClientSender = UINT32_MAX;
-
-    struct InFlight {
-        uint32_t from = 0, to = 0;
-        std::string bytes;
-        uint64_t number = 0;      // message number in the trace
-        uint32_t incarnation = 0; // sender's incarnation; set if from == to
-        uint64_t stable_id = 0;   // see StableId; for Order::Chosen
-        uint64_t original = 0;    // the original's number, for a duplicate
-        int cause = -1; // the operation that led to this message, if known
-
-        bool IsOlderThan(const InFlight &other) const
-        {
-            return std::pair(original, number) <
-                   std::pair(other.original, other.number);
-        }
-    };
 
     struct SetTimer {
         int kind = 0;
@@ -86,7 +69,7 @@ class Simulation final : public MonitoredCluster
         Disk disk;
         // Event numbers of the most recent wipe, crash and inbound link
         // failure.
-        std::optional<uint64_t> wiped_at, crashed_at, cut_at;
+        std::optional<uint64_t> wiped_at, crashed_at;
         bool paused = false;
         std::vector<Event> parked; // events queued during a pause
         Processor processor;
@@ -108,7 +91,7 @@ class Simulation final : public MonitoredCluster
         // history_hash covers all events that the node has handled. The other
         // fields are the number of messages sent, the number of requests
         // received, and the depth of the last event.
-        uint64_t history_hash = 0, sent = 0, request_count = 0, depth = 0;
+        uint64_t history_hash = 0, request_count = 0, depth = 0;
     };
 
     struct ClientState {
@@ -133,18 +116,16 @@ class Simulation final : public MonitoredCluster
     EventQueue queue{setup};
     Observers observers{t, queue};
     FaultSchedule faults{t, setup.faults, queue, observers.Trace()};
-    std::unordered_map<uint64_t, InFlight> in_flight;
-    std::vector<bool> cut; // indexed by from * nodes.size() + to
+    Network network{t, setup, queue, faults, observers};
     History history;
     // The context that each get returned or each put carried, by operation
     // number.
     std::vector<std::string> contexts;
 
-    uint64_t next_message = 1;
     // Hashes of the clients' observations, the completed operations and the
     // lost messages. They are sums, so they do not depend on the order of
     // concurrent events.
-    uint64_t observed_hash = 0, completed_hash = 0, lost_hash = 0;
+    uint64_t observed_hash = 0, completed_hash = 0;
     // A stable ID for each operation, derived from its client and its position
     // in that client's sequence.
     std::vector<uint64_t> op_ids;
@@ -171,7 +152,6 @@ class Simulation final : public MonitoredCluster
             ids.push_back(i + 1);
         for (uint32_t i = 0; i < setup.nodes; i++)
             nodes.emplace_back(i, queue);
-        cut.assign(size_t(setup.nodes) * setup.nodes, false);
 
         if (observers.Trace().On())
             BeginTrace(&observers.Trace(), t.TraceHead(), NodeOf(setup, 0),
@@ -344,23 +324,8 @@ class Simulation final : public MonitoredCluster
     // Applies an env_send effect of the current node.
     void Send(node_id to, slice message);
 
-    void CheckNetworkLimit();
-
-    // Schedules the delivery of a message, which may be lost, duplicated or
-    // delayed.
-    void Transmit(uint32_t from, uint32_t to, std::string_view bytes,
-                  uint64_t number);
-
-    // Returns the latency of a message in the absence of faults.
-    uint64_t LatencyUs(std::string_view bytes);
-
-    void PutInFlight(uint32_t from, uint32_t to, std::string_view bytes,
-                     uint64_t number, uint64_t arrives, uint32_t incarnation);
-
     // Delivers a message by running the receiver's handler.
     void Deliver(const Event &event);
-
-    void Lose(const Event &event, const char *why);
 
     // ---- Clients ----
 
@@ -419,21 +384,7 @@ class Simulation final : public MonitoredCluster
 
     // ---- Single steps (step_control.h, step_recorder.h) ----
 
-    bool held = false;
-    std::vector<Event> overdue; // deliveries that became due while held
     int cause = -1; // the operation that led to the current handler, if known
-
-    // If the event is a delivery and the network is held, moves the event to
-    // `overdue` and returns true.
-    bool HoldBack(const Event &event);
-    // Removes an event from `queue` or `overdue`.
-    std::optional<Event> Unschedule(EventKind kind, uint32_t node, uint64_t id);
-    // Returns the script pattern that selects the given in-flight message.
-    std::string DescriptionOf(uint64_t number) const;
-    // Record a step of the form "VERB DESCRIPTION" or "VERB NODE REST". Both
-    // functions do nothing if recording is off.
-    void RecordMessageStep(StepRecorder::Kind kind, const char *verb,
-                           uint64_t number);
 
     // ---- Order::Chosen ----
     //
@@ -441,12 +392,6 @@ class Simulation final : public MonitoredCluster
     // equal states. The identity of a message or operation therefore depends
     // only on the local history of its sender, never on the global order of
     // events.
-
-    // Identifies a message by its sender and the sender's message count.
-    static uint64_t StableId(uint32_t node, uint64_t number)
-    {
-        return uint64_t{node + 1} << 40 | number;
-    }
 
     // Adds an event to a node's history hash, and updates the node's depth.
     void RecordNodeEvent(uint32_t node, EventKind kind, uint64_t stable_id,
@@ -471,21 +416,12 @@ class Simulation final : public MonitoredCluster
     // Makes a random node crash at some point during its next handler.
     void InjectCrash();
 
-    struct CutGroup {
-        std::vector<std::pair<uint32_t, uint32_t>> links;
-    };
-    std::vector<CutGroup> cuts;
-
     void InjectCut();
     void InjectOneWayCut();
     // Cuts the links between two groups of nodes. If `until` is kNever, the cut
     // lasts until the healing phase.
     void CutApart(const std::vector<uint32_t> &a,
                   const std::vector<uint32_t> &b, bool one_way, uint64_t until);
-    void Cut(CutGroup group, uint64_t until);
-    void CutOff(uint32_t node, uint64_t until); // isolates the node
-    void RestoreLinks(uint64_t number);
-    void SetCut(uint32_t from, uint32_t to, bool on);
 
     void InjectPause();
     void InjectWipe();

@@ -14,20 +14,17 @@ using namespace engine;
 
 void StepControl::SetHeld(bool held)
 {
-    simulation_.held = held;
-    if (!held)
-        for (const auto &event : std::exchange(simulation_.overdue, {}))
-            simulation_.queue.PutBack(event);
+    simulation_.network.SetHeld(held);
 }
 
 bool StepControl::IsHeld() const
 {
-    return simulation_.held;
+    return simulation_.network.IsHeld();
 }
 
 bool StepControl::IsCut(node_id from, node_id to) const
 {
-    return simulation_.cut[(from - 1) * simulation_.nodes.size() + to - 1];
+    return simulation_.network.IsCut(from - 1, to - 1);
 }
 
 bool StepControl::IsByzantine(node_id node) const
@@ -37,16 +34,16 @@ bool StepControl::IsByzantine(node_id node) const
 
 std::vector<WaitingMessage> StepControl::Messages() const
 {
-    std::vector<const Simulation::InFlight *> sorted;
+    std::vector<const InFlight *> sorted;
     std::map<std::tuple<std::string, node_id, node_id>, size_t> counts;
     std::vector<WaitingMessage> messages;
 
-    for (const auto &[number, sent] : simulation_.in_flight)
+    for (const auto &[number, sent] : simulation_.network.Messages())
         sorted.push_back(&sent);
     std::sort(sorted.begin(), sorted.end(),
               [](const auto *a, const auto *b) { return a->IsOlderThan(*b); });
     for (const auto *sent : sorted) {
-        const message decoded = DecodeOrEmpty(sent->bytes);
+        const message decoded = sent->Decoded();
         const std::string kind = KindWord(decoded.kind);
         const node_id from = sent->from + 1, to = sent->to + 1;
         const size_t position = ++counts[{kind, from, to}];
@@ -60,36 +57,25 @@ std::vector<WaitingMessage> StepControl::Messages() const
 
 void StepControl::Deliver(uint64_t number)
 {
-    if (const auto event = simulation_.Unschedule(
-            EventKind::Deliver, simulation_.in_flight.at(number).to, number))
+    if (const auto event = simulation_.network.Unschedule(number))
         simulation_.Deliver(*event);
 }
 
 void StepControl::Drop(uint64_t number)
 {
-    simulation_.Lose(
-        {simulation_.queue.Now(), 0, EventKind::Deliver, 0, number, 0}, "loss");
+    simulation_.network.Lose(number, "loss");
 }
 
 void StepControl::Duplicate(uint64_t number)
 {
-    const Simulation::InFlight sent = simulation_.in_flight.at(number);
-    const uint64_t copy = simulation_.next_message++;
-
-    simulation_.CheckNetworkLimit();
-    simulation_.CheckMemoryLimit(sent.bytes.size());
-    simulation_.observers.Log("copy").Number("m", copy).Number("of", number);
-    simulation_.cause = sent.cause;
-    simulation_.PutInFlight(sent.from, sent.to, sent.bytes, copy,
-                            simulation_.queue.Now() + Simulation::kLatencyUs,
-                            0);
-    simulation_.in_flight.at(copy).original = sent.original;
+    simulation_.CheckMemoryLimit(
+        simulation_.network.Find(number)->bytes.size());
+    simulation_.network.Duplicate(number);
 }
 
 void StepControl::Postpone(uint64_t number, uint64_t us)
 {
-    if (auto event = simulation_.Unschedule(
-            EventKind::Deliver, simulation_.in_flight.at(number).to, number)) {
+    if (auto event = simulation_.network.Unschedule(number)) {
         event->time = simulation_.queue.Now() + us;
         simulation_.queue.PutBack(*event);
     }
@@ -119,15 +105,17 @@ void StepControl::FireNextTimer(node_id node)
             simulation_.Step(timer->due_us - 1))
             continue;
         simulation_.AdvanceTo(timer->due_us);
-        simulation_.Fire(
-            *simulation_.Unschedule(EventKind::Fire, node - 1, timer->id));
+        simulation_.Fire(*simulation_.queue.Remove([&](const Event &event) {
+            return event.node == node - 1 && event.id == timer->id &&
+                   simulation_.IsLiveTimer(event);
+        }));
         return;
     }
 }
 
 void StepControl::RunUntil(uint64_t time_us)
 {
-    const bool held = simulation_.held;
+    const bool held = simulation_.network.IsHeld();
 
     if (time_us <= simulation_.queue.Now())
         return;
@@ -147,7 +135,7 @@ void StepControl::Finish(int op, uint64_t deadline_us)
         uint64_t next = kNever;
 
         simulation_.CheckEventLimits();
-        for (const auto &[number, sent] : simulation_.in_flight)
+        for (const auto &[number, sent] : simulation_.network.Messages())
             if ((sent.cause == op || number >= all_from) &&
                 !simulation_.nodes[sent.to].paused)
                 next = std::min(next, number);
@@ -155,7 +143,7 @@ void StepControl::Finish(int op, uint64_t deadline_us)
             Deliver(next);
             continue;
         }
-        all_from = std::min(all_from, simulation_.next_message);
+        all_from = std::min(all_from, simulation_.network.NextNumber());
         if (!simulation_.Step(deadline_us)) {
             simulation_.AdvanceTo(deadline_us);
             return;
@@ -175,15 +163,16 @@ void StepControl::ExpectRepaired(Finding finding, node_id node)
 
     if (index) {
         const Simulation::Node &stale = simulation_.nodes[*index];
+        const auto cut_at = simulation_.network.LastCutTo(*index);
         const std::string name = ". " + NodeName(node);
 
         if (stale.wiped_at)
             finding.text += name + (stale.disk.Number() > 2 ? " last" : "") +
                             " lost its disk at " + At(*stale.wiped_at);
-        else if (stale.crashed_at > stale.cut_at)
+        else if (stale.crashed_at > cut_at)
             finding.text += name + " last crashed at " + At(*stale.crashed_at);
-        else if (stale.cut_at)
-            finding.text += name + " last lost a link at " + At(*stale.cut_at);
+        else if (cut_at)
+            finding.text += name + " last lost a link at " + At(*cut_at);
     }
     simulation_.Expect(finding, index);
 }

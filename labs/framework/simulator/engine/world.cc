@@ -129,12 +129,12 @@ bool World::RunNext(uint64_t until_us)
 
 void World::Cut(uint32_t from, uint32_t to)
 {
-    simulation_->SetCut(from, to, true);
+    simulation_->network.SetCut(from, to, true);
 }
 
 void World::Join(uint32_t from, uint32_t to)
 {
-    simulation_->SetCut(from, to, false);
+    simulation_->network.SetCut(from, to, false);
 }
 
 void World::Crash(uint32_t node)
