@@ -1,12 +1,11 @@
-// administrator.cc: delivers an administrator's join and leave commands.
-#include "simulator/engine/simulation.h"
+#include "simulator/engine/administrator.h"
+
 #include "simulator/requests.h"
 
 #include <cassert>
 
 namespace judge::engine
 {
-
 namespace
 {
 
@@ -19,59 +18,68 @@ bool IsCommandApplied(int code)
 
 } // namespace
 
-std::optional<int> Simulation::SendCommand(uint32_t node, node_id who,
-                                           uint32_t weight)
+void Administrator::Schedule(const AdminCommand &command)
 {
-    Node &state = nodes[node];
-    Effects effects;
-
-    if (state.host == nullptr || state.paused)
-        return std::nullopt;
-    observers.RecordNodeStep(StepRecorder::Kind::Handler, "admin", node,
-                             " member " + std::to_string(who) + " weight " +
-                                 std::to_string(weight));
-    command = state.request_count++ * nodes.size() + node + 1;
-    command_result.reset();
-    observers.Log("note", node)
-        .Whole("text", AdminCommandText(who, weight))
-        .Number("request", command);
-    RecordNodeEvent(node, EventKind::Command, MixSeed(who, weight),
-                    state.depth + 1);
-    events++;
-    const std::string bytes = AdminCommandBytes(who, weight);
-    Guarded(node, [&] {
-        effects = state.host->Request(ClockMs(node), command, Slice(bytes));
-    });
-    observers.Notify(&Monitor::OnCommand, state.id, who, weight);
-    Apply(node, effects);
-    joined[who] = command_result && IsCommandApplied(*command_result)
-                      ? std::optional<bool>(weight > 0)
-                      : std::nullopt;
-    return command_result;
+    queue_.At(queue_.Now() + command.after_ms * kMs, EventKind::Command, 0,
+              commands_.size());
+    commands_.push_back(command);
+    unfinished_++;
 }
 
-void Simulation::RunCommand(size_t number)
+void Administrator::Attempted(size_t number, std::optional<int> code)
 {
-    AdminCommand &next = commands[number];
-    const std::optional<int> code =
-        SendCommand(next.node, next.who, next.weight);
+    AdminCommand &command = commands_[number];
 
-    if (code && (next.once || IsCommandApplied(*code))) {
-        assert(unfinished > 0);
-        unfinished--;
+    if (code && (command.once || IsCommandApplied(*code))) {
+        assert(unfinished_ > 0);
+        unfinished_--;
         return;
     }
-    next.node = (next.node + 1) % setup.nodes;
-    queue.At(queue.Now() + kCommandRetryMs * kMs, EventKind::Command, 0,
-             number);
+    command.node = (command.node + 1) % nodes_;
+    queue_.At(queue_.Now() + kCommandRetryMs * kMs, EventKind::Command, 0,
+              number);
 }
 
-void Simulation::ScheduleCommand(const AdminCommand &command)
+void Administrator::BeginRequest(uint32_t node, uint64_t request, node_id who,
+                                 uint32_t weight)
 {
-    queue.At(queue.Now() + command.after_ms * kMs, EventKind::Command, 0,
-             commands.size());
-    commands.push_back(command);
-    unfinished++;
+    request_ = request;
+    result_.reset();
+    observers_.Log("note", node)
+        .Whole("text", AdminCommandText(who, weight))
+        .Number("request", request);
+}
+
+bool Administrator::TakeReply(uint32_t node, uint64_t request, int code)
+{
+    if (request != request_ || result_)
+        return false;
+    result_ = code;
+    if (code == DYN_ETODO)
+        t_.SawUnimplemented();
+    observers_.Log("note", node)
+        .Whole("text", "replies with " + CodeName(code));
+    observers_.Notify(&Monitor::OnCommandReply, node + 1, code);
+    return true;
+}
+
+void Administrator::EndRequest(node_id who, uint32_t weight)
+{
+    joined_[who] = result_ && IsCommandApplied(*result_)
+                       ? std::optional<bool>(weight > 0)
+                       : std::nullopt;
+}
+
+std::optional<bool> Administrator::Joined(node_id who) const
+{
+    const auto found = joined_.find(who);
+
+    // A scripted command for this node may race with the test's commands, so
+    // the outcome is unknown.
+    for (const AdminCommand &command : commands_)
+        if (command.once && command.who == who)
+            return std::nullopt;
+    return found == joined_.end() ? std::nullopt : found->second;
 }
 
 } // namespace judge::engine

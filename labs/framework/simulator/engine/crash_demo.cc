@@ -126,9 +126,8 @@ void Simulation::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
     }
     const bool is_put = demo.input == CrashDemo::Put;
 
-    unfinished++;
-    broken->ops.push_back(StartOperation(-1, coordinator, is_put, demo.key,
-                                         is_put ? "after-restart" : ""));
+    broken->ops.push_back(Submit(clients.Invoke(
+        -1, coordinator, is_put, demo.key, is_put ? "after-restart" : "")));
 }
 
 bool Simulation::IsDemoMessage(const CrashDemo &demo, uint32_t node,

@@ -180,83 +180,6 @@ void Simulation::Cancel(uint64_t timer)
         observers.Log("cancel", current).Number("timer", timer);
 }
 
-void Simulation::Reply(uint64_t request, slice bytes)
-{
-    Node &state = nodes[current];
-    const auto found = state.requests.find(request);
-    struct reply reply;
-
-    Mix(request);
-    Mix(bytes);
-    reply_bytes += bytes.size;
-    if (request == command && !command_result &&
-        reply_decode(&reply, values.data(), bytes) == DYN_OK) {
-        command_result = reply.code;
-        if (reply.code == DYN_ETODO)
-            t.SawUnimplemented();
-        observers.Log("note", current)
-            .Whole("text", "replies with " + std::string(CodeName(reply.code)));
-        observers.Notify(&Monitor::OnCommandReply, state.id, reply.code);
-        return;
-    }
-    if (found == state.requests.end()) {
-        // See StartOperation for how request IDs are assigned.
-        const bool received =
-            (request - 1) % nodes.size() == current &&
-            (request - 1) / nodes.size() < state.request_count;
-
-        observers.Debug(current, IgnoredReplyText(request, received));
-        return;
-    }
-    const int op = found->second;
-    state.requests.erase(found);
-    if (reply_decode(&reply, values.data(), bytes) != DYN_OK)
-        observers.Fail("every reply is well formed",
-                       "node " + std::to_string(state.id) +
-                           " sent a reply that cannot be decoded");
-    std::string list;
-    Operation &operation = history[op];
-    assert(operation.node == state.id);
-    assert(operation.returned == kNever); // an operation completes at most once
-    assert(operation.invoked_us <= queue.Now());
-    operation.code = reply.code;
-    if (reply.code == DYN_ETODO)
-        t.SawUnimplemented();
-    // the number of the "return" event below
-    operation.returned = observers.Trace().Next() + 1;
-    observed_hash += MixSeed(op_ids[op], 0);
-    completed_hash += op_ids[op];
-    operation.returned_us = queue.Now();
-    if (!operation.is_put && reply.code == DYN_OK)
-        contexts[op] = View(reply.context);
-    for (size_t i = 0; i < reply.count; i++) {
-        if (!operation.is_put)
-            operation.values.emplace_back(View(reply.values[i]));
-        if (observers.Trace().On())
-            list += (list.empty() ? "" : ",") +
-                    JsonString(TraceBytes(View(reply.values[i])));
-    }
-    observers.Log("reply", current)
-        .Number("op", op)
-        .Number("request", request)
-        .Signed("code", reply.code)
-        .Raw("values", "[" + list + "]");
-    observers.Log("return")
-        .Number("op", op)
-        .Signed("client", operation.client)
-        .Signed("code", reply.code)
-        .Raw("values", "[" + list + "]");
-    if (operation.is_put && reply.count > 0)
-        observers.Fail("the reply to a put contains no values",
-                       "node " + std::to_string(state.id) +
-                           " replied to a put with " +
-                           std::to_string(reply.count) +
-                           (reply.count == 1 ? " value" : " values"),
-                       {op});
-    observers.Notify(&Monitor::OnReply, operation, View(reply.context));
-    Finished(op);
-}
-
 void Simulation::Send(node_id to, slice message)
 {
     if (to == kClientSender && ReplyToLocalGet(message))
@@ -286,9 +209,39 @@ void Simulation::Send(node_id to, slice message)
         setup.on_send(current, *target, View(message));
     network.Transmit({current, *target, std::string(View(message)), number,
                       nodes[current].incarnation, cause},
-                     {nodes[current].processor.FreeAt(), nodes[current].depth},
+                     nodes[current].EffectMoment(),
                      std::max(nodes[current].processor.Slowdown(),
                               nodes[*target].processor.Slowdown()));
+}
+
+void Simulation::Reply(uint64_t request, slice bytes)
+{
+    struct reply reply;
+    const bool is_valid = reply_decode(&reply, values.data(), bytes) == DYN_OK;
+
+    Mix(request);
+    Mix(bytes);
+    reply_bytes += bytes.size;
+    if (!is_valid || !administrator.TakeReply(current, request, reply.code))
+        clients.Reply(current, request, is_valid ? &reply : nullptr,
+                      nodes[current].EffectMoment());
+}
+
+bool Simulation::ReplyToLocalGet(slice bytes)
+{
+    const std::map<uint64_t, int> &requests = clients.RequestsAt(current);
+    message versions;
+
+    if (message_decode(&versions, bytes) != DYN_OK ||
+        requests.count(versions.operation) == 0 ||
+        !clients.Operations()[requests.at(versions.operation)].is_local)
+        return false;
+    const reply found = {DYN_OK, &versions.versions, 1, {}};
+    std::vector<uint8_t> encoded(reply_encode(&found, nullptr, 0));
+
+    reply_encode(&found, encoded.data(), encoded.size());
+    Reply(versions.operation, {encoded.data(), encoded.size()});
+    return true;
 }
 
 } // namespace judge::engine

@@ -19,7 +19,10 @@ void Simulation::Handle(const Event &event)
         Fire(event);
         break;
     case EventKind::Next:
-        Next(static_cast<int>(event.id));
+        if (const std::optional<Event> request =
+                clients.Next(static_cast<int>(event.id),
+                             [this](uint32_t node) { return Serves(node); }))
+            Submit(*request);
         break;
     case EventKind::FaultTick:
         if (const std::optional<Strike> strike = faults.Tick())
@@ -47,9 +50,13 @@ void Simulation::Handle(const Event &event)
     case EventKind::FreeDisk:
         SetFull(event.node, false);
         break;
-    case EventKind::Command:
-        RunCommand(event.id);
+    case EventKind::Command: {
+        const AdminCommand &command = administrator.Command(event.id);
+
+        administrator.Attempted(
+            event.id, SendCommand(command.node, command.who, command.weight));
         break;
+    }
     case EventKind::Serve:
         Serve(event.node);
         break;
@@ -88,8 +95,8 @@ void Simulation::Fire(const Event &event)
         .Number("arg", timer.arg);
     Effects effects;
     events++;
-    polls +=
-        state.poll_detector.IsPoll(queue.Now() / kMs, state.requests.size());
+    polls += state.poll_detector.IsPoll(queue.Now() / kMs,
+                                        clients.RequestsAt(event.node).size());
     Guarded(event.node, [&] {
         effects = state.host->Timer(ClockMs(event.node), event.id, timer.kind,
                                     timer.arg);
@@ -216,8 +223,8 @@ void Simulation::RecordNodeEvent(uint32_t node, EventKind kind,
 
 uint64_t Simulation::StateNow() const
 {
-    uint64_t state =
-        MixSeed(MixSeed(observed_hash, network.LostHash()), queue.Now());
+    uint64_t state = MixSeed(
+        MixSeed(clients.ObservedHash(), network.LostHash()), queue.Now());
 
     for (const Node &node : nodes)
         state = MixSeed(state, node.history_hash);

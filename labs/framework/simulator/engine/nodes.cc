@@ -3,6 +3,7 @@
 #include "simulator/engine/simulation.h"
 #include "simulator/node_hosts/call_recorder.h"
 #include "simulator/node_hosts/open_failure.h"
+#include "simulator/requests.h"
 
 #include <algorithm>
 #include <cassert>
@@ -31,7 +32,7 @@ void Simulation::Start(uint32_t node)
     state.incarnation++;
     RecordNodeEvent(node, EventKind::Restart, state.incarnation, 0);
     state.timers.clear();
-    state.requests.clear();
+    clients.Forget(node);
     if (state.lie != ByzantineMode::None)
         return;
     state.host = MakeNode();
@@ -80,22 +81,18 @@ void Simulation::Die(uint32_t node, size_t unsynced_kept)
     state.crash_armed = false;
     state.crash_after.reset();
     state.paused = false;
-    for (const Event &event : state.parked)
+    std::vector<Event> waiting = std::exchange(state.parked, {});
+    for (const Event &event : state.processor.Reset())
+        waiting.push_back(event);
+    for (const Event &event : waiting)
         if (event.kind == EventKind::Deliver)
             network.Lose(event.id, "down");
-    state.parked.clear();
-    for (const Event &event : state.processor.Reset()) {
-        if (event.kind == EventKind::Next)
-            waiting_requests.erase(event.id);
-        if (event.kind == EventKind::Deliver)
-            network.Lose(event.id, "down");
-    }
     state.crashed_at = observers.Trace().Next();
     observers.Log("crash", node).Number("lost", lost);
     observers.Notify(&Monitor::OnCrash, state.id);
-    for (const auto &[request, op] : state.requests)
-        Abandon(op);
-    state.requests.clear();
+    while (!clients.RequestsAt(node).empty())
+        clients.Abandon(node, clients.RequestsAt(node).begin()->first,
+                        state.EffectMoment());
     state.timers.clear();
 }
 
@@ -173,8 +170,7 @@ void Simulation::Wipe(uint32_t node)
     state.disk.Wipe();
     // The wiped node may have been the only one that knew of a membership
     // change.
-    for (auto &member : joined)
-        member.second.reset();
+    administrator.ForgetOutcomes();
     state.wiped_at = observers.Trace().Next();
     observers.Log("wipe", node);
     observers.Notify(&Monitor::OnWipe, state.id);
@@ -209,7 +205,7 @@ bool Simulation::WaitForProcessor(const Event &event)
     const bool is_full = state.processor.IsFull();
 
     if (is_full && event.kind == EventKind::Next)
-        Abandon(state.requests.extract(event.id).mapped());
+        clients.Abandon(event.node, event.id, state.EffectMoment());
     else if (is_full && event.kind == EventKind::Deliver &&
              network.Find(event.id)->from != event.node)
         network.Lose(event.id, "loss");
@@ -222,7 +218,7 @@ void Simulation::Serve(uint32_t node)
 {
     nodes[node].processor.Serve(nodes[node].paused, [this](const Event &event) {
         if (event.kind == EventKind::Next)
-            DeliverWaitingRequest(event);
+            DeliverRequest(event);
         else if (event.kind == EventKind::Fire)
             Fire(event);
         else
@@ -318,6 +314,77 @@ void Simulation::Deliver(const Event &event)
         observers.Notify(&Monitor::OnReceive, state.id, nodes[taken.from].id,
                          received);
     Apply(event.node, effects);
+}
+
+int Simulation::Submit(const Event &request)
+{
+    const int op = clients.RequestsAt(request.node).at(request.id);
+
+    // A paused node queues the request, just as it would queue a message.
+    if (nodes[request.node].paused)
+        nodes[request.node].parked.push_back(request);
+    else
+        DeliverRequest(request);
+    return op;
+}
+
+void Simulation::DeliverRequest(const Event &event)
+{
+    const uint32_t node = event.node;
+    Node &state = nodes[node];
+    const auto found = clients.RequestsAt(node).find(event.id);
+    Effects effects;
+
+    // The node may have crashed while the request was queued.
+    if (found == clients.RequestsAt(node).end() || state.host == nullptr ||
+        WaitForProcessor(event))
+        return;
+    const auto [request, op] = *found;
+    const std::string bytes = clients.Encode(op, request);
+    const bool is_local = clients.Operations()[op].is_local;
+
+    observers.Log("request", node).Number("op", op).Number("request", request);
+    RecordNodeEvent(node, EventKind::Next, clients.StableId(op),
+                    clients.DepthOf(op));
+    cause = op;
+    events++;
+    Guarded(node, [&] {
+        int decoded = DYN_OK;
+
+        effects = is_local ? state.host->Message(ClockMs(node), kClientSender,
+                                                 Slice(bytes), &decoded)
+                           : state.host->Request(ClockMs(node), event.id,
+                                                 Slice(bytes));
+    });
+    observers.Notify(&Monitor::OnRequest, clients.Operations()[op],
+                     clients.ContextOf(op));
+    Apply(node, effects);
+}
+
+std::optional<int> Simulation::SendCommand(uint32_t node, node_id who,
+                                           uint32_t weight)
+{
+    Node &state = nodes[node];
+    Effects effects;
+
+    if (state.host == nullptr || state.paused)
+        return std::nullopt;
+    observers.RecordNodeStep(StepRecorder::Kind::Handler, "admin", node,
+                             " member " + std::to_string(who) + " weight " +
+                                 std::to_string(weight));
+    const uint64_t request = clients.NewRequestId(node);
+    administrator.BeginRequest(node, request, who, weight);
+    RecordNodeEvent(node, EventKind::Command, MixSeed(who, weight),
+                    state.depth + 1);
+    events++;
+    const std::string bytes = AdminCommandBytes(who, weight);
+    Guarded(node, [&] {
+        effects = state.host->Request(ClockMs(node), request, Slice(bytes));
+    });
+    observers.Notify(&Monitor::OnCommand, state.id, who, weight);
+    Apply(node, effects);
+    administrator.EndRequest(who, weight);
+    return administrator.Result();
 }
 
 } // namespace judge::engine

@@ -41,14 +41,14 @@ void Simulation::Drain(uint64_t ms, const char *rule)
 {
     const uint64_t until = queue.Now() + ms * kMs;
 
-    while (unfinished > 0 && Step(until))
+    while (Unfinished() > 0 && Step(until))
         continue;
-    if (unfinished == 0)
+    if (Unfinished() == 0)
         return;
     if (StepRecorder *recorder = observers.Recorder())
         recorder->ExpectRecovery();
-    for (const Operation &operation : history)
-        if (operation.returned == kNever && Pending(operation.id))
+    for (const Operation &operation : clients.Operations())
+        if (operation.returned == kNever && clients.IsPending(operation.id))
             observers.Fail(rule,
                            Describe(operation) + " is still pending " +
                                std::to_string(ms / 1000) +
@@ -59,22 +59,14 @@ void Simulation::Drain(uint64_t ms, const char *rule)
                            {operation.id});
     // No client operation is pending, so report an unfinished administrator
     // command instead.
-    if (!commands.empty())
+    if (administrator.HasCommands())
         observers.Fail(
             "an administrator's join or leave eventually succeeds, or is "
             "reported as already applied",
-            "the last attempt got " +
-                (command_result ? CodeName(*command_result) : "no reply"));
+            "the last attempt got " + (administrator.Result()
+                                           ? CodeName(*administrator.Result())
+                                           : "no reply"));
     observers.Fail(rule, "an operation never completed");
-}
-
-bool Simulation::Pending(int op) const
-{
-    for (const Node &node : nodes)
-        for (const auto &[request, operation] : node.requests)
-            if (operation == op)
-                return true;
-    return false;
 }
 
 std::string Simulation::Describe(const Operation &operation)
@@ -89,15 +81,12 @@ void Simulation::Run()
 {
     observers.Log("phase").Whole("name", "faults");
 
-    for (size_t i = 0; i < clients.size(); i++) {
-        unfinished += clients[i].operations.size();
-        Schedule(static_cast<int>(i));
-    }
+    clients.Start();
     faults.BeginFaultPhase(setup.nodes);
     // The fault phase is long enough for faults to start and end. Any
     // unfinished operations continue in the healing phase.
     const uint64_t until = queue.Now() + kMaxFaultPhaseMs * kMs;
-    while ((unfinished > 0 || faults.HasScheduledFaults()) && Step(until))
+    while ((Unfinished() > 0 || faults.HasScheduledFaults()) && Step(until))
         continue;
     BeginHealingPhase();
     Drain(
@@ -115,7 +104,7 @@ uint64_t Simulation::EndState() const
     const std::hash<std::string_view> hash;
     uint64_t state = 0;
 
-    for (const Operation &operation : history) {
+    for (const Operation &operation : clients.Operations()) {
         state = MixSeed(state, MixSeed(operation.client, operation.code));
         for (const std::string &value : operation.values)
             state = MixSeed(state, hash(value));
@@ -140,38 +129,35 @@ void Simulation::ReadAll()
 {
     std::set<std::string> keys;
     std::vector<uint32_t> honest;
-    const size_t before = history.size();
+    const size_t before = clients.Operations().size();
 
-    for (const Operation &operation : history)
+    for (const Operation &operation : clients.Operations())
         keys.insert(operation.key);
     for (uint32_t i = 0; i < nodes.size(); i++)
         if (nodes[i].lie == ByzantineMode::None)
             honest.push_back(i);
     for (const std::string &key : keys)
         for (const uint32_t i : honest) {
-            unfinished++;
-            StartOperation(-1, i, false, key, "");
+            Submit(clients.Invoke(-1, i, false, key, ""));
             Drain(kHealingMs, "every request gets a reply");
         }
-    const size_t afterwards = history.size();
+    const size_t afterwards = clients.Operations().size();
     if (!setup.afterwards.empty()) {
-        unfinished++;
-        StartOperation(-1, HonestReplica(kFinalWriteKey), true, kFinalWriteKey,
-                       setup.afterwards);
+        Submit(clients.Invoke(-1, HonestReplica(kFinalWriteKey), true,
+                              kFinalWriteKey, setup.afterwards));
         Drain(kHealingMs, "every request gets a reply");
-        unfinished++;
-        StartOperation(-1, honest.back(), false, kFinalWriteKey, "");
+        Submit(clients.Invoke(-1, honest.back(), false, kFinalWriteKey, ""));
         Drain(kHealingMs, "every request gets a reply");
     }
     for (size_t i = setup.final_reads_must_succeed ? before : afterwards;
-         i < history.size(); i++)
-        if (history[i].code != DYN_OK) {
+         i < clients.Operations().size(); i++)
+        if (clients.Operations()[i].code != DYN_OK) {
             if (StepRecorder *recorder = observers.Recorder())
                 recorder->ExpectRecovery();
             observers.Fail("operations succeed once all faults have ended",
-                           Describe(history[i]) + " returned " +
-                               CodeName(history[i].code),
-                           {history[i].id});
+                           Describe(clients.Operations()[i]) + " returned " +
+                               CodeName(clients.Operations()[i].code),
+                           {clients.Operations()[i].id});
         }
 }
 

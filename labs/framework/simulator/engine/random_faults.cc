@@ -131,7 +131,7 @@ void Simulation::ResumeNow(uint32_t node)
     state.processor.ScheduleServe();
     for (const Event &event : parked) {
         if (event.kind == EventKind::Next)
-            DeliverWaitingRequest(event);
+            DeliverRequest(event);
         else
             queue.At(queue.Now(), event.kind, event.node, event.id,
                      event.incarnation);
@@ -181,13 +181,14 @@ bool Simulation::IsSafeToWipe(uint32_t node) const
 
     if (!setup.held || nodes[node].lie != ByzantineMode::None)
         return false;
-    for (const Operation &operation : history)
+    for (const Operation &operation : clients.Operations())
         if (operation.is_put &&
-            (Succeeded(operation) ||
-             (operation.returned == kNever && Pending(operation.id)))) {
+            (Succeeded(operation) || (operation.returned == kNever &&
+                                      clients.IsPending(operation.id)))) {
             puts.push_back(&operation);
             keys.push_back(operation.key);
-            equivalent_values.push_back(DescendantValues(history, operation));
+            equivalent_values.push_back(
+                DescendantValues(clients.Operations(), operation));
         }
     // Any unsynced put or delete may or may not survive a crash, so check every
     // possible state of each disk.

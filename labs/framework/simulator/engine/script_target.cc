@@ -169,7 +169,8 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     bool QueueMembershipChange(node_id who, bool joins) override
     {
         if (world_.faults.RunsScript())
-            world_.ScheduleCommand({0, who - 1, who, joins ? 1u : 0u, true});
+            world_.administrator.Schedule(
+                {0, who - 1, who, joins ? 1u : 0u, true});
         return world_.faults.RunsScript();
     }
 

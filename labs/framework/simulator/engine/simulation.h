@@ -10,6 +10,8 @@
 #include "judge/api/placement_model.h"
 #include "judge/support/violation.h"
 #include "scenario/fault_interpreter.h"
+#include "simulator/engine/administrator.h"
+#include "simulator/engine/clients.h"
 #include "simulator/engine/disk.h"
 #include "simulator/engine/event_queue.h"
 #include "simulator/engine/fault_schedule.h"
@@ -44,9 +46,6 @@ class Simulation final : public MonitoredCluster
     // The delay before a node restarts after a disk error.
     static constexpr uint64_t kDiskRestartMs = 100;
 
-    // The sender of the "versions?" messages that implement local gets.
-    static constexpr node_id kClientSender = UINT32_MAX;
-
     struct SetTimer {
         int kind = 0;
         uint64_t arg = 0;
@@ -77,8 +76,6 @@ class Simulation final : public MonitoredCluster
         uint64_t clock_ms = 0; // never goes backwards
         std::unordered_map<uint64_t, SetTimer> timers;
         PollDetector poll_detector;
-        // Maps the ID of each pending request to its operation, oldest first.
-        std::map<uint64_t, int> requests;
         bool crash_armed = false; // crash in the next handler
         uint64_t restart_at = 0;  // restart time after the armed crash
         // For a scripted crash, crash_after is the number of effects left
@@ -91,45 +88,25 @@ class Simulation final : public MonitoredCluster
         // history_hash covers all events that the node has handled. The other
         // fields are the number of messages sent, the number of requests
         // received, and the depth of the last event.
-        uint64_t history_hash = 0, request_count = 0, depth = 0;
-    };
+        uint64_t history_hash = 0, depth = 0;
 
-    struct ClientState {
-        std::deque<ClientOperation> operations;
-        int pending = -1; // operation in flight, or -1
-        bool waiting = false;
-        uint64_t request_count = 0, depth = 0; // see the fields of Node
-        std::map<std::string, int> read; // last successful get of each key
-    };
-
-    // The context that a put carries, and the get that returned it, if any.
-    struct PutContext {
-        std::optional<int> get;
-        std::string context;
+        Moment EffectMoment() const
+        {
+            return {processor.FreeAt(), depth};
+        }
     };
 
     Trial &t;
     Setup setup;
     std::vector<node_id> ids;
     std::deque<Node> nodes;
-    std::vector<ClientState> clients;
     EventQueue queue{setup};
     Observers observers{t, queue};
     FaultSchedule faults{t, setup.faults, queue, observers.Trace()};
     Network network{t, setup, queue, faults, observers};
-    History history;
-    // The context that each get returned or each put carried, by operation
-    // number.
-    std::vector<std::string> contexts;
+    Clients clients{t, setup, queue, observers};
+    Administrator administrator{t, setup.nodes, queue, observers};
 
-    // Hashes of the clients' observations, the completed operations and the
-    // lost messages. They are sums, so they do not depend on the order of
-    // concurrent events.
-    uint64_t observed_hash = 0, completed_hash = 0;
-    // A stable ID for each operation, derived from its client and its position
-    // in that client's sequence.
-    std::vector<uint64_t> op_ids;
-    std::map<node_id, std::optional<bool>> joined; // see World::Joined
     size_t unchecked_bytes = 0, reply_bytes = 0;
     // The current instant, and the number of events that preceded it.
     uint64_t moment = 0, events_before_moment = 0;
@@ -138,9 +115,6 @@ class Simulation final : public MonitoredCluster
     uint64_t last_moment = 0; // Trial::NextMoment of the last event
     uint32_t losses = 0, crashes = 0, cut_offs = 0;
     uint32_t current = 0; // the node whose effects are being applied
-    // Operations and commands that have not finished, including those not yet
-    // started.
-    size_t unfinished = 0;
     std::vector<struct slice> values =
         std::vector<struct slice>(REPLY_VALUES_MAX);
     std::optional<Placement> placement; // built on first use
@@ -168,7 +142,7 @@ class Simulation final : public MonitoredCluster
             SkewBy(node, ms);
         // A scenario cannot express handlers that take time.
         if (CallRecorder::IsActive() && setup.handler_us == 0)
-            observers.StartRecorder(setup, history);
+            observers.StartRecorder(setup, clients.Operations());
         for (uint32_t i = 0; i < setup.nodes; i++)
             Start(i);
     }
@@ -189,7 +163,7 @@ class Simulation final : public MonitoredCluster
     const std::vector<node_id> &OwnersOf(std::string_view key) override;
     const History &Operations() const override
     {
-        return history;
+        return clients.Operations();
     }
     uint64_t NowUs() const override
     {
@@ -317,8 +291,6 @@ class Simulation final : public MonitoredCluster
         return std::nullopt;
     }
 
-    void Reply(uint64_t request, slice bytes);
-
     // ---- Network, in the order in which a message passes through it ----
 
     // Applies an env_send effect of the current node.
@@ -329,41 +301,20 @@ class Simulation final : public MonitoredCluster
 
     // ---- Clients ----
 
-    void Finished(int op);
-
-    void Schedule(int client);
-
-    // Ends an operation whose connection was lost. Its outcome remains unknown.
-    void Abandon(int op);
-
     bool Serves(uint32_t node) const
     {
         return nodes[node].host != nullptr;
     }
 
-    void Next(int client);
-
-    int StartOperation(int client, uint32_t node, bool is_put,
-                       const std::string &key, const std::string &value,
-                       const PutContext &carried = {}, bool is_local = false);
-    // Returns false unless `bytes` is the reply to a local get.
+    void Reply(uint64_t request, slice bytes);
     bool ReplyToLocalGet(slice bytes);
-    std::unordered_map<uint64_t, std::string> waiting_requests;
-
-    void DeliverRequest(uint32_t node, uint64_t request, int op,
-                        const std::string &bytes);
-    // Delivers a request from waiting_requests, unless its node has crashed.
-    void DeliverWaitingRequest(const Event &event);
-
-    // ---- Administrators ----
-
-    std::vector<AdminCommand> commands;
-    uint64_t command = 0;              // request ID of the most recent command
-    std::optional<int> command_result; // the code of its reply, if any
-    // Sends `node` a command to add `who`, or to remove it if `weight` is 0.
+    int Submit(const Event &request);
+    void DeliverRequest(const Event &event);
     std::optional<int> SendCommand(uint32_t node, node_id who, uint32_t weight);
-    void RunCommand(size_t number);
-    void ScheduleCommand(const AdminCommand &command);
+    size_t Unfinished() const
+    {
+        return clients.Unfinished() + administrator.Unfinished();
+    }
 
     // ---- Event loop ----
 
@@ -473,8 +424,6 @@ class Simulation final : public MonitoredCluster
     void BeginHealingPhase();
 
     void Drain(uint64_t ms, const char *rule);
-
-    bool Pending(int op) const;
 
     static std::string Describe(const Operation &operation);
 

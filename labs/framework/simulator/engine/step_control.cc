@@ -131,7 +131,7 @@ void StepControl::Finish(int op, uint64_t deadline_us)
     // Once time has advanced, all messages from this number on are delivered.
     uint64_t all_from = kNever;
 
-    while (simulation_.Pending(op)) {
+    while (simulation_.clients.IsPending(op)) {
         uint64_t next = kNever;
 
         simulation_.CheckEventLimits();

@@ -28,10 +28,7 @@ World::~World()
 
 void World::Client(std::vector<ClientOperation> operations)
 {
-    Simulation::ClientState client;
-
-    client.operations.assign(operations.begin(), operations.end());
-    simulation_->clients.push_back(std::move(client));
+    simulation_->clients.Add(operations);
 }
 
 void World::Run()
@@ -58,42 +55,37 @@ int World::BeginGet(uint32_t node, const std::string &key)
 int World::Invoke(uint32_t node, bool is_put, const std::string &key,
                   const std::string &value)
 {
-    simulation_->unfinished++;
-    return simulation_->StartOperation(-1, node, is_put, key, value);
+    return simulation_->Submit(
+        simulation_->clients.Invoke(-1, node, is_put, key, value));
 }
 
 int World::PutAfter(uint32_t node, const std::string &key,
                     const std::string &value, int get)
 {
-    simulation_->unfinished++;
-    return simulation_->StartOperation(-1, node, true, key, value,
-                                       {get, ContextOf(get)});
+    return simulation_->Submit(simulation_->clients.Invoke(
+        -1, node, true, key, value, {get, ContextOf(get)}));
 }
 
 int World::PutWith(uint32_t node, const std::string &key,
                    const std::string &value, const std::string &context)
 {
-    simulation_->unfinished++;
-    return simulation_->StartOperation(-1, node, true, key, value,
-                                       {{}, context});
+    return simulation_->Submit(
+        simulation_->clients.Invoke(-1, node, true, key, value, {{}, context}));
 }
 
 int World::Invoke(const Operation &operation, const std::string &context)
 {
-    while (static_cast<int>(simulation_->clients.size()) <= operation.client)
-        Client({});
-    simulation_->unfinished++;
-    return simulation_->StartOperation(
+    return simulation_->Submit(simulation_->clients.Invoke(
         operation.client, operation.node - 1, operation.is_put, operation.key,
         operation.value,
         {operation.context_of,
          operation.context_of ? ContextOf(*operation.context_of) : context},
-        operation.is_local);
+        operation.is_local));
 }
 
 bool World::IsPending(int op) const
 {
-    return simulation_->Pending(op);
+    return simulation_->clients.IsPending(op);
 }
 
 uint64_t World::NowUs() const
@@ -106,8 +98,9 @@ const std::string &World::ContextOf(int op) const
     static const std::string none;
     const size_t index = static_cast<size_t>(op);
 
-    return simulation_->history.at(index).is_put ? none
-                                                 : simulation_->contexts[index];
+    return simulation_->clients.Operations().at(index).is_put
+               ? none
+               : simulation_->clients.ContextOf(op);
 }
 
 void World::Quiet(uint64_t ms)
@@ -205,9 +198,9 @@ std::string World::StatusOf(uint32_t node)
     simulation_->Guarded(
         node,
         [&] {
-            effects = state.host->Message(simulation_->ClockMs(node),
-                                          Simulation::kClientSender,
-                                          Slice(BytesOf(request)), &decoded);
+            effects =
+                state.host->Message(simulation_->ClockMs(node), kClientSender,
+                                    Slice(BytesOf(request)), &decoded);
         },
         false);
     // Skip the notes that precede the reply.
@@ -224,7 +217,7 @@ void World::Close()
 
 const History &World::Operations() const
 {
-    return simulation_->history;
+    return simulation_->clients.Operations();
 }
 
 const std::vector<node_id> &World::Nodes() const
@@ -295,19 +288,7 @@ NodeLoad World::LoadOf(uint32_t node) const
 void World::Administrator(std::vector<AdminCommand> commands)
 {
     for (const AdminCommand &command : commands)
-        simulation_->ScheduleCommand(command);
-}
-
-std::optional<bool> World::Joined(node_id who) const
-{
-    const auto found = simulation_->joined.find(who);
-
-    // A scripted command for this node may race with the test's commands, so
-    // the outcome is unknown.
-    for (const AdminCommand &command : simulation_->commands)
-        if (command.once && command.who == who)
-            return std::nullopt;
-    return found == simulation_->joined.end() ? std::nullopt : found->second;
+        simulation_->administrator.Schedule(command);
 }
 
 std::optional<int> World::AdminJoin(uint32_t node, node_id who, uint32_t weight)
@@ -333,6 +314,11 @@ bool World::HasFaultedMessage(uint64_t number) const
 FaultInterpreter &World::ScriptedFaults()
 {
     return simulation_->ScriptedFaults();
+}
+
+std::optional<bool> World::Joined(node_id who) const
+{
+    return simulation_->administrator.Joined(who);
 }
 
 } // namespace judge
