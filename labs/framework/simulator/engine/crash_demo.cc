@@ -73,25 +73,27 @@ void Simulation::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
     setup.on_send = nullptr;
     setup.on_finish = nullptr;
     // Log the pending write, so the student can see it was late, not missing.
-    if (current == node && !unapplied_puts.empty())
+    if (nodes.AppliedEffects().CurrentNode() == node &&
+        !nodes.AppliedEffects().UnappliedPuts().empty())
         observers.Log("note", node)
             .Whole("text",
                    kPowerFails +
                        ("a later write in this handler stores " +
-                        DescribeStoreKey(TraceBytes(unapplied_puts.back()))));
+                        DescribeStoreKey(TraceBytes(
+                            nodes.AppliedEffects().UnappliedPuts().back()))));
     try {
-        Die(node, nodes[node].disk.UnsyncedWrites());
-        Start(node);
+        nodes.Crash(node, nodes[node].disk.UnsyncedWrites());
+        nodes.Start(node);
         const uint64_t first = network.NextNumber();
 
-        if (Serves(node))
+        if (nodes[node].IsUp())
             SendDemoInput(demo, broken);
         for (uint64_t number = first; !found && number < network.NextNumber() &&
                                       number < first + kMaxDemoMessages;
              number++)
             if (IsDemoMessage(demo, node, number))
-                Deliver({queue.Now(), 0, EventKind::Deliver,
-                         network.Find(number)->to, number, 0});
+                nodes.Deliver({queue.Now(), 0, EventKind::Deliver,
+                               network.Find(number)->to, number, 0});
     } catch (const Violation &) {
         // Ignore further violations so that the original one is reported.
     }
@@ -116,17 +118,17 @@ void Simulation::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
                             {queue.Now(), 0});
         return;
     }
-    for (uint32_t other = 0; other < nodes.size(); other++) {
+    for (uint32_t other = 0; other < setup.nodes; other++) {
         network.SetCut(node, other, false);
         network.SetCut(other, node, false);
         if (demo.input == CrashDemo::GetAtPeer && other != node &&
-            Serves(other) && !nodes[other].paused &&
+            nodes[other].IsUp() && !nodes[other].paused &&
             (coordinator == node || ids[other] == demo.peer))
             coordinator = other;
     }
     const bool is_put = demo.input == CrashDemo::Put;
 
-    broken->ops.push_back(Submit(clients.Invoke(
+    broken->ops.push_back(nodes.Submit(clients.Invoke(
         -1, coordinator, is_put, demo.key, is_put ? "after-restart" : "")));
 }
 
@@ -136,7 +138,7 @@ bool Simulation::IsDemoMessage(const CrashDemo &demo, uint32_t node,
     const InFlight *const found = network.Find(number);
     message decoded;
 
-    if (found == nullptr || IsHandledAsByzantine(*found))
+    if (found == nullptr || nodes.IsHandledAsByzantine(*found))
         return false;
     const InFlight &sent = *found;
 

@@ -10,29 +10,30 @@ namespace judge::engine
 
 void Simulation::Handle(const Event &event)
 {
-    assert(event.node < nodes.size());
+    assert(event.node < setup.nodes);
     switch (event.kind) {
     case EventKind::Deliver:
-        Deliver(event);
+        nodes.Deliver(event);
         break;
     case EventKind::Fire:
-        Fire(event);
+        nodes.Fire(event);
         break;
     case EventKind::Next:
         if (const std::optional<Event> request =
-                clients.Next(static_cast<int>(event.id),
-                             [this](uint32_t node) { return Serves(node); }))
-            Submit(*request);
+                clients.Next(static_cast<int>(event.id), [this](uint32_t node) {
+                    return nodes[node].IsUp();
+                }))
+            nodes.Submit(*request);
         break;
     case EventKind::FaultTick:
         if (const std::optional<Strike> strike = faults.Tick())
             Inject(*strike);
         break;
     case EventKind::Restart:
-        if (nodes[event.node].host == nullptr &&
+        if (!nodes[event.node].IsUp() &&
             nodes[event.node].incarnation == event.incarnation &&
             !ScriptPrevents(event.kind, event.node))
-            Start(event.node);
+            nodes.Start(event.node);
         break;
     case EventKind::EndCut:
         for (const auto &[from, to] : network.LinksOf(event.id))
@@ -41,75 +42,34 @@ void Simulation::Handle(const Event &event)
         break;
     case EventKind::Resume:
         if (!ScriptPrevents(event.kind, event.node))
-            ResumeNow(event.node);
+            nodes.Resume(event.node);
         break;
     case EventKind::EndFault:
         if (!faults.IsHealing())
             ScriptedFaults().End(event.id);
         break;
     case EventKind::FreeDisk:
-        SetFull(event.node, false);
+        nodes.SetFullDisk(event.node, false);
         break;
     case EventKind::Command: {
         const AdminCommand &command = administrator.Command(event.id);
 
         administrator.Attempted(
-            event.id, SendCommand(command.node, command.who, command.weight));
+            event.id,
+            nodes.SendCommand(command.node, command.who, command.weight));
         break;
     }
     case EventKind::Serve:
-        Serve(event.node);
+        nodes.Serve(event.node);
         break;
     }
-}
-
-bool Simulation::IsLiveTimer(const Event &event) const
-{
-    const Node &state = nodes[event.node];
-
-    return event.kind == EventKind::Fire && state.host != nullptr &&
-           state.incarnation == event.incarnation &&
-           state.timers.count(event.id) > 0;
-}
-
-void Simulation::Fire(const Event &event)
-{
-    Node &state = nodes[event.node];
-
-    assert(event.incarnation <= state.incarnation);
-    if (!IsLiveTimer(event))
-        return;
-    observers.RecordNodeStep(StepRecorder::Kind::Routine, "fire", event.node,
-                             " now");
-    if (state.paused) {
-        state.parked.push_back(event);
-        return;
-    }
-    if (WaitForProcessor(event))
-        return;
-    const SetTimer timer = state.timers.extract(event.id).mapped();
-    RecordNodeEvent(event.node, event.kind, event.id, state.depth + 1);
-    observers.Log("fire", event.node)
-        .Number("timer", event.id)
-        .Signed("kind", timer.kind)
-        .Number("arg", timer.arg);
-    Effects effects;
-    events++;
-    polls += state.poll_detector.IsPoll(queue.Now() / kMs,
-                                        clients.RequestsAt(event.node).size());
-    Guarded(event.node, [&] {
-        effects = state.host->Timer(ClockMs(event.node), event.id, timer.kind,
-                                    timer.arg);
-    });
-    observers.Notify(&Monitor::OnTimer, state.id);
-    Apply(event.node, effects);
 }
 
 void Simulation::CheckEventLimits()
 {
     assert(queue.Now() >= moment); // simulated time never goes backwards
     assert(setup.order == Order::Chosen || queue.Ready().empty());
-    if (events - polls > setup.event_limit)
+    if (nodes.Handlers() - nodes.Polls() > setup.event_limit)
         observers.Fail(
             "a few operations finish within a few thousand events",
             "the run has not finished after " +
@@ -118,23 +78,23 @@ void Simulation::CheckEventLimits()
                 "messages or setting timers");
     if (queue.Now() != moment) {
         moment = queue.Now();
-        events_before_moment = events;
+        events_before_moment = nodes.Handlers();
     }
     if (setup.order != Order::Chosen &&
-        events - events_before_moment > setup.event_limit / 20)
+        nodes.Handlers() - events_before_moment > setup.event_limit / 20)
         observers.Fail(
             "simulated time keeps advancing",
             "more than " + std::to_string(setup.event_limit / 20) +
                 " events occurred at the same instant; look for a node that "
                 "keeps setting 0 ms timers or sending messages to itself");
     if (observers.Trace().CountedEvents() >
-            4 * setup.event_limit + (1 + kEffectsPerPoll) * polls ||
+            4 * setup.event_limit + (1 + kEffectsPerPoll) * nodes.Polls() ||
         observers.Trace().CountedBytes() > kMaxTraceBytes)
-        observers.Fail("handlers produce a bounded number of effects",
-                       "the trace is too large: " + std::to_string(events) +
-                           " handler calls produced " +
-                           std::to_string(observers.Trace().CountedEvents()) +
-                           " events");
+        observers.Fail(
+            "handlers produce a bounded number of effects",
+            "the trace is too large: " + std::to_string(nodes.Handlers()) +
+                " handler calls produced " +
+                std::to_string(observers.Trace().CountedEvents()) + " events");
 }
 
 bool Simulation::Step(uint64_t until)
@@ -167,8 +127,8 @@ void Simulation::StepChosen()
     const bool may_crash = !faults.IsHealing() && crashes < setup.max_crashes;
     const bool may_cut = !faults.IsHealing() && cut_offs < setup.max_cuts;
     const uint64_t options = count + (may_lose ? count : 0) +
-                             (may_crash ? nodes.size() : 0) +
-                             (may_cut ? nodes.size() : 0);
+                             (may_crash ? setup.nodes : 0) +
+                             (may_cut ? setup.nodes : 0);
     uint64_t pick =
         faults.IsHealing() ? t.Choose(options) : t.Turn(options, StateNow());
 
@@ -194,31 +154,19 @@ void Simulation::StepChosen()
         return;
     }
     pick -= may_lose ? count : 0;
-    if (may_crash && pick < nodes.size()) {
-        if (nodes[pick].host != nullptr) {
+    if (may_crash && pick < setup.nodes) {
+        if (nodes[pick].IsUp()) {
             crashes++;
-            CrashNow(static_cast<uint32_t>(pick));
+            nodes.CrashLosingWrites(static_cast<uint32_t>(pick));
             queue.At(queue.Now() + 20 * kMs, EventKind::Restart,
                      static_cast<uint32_t>(pick), 0, nodes[pick].incarnation);
         }
         return;
     }
-    pick -= may_crash ? nodes.size() : 0;
-    assert(may_cut && pick < nodes.size());
+    pick -= may_crash ? setup.nodes : 0;
+    assert(may_cut && pick < setup.nodes);
     cut_offs++;
     network.IsolateUntil(static_cast<uint32_t>(pick), queue.Now() + 20 * kMs);
-}
-
-void Simulation::RecordNodeEvent(uint32_t node, EventKind kind,
-                                 uint64_t stable_id, uint64_t depth)
-{
-    Node &state = nodes[node];
-
-    last_moment = t.NextMoment();
-    cause = -1;
-    state.history_hash = MixSeed(
-        state.history_hash, MixSeed(static_cast<uint64_t>(kind), stable_id));
-    state.depth = std::max(state.depth + 1, depth);
 }
 
 uint64_t Simulation::StateNow() const
@@ -226,7 +174,7 @@ uint64_t Simulation::StateNow() const
     uint64_t state = MixSeed(
         MixSeed(clients.ObservedHash(), network.LostHash()), queue.Now());
 
-    for (const Node &node : nodes)
+    for (const Node &node : nodes.All())
         state = MixSeed(state, node.history_hash);
     for (const Event &event : queue.Ready())
         state = MixSeed(state, MixSeed(event.rank, event.depth));
@@ -245,6 +193,16 @@ void Simulation::ApplyScriptedFault(const ScheduledFault &fault)
     else
         ScriptedFaults().Apply(*fault.line, fault.number,
                                [this] { return AnyNode() + 1; });
+}
+
+void Simulation::AdvanceTo(uint64_t time)
+{
+    if (time <= queue.Now())
+        return;
+    if (StepRecorder *recorder = observers.Recorder())
+        recorder->AdvanceTo(time);
+    observers.Notify(&Monitor::OnTimeAdvance, time);
+    queue.AdvanceTo(time);
 }
 
 } // namespace judge::engine

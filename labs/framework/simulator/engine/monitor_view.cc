@@ -7,12 +7,12 @@ namespace judge::engine
 
 NodeSetup Simulation::ConfigOf(node_id node) const
 {
-    return SetupOf(node - 1);
+    return nodes.SetupOf(node - 1);
 }
 
 const Entries &Simulation::StoreOf(node_id node) const
 {
-    return nodes.at(node - 1).disk.Stored();
+    return nodes[node - 1].disk.Stored();
 }
 
 const std::vector<node_id> &Simulation::OwnersOf(std::string_view key)
@@ -22,7 +22,7 @@ const std::vector<node_id> &Simulation::OwnersOf(std::string_view key)
     if (found != owners.end())
         return found->second;
     if (!placement)
-        placement = PlacementOf(SetupOf(0));
+        placement = PlacementOf(nodes.SetupOf(0));
     const std::string owned_key(key);
     return owners[owned_key] = placement->Owners(owned_key, setup.n);
 }
@@ -34,24 +34,15 @@ void Simulation::Break(const BrokenRule &broken)
 
     shown.at = broken.at.value_or(LatestEvent());
     if (broken.demo && observers.Trace().On() &&
-        (!broken.demo->needs_late_write || !unapplied_puts.empty()))
+        (!broken.demo->needs_late_write ||
+         !nodes.AppliedEffects().UnappliedPuts().empty()))
         Demonstrate(*broken.demo, &shown);
-    observers.Mark(shown.rule, shown.seen, shown.ops, IndexOf(shown.node), {},
-                   shown.at);
+    observers.Mark(shown.rule, shown.seen, shown.ops,
+                   IndexOf(setup, shown.node), {}, shown.at);
     violation.seen = shown.seen;
     violation.harm = broken.harm;
     violation.rule = broken.rule;
     throw violation;
-}
-
-void Simulation::AdvanceTo(uint64_t time)
-{
-    if (time <= queue.Now())
-        return;
-    if (StepRecorder *recorder = observers.Recorder())
-        recorder->AdvanceTo(time);
-    observers.Notify(&Monitor::OnTimeAdvance, time);
-    queue.AdvanceTo(time);
 }
 
 } // namespace judge::engine

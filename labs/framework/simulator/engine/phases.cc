@@ -1,5 +1,6 @@
 // phases.cc: the fault phase and the healing phase of a run, and the
 // final reads.
+#include "consistency/value_tracking.h"
 #include "judge/api/placement_model.h"
 #include "simulator/engine/simulation.h"
 #include "simulator/node_hosts/student_placement.h"
@@ -13,28 +14,7 @@ void Simulation::BeginHealingPhase()
 {
     faults.BeginHealingPhase();
     observers.Log("phase").Whole("name", "calm");
-    Heal();
-}
-
-void Simulation::Heal()
-{
-    for (uint32_t i = 0; i < nodes.size(); i++)
-        for (uint32_t j = 0; j < nodes.size(); j++)
-            network.SetCut(i, j, false);
-    for (uint32_t i = 0; i < nodes.size(); i++) {
-        nodes[i].crash_armed = false;
-        if (nodes[i].processor.Slowdown() > 1) {
-            observers.RecordNodeStep(StepRecorder::Kind::Action, "slow", i,
-                                     " by 1");
-            observers.Log("slow", i).Number("factor", 1);
-        }
-        nodes[i].processor.SetSlowdown(1);
-        nodes[i].disk.SetFailingSync(false);
-        SetFull(i, false);
-        if (nodes[i].lie == ByzantineMode::None && nodes[i].host == nullptr)
-            Start(i);
-        ResumeNow(i);
-    }
+    nodes.Heal();
 }
 
 void Simulation::Drain(uint64_t ms, const char *rule)
@@ -109,7 +89,7 @@ uint64_t Simulation::EndState() const
         for (const std::string &value : operation.values)
             state = MixSeed(state, hash(value));
     }
-    for (const Node &node : nodes) {
+    for (const Node &node : nodes.All()) {
         state = MixSeed(state, node.disk.Stored().size());
         for (const auto &[key, value] : node.disk.Stored())
             state = MixSeed(state, MixSeed(hash(key), hash(value)));
@@ -119,7 +99,8 @@ uint64_t Simulation::EndState() const
 
 uint32_t Simulation::HonestReplica(const std::string &key) const
 {
-    for (const node_id owner : PlacementOf(SetupOf(0)).Owners(key, setup.n))
+    for (const node_id owner :
+         PlacementOf(nodes.SetupOf(0)).Owners(key, setup.n))
         if (nodes[owner - 1].lie == ByzantineMode::None)
             return owner - 1;
     return 0;
@@ -133,20 +114,21 @@ void Simulation::ReadAll()
 
     for (const Operation &operation : clients.Operations())
         keys.insert(operation.key);
-    for (uint32_t i = 0; i < nodes.size(); i++)
+    for (uint32_t i = 0; i < setup.nodes; i++)
         if (nodes[i].lie == ByzantineMode::None)
             honest.push_back(i);
     for (const std::string &key : keys)
         for (const uint32_t i : honest) {
-            Submit(clients.Invoke(-1, i, false, key, ""));
+            nodes.Submit(clients.Invoke(-1, i, false, key, ""));
             Drain(kHealingMs, "every request gets a reply");
         }
     const size_t afterwards = clients.Operations().size();
     if (!setup.afterwards.empty()) {
-        Submit(clients.Invoke(-1, HonestReplica(kFinalWriteKey), true,
-                              kFinalWriteKey, setup.afterwards));
+        nodes.Submit(clients.Invoke(-1, HonestReplica(kFinalWriteKey), true,
+                                    kFinalWriteKey, setup.afterwards));
         Drain(kHealingMs, "every request gets a reply");
-        Submit(clients.Invoke(-1, honest.back(), false, kFinalWriteKey, ""));
+        nodes.Submit(
+            clients.Invoke(-1, honest.back(), false, kFinalWriteKey, ""));
         Drain(kHealingMs, "every request gets a reply");
     }
     for (size_t i = setup.final_reads_must_succeed ? before : afterwards;
@@ -161,14 +143,43 @@ void Simulation::ReadAll()
         }
 }
 
-void Simulation::Close()
+void Simulation::Expect(const Finding &finding, std::optional<uint32_t> node)
 {
-    for (uint32_t i = 0; i < nodes.size(); i++)
-        if (nodes[i].host != nullptr) {
-            Guarded(
-                i, [&] { nodes[i].host->Close(); }, false);
-            nodes[i].host.reset();
+    if (finding.verdict == Finding::Verdict::Undecided)
+        throw std::runtime_error("the checker could not reach a verdict: " +
+                                 finding.text);
+    // A stub that fails every put never loses a write, so the checkers alone
+    // would not catch it.
+    for (const Operation &op : Operations())
+        if (op.code == DYN_ETODO) {
+            const char *const rule = "every handler is implemented";
+
+            if (StepRecorder *recorder = observers.Recorder())
+                recorder->Fail(rule, false);
+            observers.Fail(rule, DescribeOperation(op) + " returned DYN_ETODO",
+                           {op.id});
         }
+    if (finding.verdict == Finding::Verdict::Broken) {
+        std::string text = finding.text;
+
+        // Tracing is enabled only for runs that appear in a report.
+        if (observers.Trace().On() && finding.at) {
+            const std::string where =
+                DescribeHolders(observers.Trace().Text(), finding);
+
+            text += (where.empty() ? "" : ". ") + where;
+        }
+        if (StepRecorder *recorder = observers.Recorder()) {
+            recorder->Fail(finding.rule, false);
+            recorder->ExpectGuarantees();
+        }
+        t.Concerns(finding.key);
+        observers.Mark(finding.rule, text, finding.operations, node,
+                       finding.missing, finding.at, /*is_symptom=*/true);
+        Violation violation = t.ViolationOf(finding.rule, text);
+        violation.harm = HarmOf(finding);
+        throw violation;
+    }
 }
 
 } // namespace judge::engine

@@ -35,30 +35,25 @@ void Simulation::Inject(Strike strike)
 
 void Simulation::InjectCrash()
 {
-    Node &state = nodes[AnyNode()];
+    const uint32_t node = AnyNode();
 
-    if (state.host != nullptr) {
-        const uint64_t restart = RandomEndTime() + 5 * kMs;
-
-        state.restart_at =
-            state.crash_armed ? std::min(state.restart_at, restart) : restart;
-        state.crash_armed = true;
-    }
+    if (nodes[node].IsUp())
+        nodes.ArmRandomCrash(node, RandomEndTime() + 5 * kMs);
 }
 
 void Simulation::InjectCut() // Partitions the nodes into two random groups.
 {
-    std::vector<bool> side(nodes.size());
+    std::vector<bool> side(setup.nodes);
     bool any = false;
 
-    for (size_t i = 0; i < nodes.size(); i++) {
+    for (size_t i = 0; i < setup.nodes; i++) {
         side[i] = t.Choose(2) == 1;
         any |= side[i];
     }
     if (!any)
         side[AnyNode()] = true;
     std::vector<uint32_t> sides[2];
-    for (uint32_t i = 0; i < nodes.size(); i++)
+    for (uint32_t i = 0; i < setup.nodes; i++)
         sides[side[i]].push_back(i);
     const uint64_t until = RandomEndTime();
     CutApart(sides[1], sides[0], false, until);
@@ -96,62 +91,23 @@ void Simulation::InjectPause()
 {
     const uint32_t node = AnyNode();
 
-    if (nodes[node].host != nullptr && !nodes[node].paused)
+    if (nodes[node].IsUp() && !nodes[node].paused)
         PauseUntil(node, RandomEndTime());
 }
 
 void Simulation::PauseUntil(uint32_t node, uint64_t until)
 {
     faults.Record("pause " + Ids({node}), until);
-    PauseNow(node);
+    nodes.Pause(node);
     if (until != kNever)
         queue.At(until, EventKind::Resume, node, 0);
-}
-
-void Simulation::PauseNow(uint32_t node)
-{
-    nodes[node].paused = true;
-    observers.RecordNodeStep(StepRecorder::Kind::Action, "pause", node);
-    observers.Log("pause", node);
-    observers.Notify(&Monitor::OnClockFault, nodes[node].id);
-}
-
-void Simulation::ResumeNow(uint32_t node)
-{
-    Node &state = nodes[node];
-    std::vector<Event> parked;
-
-    if (!state.paused)
-        return;
-    state.paused = false;
-    observers.RecordNodeStep(StepRecorder::Kind::Handler, "resume", node);
-    observers.Log("resume", node);
-    observers.Notify(&Monitor::OnClockFault, nodes[node].id);
-    parked.swap(state.parked);
-    state.processor.ScheduleServe();
-    for (const Event &event : parked) {
-        if (event.kind == EventKind::Next)
-            DeliverRequest(event);
-        else
-            queue.At(queue.Now(), event.kind, event.node, event.id,
-                     event.incarnation);
-    }
 }
 
 void Simulation::InjectSlowNode()
 {
     const uint32_t node = AnyNode();
 
-    SlowBy(node, nodes[node].processor.Slowdown() > 1 ? 1 : 10);
-}
-
-void Simulation::SlowBy(uint32_t node, uint32_t factor)
-{
-    faults.Record("slow " + Ids({node}) + " by " + std::to_string(factor));
-    nodes[node].processor.SetSlowdown(factor);
-    observers.RecordNodeStep(StepRecorder::Kind::Action, "slow", node,
-                             " by " + std::to_string(factor));
-    observers.Log("slow", node).Number("factor", factor);
+    nodes.Slow(node, nodes[node].processor.Slowdown() > 1 ? 1 : 10);
 }
 
 void Simulation::InjectSkew()
@@ -161,16 +117,7 @@ void Simulation::InjectSkew()
     const int64_t ms = forward_ms - (t.Choose(2) ? 1000 : 0);
 
     faults.Record("skew " + Ids({node}) + " by " + std::to_string(ms));
-    SkewBy(node, ms);
-}
-
-void Simulation::SkewBy(uint32_t node, int64_t ms)
-{
-    nodes[node].skew_ms = ms;
-    observers.RecordNodeStep(StepRecorder::Kind::Action, "skew", node,
-                             " by " + std::to_string(ms));
-    observers.Log("skew", node).Signed("ms", ms);
-    observers.Notify(&Monitor::OnClockFault, nodes[node].id);
+    nodes.Skew(node, ms);
 }
 
 bool Simulation::IsSafeToWipe(uint32_t node) const
@@ -193,12 +140,12 @@ bool Simulation::IsSafeToWipe(uint32_t node) const
     // Any unsynced put or delete may or may not survive a crash, so check every
     // possible state of each disk.
     std::vector<bool> here(puts.size()), elsewhere(puts.size());
-    for (uint32_t i = 0; i < nodes.size(); i++) {
+    for (uint32_t i = 0; i < setup.nodes; i++) {
         if (nodes[i].lie != ByzantineMode::None)
             continue;
         std::vector<bool> always(puts.size(), true);
         for (const Entries &disk : nodes[i].disk.AfterCrash()) {
-            const auto held = setup.held(SetupOf(i), disk, keys);
+            const auto held = setup.held(nodes.SetupOf(i), disk, keys);
 
             for (size_t put = 0; put < puts.size(); put++) {
                 const bool holds = std::any_of(
@@ -231,7 +178,7 @@ void Simulation::InjectFullDisk()
 void Simulation::FillUntil(uint32_t node, uint64_t until)
 {
     faults.Record("fill " + Ids({node}), until);
-    SetFull(node, true);
+    nodes.SetFullDisk(node, true);
     if (until != kNever)
         queue.At(until, EventKind::FreeDisk, node, 0);
 }
@@ -247,7 +194,7 @@ void Simulation::InjectWriteError()
 void Simulation::FailNextWrite(uint32_t node)
 {
     faults.Record("fail " + Ids({node}));
-    nodes[node].disk.SetFailingSync(true);
+    nodes.SetFailingSync(node, true);
 }
 
 void Simulation::InjectWipe()
@@ -264,7 +211,7 @@ void Simulation::WipeUntil(uint32_t node, uint64_t restart)
 {
     faults.Record("wipe " + Ids({node}), restart);
     observers.StopRecorder(); // a scenario cannot leave a wiped node down
-    Wipe(node);
+    nodes.Wipe(node);
     queue.At(restart, EventKind::Restart, node, 0, nodes[node].incarnation);
 }
 

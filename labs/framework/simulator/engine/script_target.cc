@@ -28,7 +28,7 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     }
     bool IsUp(node_id node) const override
     {
-        return StateOf(node).host != nullptr;
+        return StateOf(node).IsUp();
     }
     bool IsPaused(node_id node) const override
     {
@@ -40,25 +40,25 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     }
     void Crash(node_id node) override
     {
-        world_.Die(node - 1, 0);
+        world_.nodes.Crash(node - 1, 0);
     }
     void Restart(node_id node) override
     {
         if (IsHonest(node))
-            world_.Start(node - 1);
+            world_.nodes.Start(node - 1);
     }
     void Wipe(node_id node) override
     {
         if (IsHonest(node))
-            world_.Wipe(node - 1);
+            world_.nodes.Wipe(node - 1);
     }
     void Pause(node_id node) override
     {
-        world_.PauseNow(node - 1);
+        world_.nodes.Pause(node - 1);
     }
     void Resume(node_id node) override
     {
-        world_.ResumeNow(node - 1);
+        world_.nodes.Resume(node - 1);
     }
     void SetCut(node_id from, node_id to, bool cut) override
     {
@@ -66,16 +66,16 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     }
     void Slow(node_id node, uint32_t factor) override
     {
-        world_.SlowBy(node - 1, factor);
+        world_.nodes.Slow(node - 1, factor);
     }
     void Heal() override
     {
-        world_.Heal();
+        world_.nodes.Heal();
     }
     std::optional<int> ChangeMembership(node_id node, node_id who,
                                         bool joins) override
     {
-        return world_.SendCommand(node - 1, who, joins ? 1 : 0);
+        return world_.nodes.SendCommand(node - 1, who, joins ? 1 : 0);
     }
 
     void ScheduleEnd(const ActiveFault &fault, uint64_t us) override
@@ -106,36 +106,33 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
 
     void CrashAsSpecified(node_id node, const NemesisLine &line) override
     {
-        Node &state = StateOf(node);
         const auto keep = static_cast<size_t>(line.Number("keep"));
 
-        if (!line.Has("after")) {
-            world_.Die(node - 1, std::min(keep, state.disk.UnsyncedWrites()));
-            return;
-        }
-        state.crash_armed = true;
-        state.crash_after = line.Number("after");
-        state.crash_keep = keep;
-        state.restart_at =
-            line.for_us ? world_.queue.Now() + *line.for_us : kNever;
+        if (line.Has("after"))
+            world_.nodes.ArmCrash(
+                node - 1, line.Number("after"), keep,
+                line.for_us ? world_.queue.Now() + *line.for_us : kNever);
+        else
+            world_.nodes.Crash(
+                node - 1, std::min(keep, StateOf(node).disk.UnsyncedWrites()));
     }
     void Skew(node_id node, int64_t ms) override
     {
         world_.faults.Record("skew " + std::to_string(node) + " by " +
                              std::to_string(ms));
-        world_.SkewBy(node - 1, ms);
+        world_.nodes.Skew(node - 1, ms);
     }
     void SetFullDisk(node_id node, bool full) override
     {
-        world_.SetFull(node - 1, full && IsHonest(node));
+        world_.nodes.SetFullDisk(node - 1, full && IsHonest(node));
     }
     void SetFailingSync(node_id node, bool fails) override
     {
-        StateOf(node).disk.SetFailingSync(fails && IsHonest(node));
+        world_.nodes.SetFailingSync(node - 1, fails && IsHonest(node));
     }
     void SetLie(node_id node, const NemesisLine *line) override
     {
-        world_.SetReplicaLie(
+        world_.nodes.SetReplicaLie(
             node - 1, line == nullptr           ? ByzantineMode::None
                       : line->Has("equivocate") ? ByzantineMode::Equivocate
                       : line->Has("replay")     ? ByzantineMode::Replay
@@ -145,7 +142,7 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     bool IsArmed(const ActiveFault &fault) const override
     {
         if (fault.kind == Kind::ArmedCrash)
-            return StateOf(fault.node).crash_armed;
+            return StateOf(fault.node).crash.is_armed;
         return fault.kind == Kind::FailingSync &&
                StateOf(fault.node).disk.HasFailingSync();
     }
@@ -175,9 +172,9 @@ class Simulation::ScriptTarget : public FaultTarget, public SimulatedFaults
     }
 
   private:
-    Node &StateOf(node_id node) const
+    const Node &StateOf(node_id node) const
     {
-        return world_.nodes.at(node - 1);
+        return world_.nodes[node - 1];
     }
     bool IsHonest(node_id node) const
     {

@@ -10,8 +10,6 @@
 namespace judge
 {
 
-using namespace engine;
-
 void StepControl::SetHeld(bool held)
 {
     simulation_.network.SetHeld(held);
@@ -34,7 +32,7 @@ bool StepControl::IsByzantine(node_id node) const
 
 std::vector<WaitingMessage> StepControl::Messages() const
 {
-    std::vector<const InFlight *> sorted;
+    std::vector<const engine::InFlight *> sorted;
     std::map<std::tuple<std::string, node_id, node_id>, size_t> counts;
     std::vector<WaitingMessage> messages;
 
@@ -58,7 +56,7 @@ std::vector<WaitingMessage> StepControl::Messages() const
 void StepControl::Deliver(uint64_t number)
 {
     if (const auto event = simulation_.network.Unschedule(number))
-        simulation_.Deliver(*event);
+        simulation_.nodes.Deliver(*event);
 }
 
 void StepControl::Drop(uint64_t number)
@@ -68,7 +66,7 @@ void StepControl::Drop(uint64_t number)
 
 void StepControl::Duplicate(uint64_t number)
 {
-    simulation_.CheckMemoryLimit(
+    simulation_.nodes.CheckMemoryLimit(
         simulation_.network.Find(number)->bytes.size());
     simulation_.network.Duplicate(number);
 }
@@ -83,12 +81,12 @@ void StepControl::Postpone(uint64_t number, uint64_t us)
 
 std::optional<WaitingTimer> StepControl::NextTimer(node_id node) const
 {
-    const Event *next = nullptr;
+    const engine::Event *next = nullptr;
 
     // Event's ordering is reversed for the heap, so the maximum is the
     // earliest.
     for (const auto &event : simulation_.queue.Scheduled())
-        if (event.node == node - 1 && simulation_.IsLiveTimer(event) &&
+        if (event.node == node - 1 && simulation_.nodes.IsLiveTimer(event) &&
             (next == nullptr || *next < event))
             next = &event;
     if (next == nullptr)
@@ -105,10 +103,11 @@ void StepControl::FireNextTimer(node_id node)
             simulation_.Step(timer->due_us - 1))
             continue;
         simulation_.AdvanceTo(timer->due_us);
-        simulation_.Fire(*simulation_.queue.Remove([&](const Event &event) {
-            return event.node == node - 1 && event.id == timer->id &&
-                   simulation_.IsLiveTimer(event);
-        }));
+        simulation_.nodes.Fire(
+            *simulation_.queue.Remove([&](const engine::Event &event) {
+                return event.node == node - 1 && event.id == timer->id &&
+                       simulation_.nodes.IsLiveTimer(event);
+            }));
         return;
     }
 }
@@ -159,10 +158,11 @@ void StepControl::Mark(const ViolationEvent &violation)
 
 void StepControl::ExpectRepaired(Finding finding, node_id node)
 {
-    const std::optional<uint32_t> index = simulation_.IndexOf(node);
+    const std::optional<uint32_t> index =
+        engine::IndexOf(simulation_.setup, node);
 
     if (index) {
-        const Simulation::Node &stale = simulation_.nodes[*index];
+        const engine::Node &stale = simulation_.nodes[*index];
         const auto cut_at = simulation_.network.LastCutTo(*index);
         const std::string name = ". " + NodeName(node);
 

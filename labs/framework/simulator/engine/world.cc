@@ -8,12 +8,10 @@
 namespace judge
 {
 
-using namespace engine;
-
 World::World(Trial &t, const Setup &setup)
 {
     ReuseCrashedHosts();
-    simulation_ = std::make_unique<Simulation>(t, setup);
+    simulation_ = std::make_unique<engine::Simulation>(t, setup);
 }
 
 World::~World()
@@ -21,9 +19,9 @@ World::~World()
     if (Recorder() != nullptr)
         CallRecorder::KeepSteps(simulation_->observers.Trace(),
                                 Recorder()->Scenario());
-    simulation_->t.KeepRun(simulation_->observers.Trace().Text(),
-                           simulation_->faults.Recorded(), simulation_->events,
-                           simulation_->last_moment);
+    simulation_->t.KeepRun(
+        simulation_->observers.Trace().Text(), simulation_->faults.Recorded(),
+        simulation_->nodes.Handlers(), simulation_->nodes.LastMoment());
 }
 
 void World::Client(std::vector<ClientOperation> operations)
@@ -55,27 +53,27 @@ int World::BeginGet(uint32_t node, const std::string &key)
 int World::Invoke(uint32_t node, bool is_put, const std::string &key,
                   const std::string &value)
 {
-    return simulation_->Submit(
+    return simulation_->nodes.Submit(
         simulation_->clients.Invoke(-1, node, is_put, key, value));
 }
 
 int World::PutAfter(uint32_t node, const std::string &key,
                     const std::string &value, int get)
 {
-    return simulation_->Submit(simulation_->clients.Invoke(
+    return simulation_->nodes.Submit(simulation_->clients.Invoke(
         -1, node, true, key, value, {get, ContextOf(get)}));
 }
 
 int World::PutWith(uint32_t node, const std::string &key,
                    const std::string &value, const std::string &context)
 {
-    return simulation_->Submit(
+    return simulation_->nodes.Submit(
         simulation_->clients.Invoke(-1, node, true, key, value, {{}, context}));
 }
 
 int World::Invoke(const Operation &operation, const std::string &context)
 {
-    return simulation_->Submit(simulation_->clients.Invoke(
+    return simulation_->nodes.Submit(simulation_->clients.Invoke(
         operation.client, operation.node - 1, operation.is_put, operation.key,
         operation.value,
         {operation.context_of,
@@ -105,7 +103,7 @@ const std::string &World::ContextOf(int op) const
 
 void World::Quiet(uint64_t ms)
 {
-    const uint64_t until = simulation_->queue.Now() + ms * kMs;
+    const uint64_t until = simulation_->queue.Now() + ms * engine::kMs;
 
     while (simulation_->Step(until))
         continue;
@@ -132,87 +130,62 @@ void World::Join(uint32_t from, uint32_t to)
 
 void World::Crash(uint32_t node)
 {
-    if (simulation_->nodes.at(node).host != nullptr)
-        simulation_->Die(node, 0);
+    if (simulation_->nodes[node].IsUp())
+        simulation_->nodes.Crash(node, 0);
 }
 
 void World::Restart(uint32_t node)
 {
-    if (simulation_->nodes.at(node).host == nullptr)
-        simulation_->Start(node);
+    if (!simulation_->nodes[node].IsUp())
+        simulation_->nodes.Start(node);
 }
 
 void World::RestartEmpty(uint32_t node)
 {
-    simulation_->Wipe(node);
-    simulation_->Start(node);
+    simulation_->nodes.Wipe(node);
+    simulation_->nodes.Start(node);
 }
 
 void World::Pause(uint32_t node)
 {
-    simulation_->PauseNow(node);
+    simulation_->nodes.Pause(node);
 }
 
 void World::Resume(uint32_t node)
 {
-    simulation_->ResumeNow(node);
+    simulation_->nodes.Resume(node);
 }
 
 void World::Wipe(uint32_t node)
 {
     simulation_->observers
         .StopRecorder(); // a scenario cannot leave a wiped node down
-    simulation_->Wipe(node);
+    simulation_->nodes.Wipe(node);
 }
 
 void World::Slow(uint32_t node, uint32_t factor)
 {
-    simulation_->SlowBy(node, factor);
+    simulation_->nodes.Slow(node, factor);
 }
 
 void World::Heal()
 {
-    simulation_->Heal();
+    simulation_->nodes.Heal();
 }
 
 bool World::IsUp(uint32_t node) const
 {
-    return simulation_->nodes.at(node).host != nullptr;
+    return simulation_->nodes[node].IsUp();
 }
 
 bool World::IsPaused(uint32_t node) const
 {
-    return simulation_->nodes.at(node).paused;
-}
-
-// The "status?" handler only sends a reply, so its effects need not be applied.
-std::string World::StatusOf(uint32_t node)
-{
-    Simulation::Node &state = simulation_->nodes.at(node);
-    OwnedMessage request;
-    Effects effects;
-    message reply = {};
-    int decoded = DYN_OK;
-
-    request.kind = MESSAGE_ASK_STATUS;
-    simulation_->Guarded(
-        node,
-        [&] {
-            effects =
-                state.host->Message(simulation_->ClockMs(node), kClientSender,
-                                    Slice(BytesOf(request)), &decoded);
-        },
-        false);
-    // Skip the notes that precede the reply.
-    const size_t first = FirstEffects(effects, 0).count;
-    if (first < effects.count)
-        (void)message_decode(&reply, effects.list[first].bytes);
-    return std::string(View(reply.value));
+    return simulation_->nodes[node].paused;
 }
 
 void World::Close()
 {
-    simulation_->Close();
+    simulation_->nodes.Close();
 }
 
 const History &World::Operations() const
@@ -227,27 +200,27 @@ const std::vector<node_id> &World::Nodes() const
 
 uint32_t World::DiskOf(uint32_t node) const
 {
-    return simulation_->nodes.at(node).disk.Number();
+    return simulation_->nodes[node].disk.Number();
 }
 
 const Entries &World::Stored(uint32_t node) const
 {
-    return simulation_->nodes.at(node).disk.Stored();
+    return simulation_->nodes[node].disk.Stored();
 }
 
 uint64_t World::Events() const
 {
-    return simulation_->events;
+    return simulation_->nodes.Handlers();
 }
 
 uint64_t World::Writes() const
 {
-    return simulation_->writes;
+    return simulation_->nodes.AppliedEffects().Writes();
 }
 
 uint64_t World::Digest() const
 {
-    return simulation_->digest;
+    return simulation_->nodes.AppliedEffects().Digest();
 }
 
 const TraceLog &World::Trace() const
@@ -280,7 +253,7 @@ void World::Break(const std::string &rule, const std::string &text,
 
 NodeLoad World::LoadOf(uint32_t node) const
 {
-    const Processor &processor = simulation_->nodes.at(node).processor;
+    const engine::Processor &processor = simulation_->nodes[node].processor;
 
     return {processor.WorkUs(), processor.Queued()};
 }
@@ -293,12 +266,12 @@ void World::Administrator(std::vector<AdminCommand> commands)
 
 std::optional<int> World::AdminJoin(uint32_t node, node_id who, uint32_t weight)
 {
-    return simulation_->SendCommand(node, who, weight);
+    return simulation_->nodes.SendCommand(node, who, weight);
 }
 
 std::optional<int> World::AdminLeave(uint32_t node, node_id who)
 {
-    return simulation_->SendCommand(node, who, 0);
+    return simulation_->nodes.SendCommand(node, who, 0);
 }
 
 void World::Follow(const NemesisLine &line)
@@ -319,6 +292,11 @@ FaultInterpreter &World::ScriptedFaults()
 std::optional<bool> World::Joined(node_id who) const
 {
     return simulation_->administrator.Joined(who);
+}
+
+std::string World::StatusOf(uint32_t node)
+{
+    return simulation_->nodes.StatusOf(node);
 }
 
 } // namespace judge
