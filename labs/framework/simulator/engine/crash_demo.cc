@@ -4,11 +4,13 @@
 // No messages are forged: all input comes from a client or the network, and
 // every node runs the student's code. The simulated clock does not advance, and
 // no random choices are made.
-#include "simulator/engine/simulation.h"
+#include "simulator/engine/monitor_view.h"
 #include "trace/event_text.h"
 #include "trace/format.h"
 
-#include <utility>
+extern "C" {
+#include "wire/wire.h"
+}
 
 namespace judge::engine
 {
@@ -58,87 +60,87 @@ class DamageWatcher : public Monitor
 
 } // namespace
 
-void Simulation::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
+void MonitorView::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
 {
     const uint32_t node = broken->node - 1;
-    const Setup original = setup;
+    const EffectApplier &effects = nodes_.AppliedEffects();
+    const Setup original = setup_;
     bool found = false;
 
-    observers.BeginDemo(
+    observers_.BeginDemo(
         std::make_unique<DamageWatcher>(*this, demo, broken, &found));
-    faults.BeginHealingPhase();
-    setup.order = Order::Timed;
-    setup.handler_us = setup.sync_us = 0;
-    setup.latencies_us.clear();
-    setup.on_send = nullptr;
-    setup.on_finish = nullptr;
+    faults_.BeginHealingPhase();
+    setup_.order = Order::Timed;
+    setup_.handler_us = setup_.sync_us = 0;
+    setup_.latencies_us.clear();
+    setup_.on_send = nullptr;
+    setup_.on_finish = nullptr;
     // Log the pending write, so the student can see it was late, not missing.
-    if (nodes.AppliedEffects().CurrentNode() == node &&
-        !nodes.AppliedEffects().UnappliedPuts().empty())
-        observers.Log("note", node)
+    if (effects.CurrentNode() == node && !effects.UnappliedPuts().empty())
+        observers_.Log("note", node)
             .Whole("text",
-                   kPowerFails +
-                       ("a later write in this handler stores " +
-                        DescribeStoreKey(TraceBytes(
-                            nodes.AppliedEffects().UnappliedPuts().back()))));
+                   kPowerFails + ("a later write in this handler stores " +
+                                  DescribeStoreKey(TraceBytes(
+                                      effects.UnappliedPuts().back()))));
     try {
-        nodes.Crash(node, nodes[node].disk.UnsyncedWrites());
-        nodes.Start(node);
-        const uint64_t first = network.NextNumber();
+        nodes_.Crash(node, nodes_[node].disk.UnsyncedWrites());
+        nodes_.Start(node);
+        const uint64_t first = network_.NextNumber();
 
-        if (nodes[node].IsUp())
+        if (nodes_[node].IsUp())
             SendDemoInput(demo, broken);
-        for (uint64_t number = first; !found && number < network.NextNumber() &&
-                                      number < first + kMaxDemoMessages;
+        for (uint64_t number = first;
+             !found && number < network_.NextNumber() &&
+             number < first + kMaxDemoMessages;
              number++)
             if (IsDemoMessage(demo, node, number))
-                nodes.Deliver({queue.Now(), 0, EventKind::Deliver,
-                               network.Find(number)->to, number, 0});
+                nodes_.Deliver({queue_.Now(), 0, EventKind::Deliver,
+                                network_.Find(number)->to, number, 0});
     } catch (const Violation &) {
         // Ignore further violations so that the original one is reported.
     }
-    observers.EndDemo();
-    setup = original;
+    observers_.EndDemo();
+    setup_ = original;
 }
 
-void Simulation::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
+void MonitorView::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
 {
     const uint32_t node = broken->node - 1;
     uint32_t coordinator = node;
 
     if (demo.input == CrashDemo::Duplicate) {
-        const uint64_t number = network.NewNumber();
+        const uint64_t number = network_.NewNumber();
 
         // Scenario scripts cannot duplicate an already delivered message, so
         // record a timer firing on the sender instead.
-        observers.RecordNodeStep(StepRecorder::Kind::Handler, "fire",
-                                 demo.peer - 1);
-        observers.Log("copy").Number("m", number).Number("of", demo.original);
-        network.PutInFlight({demo.peer - 1, node, demo.bytes, number},
-                            {queue.Now(), 0});
+        observers_.RecordNodeStep(StepRecorder::Kind::Handler, "fire",
+                                  demo.peer - 1);
+        observers_.Log("copy").Number("m", number).Number("of", demo.original);
+        network_.PutInFlight({demo.peer - 1, node, demo.bytes, number},
+                             {queue_.Now(), 0});
         return;
     }
-    for (uint32_t other = 0; other < setup.nodes; other++) {
-        network.SetCut(node, other, false);
-        network.SetCut(other, node, false);
+    for (uint32_t other = 0; other < setup_.nodes; other++) {
+        network_.SetCut(node, other, false);
+        network_.SetCut(other, node, false);
         if (demo.input == CrashDemo::GetAtPeer && other != node &&
-            nodes[other].IsUp() && !nodes[other].paused &&
-            (coordinator == node || ids[other] == demo.peer))
+            nodes_[other].IsUp() && !nodes_[other].paused &&
+            (coordinator == node || nodes_[other].id == demo.peer))
             coordinator = other;
     }
     const bool is_put = demo.input == CrashDemo::Put;
 
-    broken->ops.push_back(nodes.Submit(clients.Invoke(
+    broken->ops.push_back(nodes_.Submit(clients_.Invoke(
         -1, coordinator, is_put, demo.key, is_put ? "after-restart" : "")));
 }
 
-bool Simulation::IsDemoMessage(const CrashDemo &demo, uint32_t node,
-                               uint64_t number) const
+bool MonitorView::IsDemoMessage(const CrashDemo &demo, uint32_t node,
+                                uint64_t number) const
 {
-    const InFlight *const found = network.Find(number);
+    const InFlight *const found = network_.Find(number);
     message decoded;
 
-    if (found == nullptr || nodes.IsHandledAsByzantine(*found))
+    if (found == nullptr || nodes_.IsHandledAsByzantine(*found))
         return false;
     const InFlight &sent = *found;
 

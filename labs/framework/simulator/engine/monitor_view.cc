@@ -1,44 +1,34 @@
-// monitor_view.cc: the view of the cluster that protocol monitors get.
-#include "simulator/engine/simulation.h"
+#include "simulator/engine/monitor_view.h"
+
 #include "simulator/node_hosts/student_placement.h"
 
 namespace judge::engine
 {
 
-NodeSetup Simulation::ConfigOf(node_id node) const
+const std::vector<node_id> &MonitorView::OwnersOf(std::string_view key)
 {
-    return nodes.SetupOf(node - 1);
-}
+    auto found = owners_.find(key);
 
-const Entries &Simulation::StoreOf(node_id node) const
-{
-    return nodes[node - 1].disk.Stored();
-}
-
-const std::vector<node_id> &Simulation::OwnersOf(std::string_view key)
-{
-    auto found = owners.find(key);
-
-    if (found != owners.end())
+    if (found != owners_.end())
         return found->second;
-    if (!placement)
-        placement = PlacementOf(nodes.SetupOf(0));
+    if (!placement_)
+        placement_ = PlacementOf(nodes_.SetupOf(0));
     const std::string owned_key(key);
-    return owners[owned_key] = placement->Owners(owned_key, setup.n);
+    return owners_[owned_key] = placement_->Owners(owned_key, setup_.n);
 }
 
-void Simulation::Break(const BrokenRule &broken)
+void MonitorView::Break(const BrokenRule &broken)
 {
-    Violation violation = t.ViolationOf(broken.rule, broken.seen);
+    Violation violation = t_.ViolationOf(broken.rule, broken.seen);
     BrokenRule shown = broken;
 
     shown.at = broken.at.value_or(LatestEvent());
-    if (broken.demo && observers.Trace().On() &&
+    if (broken.demo && observers_.Trace().On() &&
         (!broken.demo->needs_late_write ||
-         !nodes.AppliedEffects().UnappliedPuts().empty()))
+         !nodes_.AppliedEffects().UnappliedPuts().empty()))
         Demonstrate(*broken.demo, &shown);
-    observers.Mark(shown.rule, shown.seen, shown.ops,
-                   IndexOf(setup, shown.node), {}, shown.at);
+    observers_.Mark(shown.rule, shown.seen, shown.ops,
+                    IndexOf(setup_, shown.node), {}, shown.at);
     violation.seen = shown.seen;
     violation.harm = broken.harm;
     violation.rule = broken.rule;

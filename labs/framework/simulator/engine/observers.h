@@ -85,7 +85,7 @@ class Observers
         for (const std::unique_ptr<Monitor> &monitor : monitors_)
             (monitor.get()->*callback)(arguments...);
     }
-    // During a crash demonstration (crash_demo.h), `watcher` is the only
+    // During a crash demonstration (crash_demo.cc), `watcher` is the only
     // monitor, and violations are not added to the trace.
     void BeginDemo(std::unique_ptr<Monitor> watcher);
     void EndDemo();

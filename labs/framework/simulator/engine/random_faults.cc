@@ -1,15 +1,22 @@
-// random_faults.cc: node and link faults, whether random or requested by a test
-// or script.
-#include "consistency/causal.h"
-#include "simulator/engine/simulation.h"
+#include "simulator/engine/random_faults.h"
+
+#include "simulator/engine/wipe_safety.h"
 
 #include <algorithm>
-#include <cassert>
 
 namespace judge::engine
 {
 
-void Simulation::Inject(Strike strike)
+static std::string Ids(const std::vector<uint32_t> &indexes)
+{
+    std::string text;
+
+    for (const uint32_t node : indexes)
+        text += (text.empty() ? "" : " ") + std::to_string(node + 1);
+    return text;
+}
+
+void RandomFaults::Inject(Strike strike)
 {
     switch (strike) {
     case Strike::Crash:
@@ -33,33 +40,33 @@ void Simulation::Inject(Strike strike)
     }
 }
 
-void Simulation::InjectCrash()
+void RandomFaults::InjectCrash()
 {
     const uint32_t node = AnyNode();
 
-    if (nodes[node].IsUp())
-        nodes.ArmRandomCrash(node, RandomEndTime() + 5 * kMs);
+    if (nodes_[node].IsUp())
+        nodes_.ArmRandomCrash(node, RandomEndTime() + 5 * kMs);
 }
 
-void Simulation::InjectCut() // Partitions the nodes into two random groups.
+void RandomFaults::InjectCut()
 {
-    std::vector<bool> side(setup.nodes);
+    std::vector<bool> side(setup_.nodes);
     bool any = false;
 
-    for (size_t i = 0; i < setup.nodes; i++) {
-        side[i] = t.Choose(2) == 1;
+    for (size_t i = 0; i < setup_.nodes; i++) {
+        side[i] = t_.Choose(2) == 1;
         any |= side[i];
     }
     if (!any)
         side[AnyNode()] = true;
     std::vector<uint32_t> sides[2];
-    for (uint32_t i = 0; i < setup.nodes; i++)
+    for (uint32_t i = 0; i < setup_.nodes; i++)
         sides[side[i]].push_back(i);
     const uint64_t until = RandomEndTime();
     CutApart(sides[1], sides[0], false, until);
 }
 
-void Simulation::InjectOneWayCut()
+void RandomFaults::InjectOneWayCut()
 {
     const uint32_t from = AnyNode(), to = AnyNode();
 
@@ -67,9 +74,9 @@ void Simulation::InjectOneWayCut()
         CutApart({from}, {to}, true, RandomEndTime());
 }
 
-void Simulation::CutApart(const std::vector<uint32_t> &a,
-                          const std::vector<uint32_t> &b, bool one_way,
-                          uint64_t until)
+void RandomFaults::CutApart(const std::vector<uint32_t> &a,
+                            const std::vector<uint32_t> &b, bool one_way,
+                            uint64_t until)
 {
     Network::Links links;
 
@@ -81,147 +88,76 @@ void Simulation::CutApart(const std::vector<uint32_t> &a,
                 links.emplace_back(j, i);
         }
     std::sort(links.begin(), links.end());
-    faults.Record("cut " + Ids(a) + (one_way ? " to " : " from ") +
-                      (b.empty() ? "others" : Ids(b)),
-                  until);
-    network.CutUntil(std::move(links), until);
+    faults_.Record("cut " + Ids(a) + (one_way ? " to " : " from ") +
+                       (b.empty() ? "others" : Ids(b)),
+                   until);
+    network_.CutUntil(std::move(links), until);
 }
 
-void Simulation::InjectPause()
+void RandomFaults::InjectPause()
 {
     const uint32_t node = AnyNode();
 
-    if (nodes[node].IsUp() && !nodes[node].paused)
-        PauseUntil(node, RandomEndTime());
-}
-
-void Simulation::PauseUntil(uint32_t node, uint64_t until)
-{
-    faults.Record("pause " + Ids({node}), until);
-    nodes.Pause(node);
-    if (until != kNever)
-        queue.At(until, EventKind::Resume, node, 0);
-}
-
-void Simulation::InjectSlowNode()
-{
-    const uint32_t node = AnyNode();
-
-    nodes.Slow(node, nodes[node].processor.Slowdown() > 1 ? 1 : 10);
-}
-
-void Simulation::InjectSkew()
-{
-    const uint32_t node = AnyNode();
-    const auto forward_ms = static_cast<int64_t>(t.Choose(2001));
-    const int64_t ms = forward_ms - (t.Choose(2) ? 1000 : 0);
-
-    faults.Record("skew " + Ids({node}) + " by " + std::to_string(ms));
-    nodes.Skew(node, ms);
-}
-
-bool Simulation::IsSafeToWipe(uint32_t node) const
-{
-    std::vector<const Operation *> puts;
-    std::vector<std::string> keys;
-    std::vector<std::set<std::string>> equivalent_values;
-
-    if (!setup.held || nodes[node].lie != ByzantineMode::None)
-        return false;
-    for (const Operation &operation : clients.Operations())
-        if (operation.is_put &&
-            (Succeeded(operation) || (operation.returned == kNever &&
-                                      clients.IsPending(operation.id)))) {
-            puts.push_back(&operation);
-            keys.push_back(operation.key);
-            equivalent_values.push_back(
-                DescendantValues(clients.Operations(), operation));
-        }
-    // Any unsynced put or delete may or may not survive a crash, so check every
-    // possible state of each disk.
-    std::vector<bool> here(puts.size()), elsewhere(puts.size());
-    for (uint32_t i = 0; i < setup.nodes; i++) {
-        if (nodes[i].lie != ByzantineMode::None)
-            continue;
-        std::vector<bool> always(puts.size(), true);
-        for (const Entries &disk : nodes[i].disk.AfterCrash()) {
-            const auto held = setup.held(nodes.SetupOf(i), disk, keys);
-
-            for (size_t put = 0; put < puts.size(); put++) {
-                const bool holds = std::any_of(
-                    held[put].begin(), held[put].end(),
-                    [&](const std::string &value) {
-                        return equivalent_values[put].count(value) > 0;
-                    });
-                if (i == node && holds)
-                    here[put] = true;
-                always[put] = always[put] && holds;
-            }
-        }
-        for (size_t put = 0; i != node && put < puts.size(); put++)
-            elsewhere[put] = elsewhere[put] || always[put];
-    }
-    for (size_t put = 0; put < puts.size(); put++)
-        if (here[put] && !elsewhere[put])
-            return false;
-    return true;
-}
-
-void Simulation::InjectFullDisk()
-{
-    const uint32_t node = AnyNode();
-
-    if (nodes[node].lie == ByzantineMode::None && !nodes[node].disk.IsFull())
-        FillUntil(node, RandomEndTime());
-}
-
-void Simulation::FillUntil(uint32_t node, uint64_t until)
-{
-    faults.Record("fill " + Ids({node}), until);
-    nodes.SetFullDisk(node, true);
-    if (until != kNever)
-        queue.At(until, EventKind::FreeDisk, node, 0);
-}
-
-void Simulation::InjectWriteError()
-{
-    const uint32_t node = AnyNode();
-
-    if (nodes[node].lie == ByzantineMode::None)
-        FailNextWrite(node);
-}
-
-void Simulation::FailNextWrite(uint32_t node)
-{
-    faults.Record("fail " + Ids({node}));
-    nodes.SetFailingSync(node, true);
-}
-
-void Simulation::InjectWipe()
-{
-    const uint32_t node = AnyNode();
-
-    if (wipes >= faults.MaxWipes() || !IsSafeToWipe(node))
+    if (!nodes_[node].IsUp() || nodes_[node].paused)
         return;
-    wipes++;
-    WipeUntil(node, RandomEndTime());
+    const uint64_t until = RandomEndTime();
+    faults_.Record("pause " + Ids({node}), until);
+    nodes_.Pause(node);
+    queue_.At(until, EventKind::Resume, node, 0);
 }
 
-void Simulation::WipeUntil(uint32_t node, uint64_t restart)
+void RandomFaults::InjectSlowNode()
 {
-    faults.Record("wipe " + Ids({node}), restart);
-    observers.StopRecorder(); // a scenario cannot leave a wiped node down
-    nodes.Wipe(node);
-    queue.At(restart, EventKind::Restart, node, 0, nodes[node].incarnation);
+    const uint32_t node = AnyNode();
+
+    nodes_.Slow(node, nodes_[node].processor.Slowdown() > 1 ? 1 : 10);
 }
 
-std::string Simulation::Ids(const std::vector<uint32_t> &indexes) const
+void RandomFaults::InjectSkew()
 {
-    std::string text;
+    const uint32_t node = AnyNode();
+    const auto forward_ms = static_cast<int64_t>(t_.Choose(2001));
+    const int64_t ms = forward_ms - (t_.Choose(2) ? 1000 : 0);
 
-    for (const uint32_t node : indexes)
-        text += (text.empty() ? "" : " ") + std::to_string(nodes[node].id);
-    return text;
+    faults_.Record("skew " + Ids({node}) + " by " + std::to_string(ms));
+    nodes_.Skew(node, ms);
+}
+
+void RandomFaults::InjectFullDisk()
+{
+    const uint32_t node = AnyNode();
+
+    if (nodes_[node].lie != ByzantineMode::None || nodes_[node].disk.IsFull())
+        return;
+    const uint64_t until = RandomEndTime();
+    faults_.Record("fill " + Ids({node}), until);
+    nodes_.SetFullDisk(node, true);
+    queue_.At(until, EventKind::FreeDisk, node, 0);
+}
+
+void RandomFaults::InjectWriteError()
+{
+    const uint32_t node = AnyNode();
+
+    if (nodes_[node].lie != ByzantineMode::None)
+        return;
+    faults_.Record("fail " + Ids({node}));
+    nodes_.SetFailingSync(node, true);
+}
+
+void RandomFaults::InjectWipe()
+{
+    const uint32_t node = AnyNode();
+
+    if (wipes_ >= faults_.MaxWipes() ||
+        !IsSafeToWipe(node, setup_, nodes_, clients_))
+        return;
+    wipes_++;
+    const uint64_t restart = RandomEndTime();
+    faults_.Record("wipe " + Ids({node}), restart);
+    observers_.StopRecorder(); // a scenario cannot leave a wiped node down
+    nodes_.Wipe(node);
+    queue_.At(restart, EventKind::Restart, node, 0, nodes_[node].incarnation);
 }
 
 } // namespace judge::engine

@@ -1,5 +1,6 @@
 // step_control.cc: implements single-stepping (step_control.h).
 #include "simulator/step_control.h"
+
 #include "scenario/message_pattern.h"
 #include "simulator/engine/simulation.h"
 #include "trace/reader.h"

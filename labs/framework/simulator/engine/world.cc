@@ -2,8 +2,9 @@
 #include "simulator/world.h"
 
 #include "judge/cases/schedule_enumerator.h"
+#include "simulator/engine/phases.h"
 #include "simulator/engine/simulation.h"
-#include "simulator/owned_message.h"
+#include "simulator/node_hosts/call_recorder.h"
 
 namespace judge
 {
@@ -32,7 +33,7 @@ void World::Client(std::vector<ClientOperation> operations)
 void World::Run()
 {
     try {
-        simulation_->Run();
+        engine::RunPhases(*simulation_);
     } catch (const DuplicateState &) {
         Close(); // lets the next run reuse the host processes
         throw;
@@ -158,8 +159,8 @@ void World::Resume(uint32_t node)
 
 void World::Wipe(uint32_t node)
 {
-    simulation_->observers
-        .StopRecorder(); // a scenario cannot leave a wiped node down
+    // A scenario cannot leave a wiped node down.
+    simulation_->observers.StopRecorder();
     simulation_->nodes.Wipe(node);
 }
 
