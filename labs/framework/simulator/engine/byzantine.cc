@@ -15,12 +15,12 @@ std::optional<std::string> ByzantineReply(ByzantineMode lie,
                                           Disk *disk)
 {
     const Entries &first_versions = disk->Stored();
+    const node_id requester = sent.from + 1;
     struct message incoming, response = {};
     version version = {0, 0};
     std::string value;
 
     assert(lie != ByzantineMode::None);
-
     if (message_decode(&incoming, Slice(sent.bytes)) != DYN_OK)
         return std::nullopt;
     const std::string key(View(incoming.key));
@@ -47,8 +47,8 @@ std::optional<std::string> ByzantineReply(ByzantineMode lie,
         break;
     // Return a different version and value to each requester.
     case ByzantineMode::Equivocate:
-        version = {1000 + sent.from + 1, sent.to + 1};
-        value = "forged for " + std::to_string(sent.from + 1);
+        version = {1000 + requester, sent.to + 1};
+        value = "forged for " + std::to_string(requester);
         break;
     case ByzantineMode::Replay:
         if (old != first_versions.end()) {

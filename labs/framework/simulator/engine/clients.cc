@@ -80,7 +80,6 @@ Event Clients::Invoke(int client, uint32_t node, bool is_put,
                       const std::string &key, const std::string &value,
                       const PutContext &carried, bool is_local)
 {
-
     const int op = static_cast<int>(history_.size());
     const uint64_t request = NewRequestId(node);
     Operation operation = {};
@@ -218,11 +217,10 @@ void Clients::Reply(uint32_t node, uint64_t request, const reply *decoded,
 void Clients::Abandon(uint32_t node, uint64_t request, Moment at)
 {
     const int op = connections_[node].requests.extract(request).mapped();
-    const Operation &operation = history_[op];
 
-    assert(operation.returned == kNever);
+    assert(history_[op].returned == kNever);
     observers_.Log("abandon").Number("op", op).Signed("client",
-                                                      operation.client);
+                                                      history_[op].client);
     observed_hash_ += MixSeed(op_ids_[op], 1);
     Finished(op, at);
 }
@@ -237,7 +235,6 @@ void Clients::Finished(int op, Moment at)
         setup_.on_finish(op, at.time_us);
     if (client < 0)
         return;
-
     if (!history_[op].is_put && Succeeded(history_[op]))
         clients_[client].read[history_[op].key] = op;
     clients_[client].depth = at.depth;

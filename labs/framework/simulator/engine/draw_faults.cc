@@ -1,5 +1,5 @@
-// draw_faults.cc: implements DrawFaults (world.h), which chooses the fault rates
-// of a run.
+// draw_faults.cc: implements DrawFaults (world.h), which chooses the fault
+// rates of a run.
 #include "simulator/world.h"
 
 namespace judge

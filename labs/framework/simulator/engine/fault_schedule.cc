@@ -16,7 +16,6 @@ FaultSchedule::FaultSchedule(Trial &t, const Faults &faults, EventQueue &queue,
 
 void FaultSchedule::BeginFaultPhase(uint32_t nodes)
 {
-
     t_.RunBegins();
     if (random_.strike > 0)
         queue_.At(random_.tick_ms * kMs, EventKind::FaultTick, 0, 0);
@@ -53,7 +52,6 @@ MessageFaults FaultSchedule::OfMessage(uint64_t number)
 
 MessageFaults FaultSchedule::DrawMessageFaults()
 {
-
     const uint64_t chances = random_.loss + random_.copy + random_.late;
     MessageFaults result;
 
@@ -70,7 +68,6 @@ MessageFaults FaultSchedule::DrawMessageFaults()
     }
     if (random_.jitter_us > 0 && !result.lost)
         result.late_us += t_.Choose(random_.jitter_us + 1);
-
     return result;
 }
 
@@ -78,7 +75,6 @@ MessageFaults FaultSchedule::DrawMessageFaults()
 
 std::optional<Strike> FaultSchedule::Tick()
 {
-
     if (healing_ || random_.strike == 0 || strikes_ >= random_.max_strikes) {
         ticking_ = false;
         return std::nullopt;

@@ -252,7 +252,6 @@ void Network::RecordStep(StepRecorder::Kind kind, const char *verb,
 
 std::string Network::DescriptionOf(const InFlight &sent) const
 {
-
     const message_kind kind = sent.Decoded().kind;
     size_t position = 1;
 

@@ -193,15 +193,16 @@ void Nodes::DeliverRequest(const Event &event)
 
 void Nodes::Serve(uint32_t node)
 {
-    nodes_[node].processor.Serve(nodes_[node].paused,
-                                 [this](const Event &event) {
-                                     if (event.kind == EventKind::Next)
-                                         DeliverRequest(event);
-                                     else if (event.kind == EventKind::Fire)
-                                         Fire(event);
-                                     else
-                                         Deliver(event);
-                                 });
+    const auto handle = [this](const Event &event) {
+        if (event.kind == EventKind::Next)
+            DeliverRequest(event);
+        else if (event.kind == EventKind::Fire)
+            Fire(event);
+        else
+            Deliver(event);
+    };
+
+    nodes_[node].processor.Serve(nodes_[node].paused, handle);
 }
 
 std::optional<int> Nodes::SendCommand(uint32_t node, node_id who,

@@ -134,7 +134,6 @@ void ReadAll(Simulation &sim)
 void RunPhases(Simulation &sim)
 {
     sim.observers.Log("phase").Whole("name", "faults");
-
     sim.clients.Start();
     sim.faults.BeginFaultPhase(sim.setup.nodes);
     // The fault phase is long enough for faults to start and end. Any

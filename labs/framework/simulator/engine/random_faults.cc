@@ -18,34 +18,37 @@ static std::string Ids(const std::vector<uint32_t> &indexes)
 
 void RandomFaults::Inject(Strike strike)
 {
+    const uint32_t node = strike == Strike::Cut ? 0 : AnyNode();
+
     switch (strike) {
     case Strike::Crash:
-        return InjectCrash();
+        if (nodes_[node].IsUp())
+            nodes_.ArmRandomCrash(node, RandomEndTime() + 5 * kMs);
+        return;
     case Strike::Cut:
         return InjectCut();
     case Strike::OneWayCut:
-        return InjectOneWayCut();
+        if (const uint32_t to = AnyNode(); to != node)
+            CutApart({node}, {to}, true, RandomEndTime());
+        return;
     case Strike::Pause:
-        return InjectPause();
+        return InjectPause(node);
     case Strike::SlowNode:
-        return InjectSlowNode();
+        return nodes_.Slow(node,
+                           nodes_[node].processor.Slowdown() > 1 ? 1 : 10);
     case Strike::Skew:
-        return InjectSkew();
+        return InjectSkew(node);
     case Strike::FullDisk:
-        return InjectFullDisk();
+        return InjectFullDisk(node);
     case Strike::WriteError:
-        return InjectWriteError();
+        if (nodes_[node].lie == ByzantineMode::None) {
+            faults_.Record("fail " + Ids({node}));
+            nodes_.SetFailingSync(node, true);
+        }
+        return;
     case Strike::Wipe:
-        return InjectWipe();
+        return InjectWipe(node);
     }
-}
-
-void RandomFaults::InjectCrash()
-{
-    const uint32_t node = AnyNode();
-
-    if (nodes_[node].IsUp())
-        nodes_.ArmRandomCrash(node, RandomEndTime() + 5 * kMs);
 }
 
 void RandomFaults::InjectCut()
@@ -64,14 +67,6 @@ void RandomFaults::InjectCut()
         sides[side[i]].push_back(i);
     const uint64_t until = RandomEndTime();
     CutApart(sides[1], sides[0], false, until);
-}
-
-void RandomFaults::InjectOneWayCut()
-{
-    const uint32_t from = AnyNode(), to = AnyNode();
-
-    if (from != to)
-        CutApart({from}, {to}, true, RandomEndTime());
 }
 
 void RandomFaults::CutApart(const std::vector<uint32_t> &a,
@@ -94,10 +89,8 @@ void RandomFaults::CutApart(const std::vector<uint32_t> &a,
     network_.CutUntil(std::move(links), until);
 }
 
-void RandomFaults::InjectPause()
+void RandomFaults::InjectPause(uint32_t node)
 {
-    const uint32_t node = AnyNode();
-
     if (!nodes_[node].IsUp() || nodes_[node].paused)
         return;
     const uint64_t until = RandomEndTime();
@@ -106,16 +99,8 @@ void RandomFaults::InjectPause()
     queue_.At(until, EventKind::Resume, node, 0);
 }
 
-void RandomFaults::InjectSlowNode()
+void RandomFaults::InjectSkew(uint32_t node)
 {
-    const uint32_t node = AnyNode();
-
-    nodes_.Slow(node, nodes_[node].processor.Slowdown() > 1 ? 1 : 10);
-}
-
-void RandomFaults::InjectSkew()
-{
-    const uint32_t node = AnyNode();
     const auto forward_ms = static_cast<int64_t>(t_.Choose(2001));
     const int64_t ms = forward_ms - (t_.Choose(2) ? 1000 : 0);
 
@@ -123,10 +108,8 @@ void RandomFaults::InjectSkew()
     nodes_.Skew(node, ms);
 }
 
-void RandomFaults::InjectFullDisk()
+void RandomFaults::InjectFullDisk(uint32_t node)
 {
-    const uint32_t node = AnyNode();
-
     if (nodes_[node].lie != ByzantineMode::None || nodes_[node].disk.IsFull())
         return;
     const uint64_t until = RandomEndTime();
@@ -135,20 +118,8 @@ void RandomFaults::InjectFullDisk()
     queue_.At(until, EventKind::FreeDisk, node, 0);
 }
 
-void RandomFaults::InjectWriteError()
+void RandomFaults::InjectWipe(uint32_t node)
 {
-    const uint32_t node = AnyNode();
-
-    if (nodes_[node].lie != ByzantineMode::None)
-        return;
-    faults_.Record("fail " + Ids({node}));
-    nodes_.SetFailingSync(node, true);
-}
-
-void RandomFaults::InjectWipe()
-{
-    const uint32_t node = AnyNode();
-
     if (wipes_ >= faults_.MaxWipes() ||
         !IsSafeToWipe(node, setup_, nodes_, clients_))
         return;

@@ -32,20 +32,15 @@ class RandomFaults
     {
         return queue_.Now() + (1 + t_.Choose(300)) * kMs;
     }
-    // Makes a random node crash at some point during its next handler.
-    void InjectCrash();
     // Partitions the nodes into two random groups.
     void InjectCut();
-    void InjectOneWayCut();
     // Cuts the links between two groups of nodes.
     void CutApart(const std::vector<uint32_t> &a,
                   const std::vector<uint32_t> &b, bool one_way, uint64_t until);
-    void InjectPause();
-    void InjectSlowNode();
-    void InjectSkew();
-    void InjectFullDisk();
-    void InjectWriteError();
-    void InjectWipe();
+    void InjectPause(uint32_t node);
+    void InjectSkew(uint32_t node);
+    void InjectFullDisk(uint32_t node);
+    void InjectWipe(uint32_t node);
 
     Trial &t_;
     const Setup &setup_;

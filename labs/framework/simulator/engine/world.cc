@@ -3,7 +3,7 @@
 
 #include "judge/cases/schedule_enumerator.h"
 #include "simulator/engine/phases.h"
-#include "simulator/engine/simulation.h"
+
 #include "simulator/node_hosts/call_recorder.h"
 
 namespace judge
