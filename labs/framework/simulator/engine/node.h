@@ -1,4 +1,5 @@
-// node.h: the state of one simulated node. Only nodes.h and effects.h modify it.
+// node.h: the state of one simulated node. Only Nodes (nodes.h) and its
+// EffectApplier modify it.
 #pragma once
 
 #include "simulator/engine/disk.h"
