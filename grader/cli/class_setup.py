@@ -306,7 +306,10 @@ def resolve(
     else:
         updates = _updates(kit, old, edition, args, regrades_everybody)
         record = _updated(kit, old, updates, edition)
-        if (_is_grading(args) and course.is_implicit) or record.edition != edition:
+        added = _added_tests(kit, record, course, out, args)
+        if added:
+            notices.append(added)
+        elif (_is_grading(args) and course.is_implicit) or record.edition != edition:
             notices += _unapplied_points(kit, record)
     record = replace(record, puzzles=_graded_puzzles(kit, old, args))
     notices += _changes(old, record) + _lost_edits(kit, old, record) if old else []
@@ -341,6 +344,27 @@ def _updated(kit: Lab, old: Frozen, updates: list[str], edition: int) -> Frozen:
     if QUESTIONS in updates and current.questions is None:
         questions.pool(kit)  # raises the error that names the typo
     return current if POINTS in updates else replace(old, questions=current.questions)
+
+
+def _added_tests(
+    kit: Lab, record: Frozen, course: Course, out: Path, args: argparse.Namespace
+) -> str:
+    """Returns a notice about the tests that were added to lab.toml after the lab was
+    frozen, or an empty string. Tests of a later edition need no notice."""
+    if args.command != "handout" and not _is_grading(args):
+        return ""
+    current = editions.freeze(kit, record.syllabus, record.edition)
+    added = {kit.current_name(test.name) for test in current.tests}
+    added -= {kit.current_name(test.name) for test in record.tests}
+    if not added:
+        return ""
+    is_graded = _is_grading(args) or _has_grades(out)
+    command = [*COMMAND, "regrade" if is_graded else "handout"]
+    command += [*class_results.flags(course, [kit], out), "--update", POINTS]
+    return (
+        f"the class's points were frozen without {', '.join(sorted(added))}. To count "
+        f"{'them' if len(added) > 1 else 'that test'}, run: {shlex.join(command)}"
+    )
 
 
 def _unapplied_points(kit: Lab, record: Frozen) -> list[str]:

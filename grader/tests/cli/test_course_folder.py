@@ -1,18 +1,21 @@
 """Tests init, course.toml, and the checks of a download, on the kit's real labs."""
 
 import csv
+import re
 import subprocess
 import tarfile
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
+from grader.cli import arguments
 from grader.common.options import Options
 from grader.results.version import lab_version
 from grader.tests.support.course_folder import download, edit, work
 from grader.tests.support.golden import GOLDEN
 from labs.course import course_file, frozen, questions, syllabus
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import EDITION, ROOT, lab_of
 from labs.course.merged_source import whole
 from tests.support import git, write_files
 
@@ -86,6 +89,29 @@ def test_the_selection_changes_only_on_request(run, fall):
     assert "regrade --lab lab1 --update points" in run("collect", status=2)
     assert frozen.load(fall / "grades/lab1") == record
     assert "is now 100" in run("regrade", "--lab=lab1", "--update=points")
+
+
+def test_a_test_that_was_added_after_the_handout_is_named(run, fall, monkeypatch):
+    def use_tests(*tests):
+        lab = kit.with_tests(tests).with_divided_points()
+        monkeypatch.setattr(arguments, "load_lab", lambda _: lab)
+
+    kit, record = lab_of("lab1"), fall / "grades/lab1" / frozen.NAME
+    added, *others = kit.tests
+    use_tests(*others)
+    assert "frozen without" not in run("handout", "--lab=lab1")
+    use_tests(replace(added, since=EDITION + 1), *others)
+    assert "frozen without" not in run("handout", "--lab=lab1")
+
+    use_tests(added, *others)
+    notice = rf"(?m)^lab1: .* without {added.name}\. To count that test, run: .* "
+    output = run("handout", "--lab=lab1")
+    assert re.search(notice + "handout --lab lab1 --update points$", output)
+    output = run("grade", "--lab=lab1", download("first", work("lab1", parts="A,C")))
+    (command,) = re.findall(notice + "(regrade .*)", output)
+    assert added.name not in record.read_text()
+    assert "frozen without" not in run(*command.split())
+    assert added.name in record.read_text()
 
 
 def test_edited_frozen_points_survive_a_regrade_from_outside(run, fall, monkeypatch):
