@@ -37,6 +37,7 @@ from labs.course.starter import PROVIDED, starter_of
 from labs.course.syllabus import core
 
 FOLDERS_MAX = 64  # limit on the number of folders that contain lab files
+STARTER_HASHES = "released_starters.txt"
 
 Folder = tuple[str, ...]
 
@@ -67,9 +68,13 @@ def _course_starter_definitions(lab: Lab, name: str) -> tuple[frozenset[bytes], 
 
 
 @cache
-def _released_starters() -> frozenset[str]:
-    table = Path(__file__).with_name("released_starters.txt")
-    return frozenset(table.read_text("ascii").splitlines())
+def released_starters() -> frozenset[str]:
+    """Returns the lines of the kit's table, and of those in the labs' own folders."""
+    tables = [Path(__file__).with_name(STARTER_HASHES)]
+    tables += ROOT.glob(f"labs/*/{STARTER_HASHES}")
+    return frozenset(
+        line for table in tables for line in table.read_text("utf-8").splitlines()
+    )
 
 
 def _content(lab: Lab, file: str, text: bytes) -> bytes:
@@ -80,7 +85,7 @@ def _content(lab: Lab, file: str, text: bytes) -> bytes:
     if starter is not None and own:
         if _starter_definitions(file).issuperset(definitions(own)):
             return starter
-        if f"{file} {sha256(own).hexdigest()[:16]}" in _released_starters():
+        if f"{file} {sha256(own).hexdigest()[:16]}" in released_starters():
             return starter
         # Generating the other starters is unnecessary if the file has no stubs left.
         if b"DYN_ETODO" in own and any(

@@ -113,7 +113,8 @@ def grader_version() -> str:
     course += [f"labs/framework/scripts/{name}" for name in scripts]
     course += [f"labs/framework/puzzles/{name}.py" for name in ("answer", "referee")]
     files = grading_code(ROOT / "grader") + [(name, ROOT / name) for name in course]
-    code = _hash_files(files)
+    tables = sorted(ROOT.glob("labs/*/released_starters.txt"))
+    code = _hash_files(files + [(path.parent.name, path) for path in tables])
     return f"{__version__}+{code[:12]}"
 
 

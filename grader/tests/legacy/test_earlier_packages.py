@@ -15,13 +15,14 @@ import pytest
 from grader.cli import autograder
 from grader.cli.parser import main
 from grader.common.students import Source, person
+from grader.intake.select_files import released_starters
 from grader.intake.source_text import canonical_form
 from grader.legacy import editions
 from grader.legacy.old_submissions import read_submission
 from grader.results.statuses import Kind
 from grader.tests.support.course import Course, call
 from grader.tests.support.fake_backend import FakeBackend
-from labs.course import frozen, starter
+from labs.course import frozen, short_path, starter
 from labs.course.errors import UserError
 from labs.course.history import as_of
 from labs.course.lab import EDITION, ROOT, TRACKS, Lab, all_labs, load_lab
@@ -323,8 +324,13 @@ def test_edition_6_keeps_its_points(lab: Lab) -> None:
 
 def test_every_current_starter_is_listed() -> None:
     """A later lab recognizes a starter of an earlier lab only by its hash. Otherwise it
-    would be built with the stubs instead of the reference solution."""
-    listed = (ROOT / "grader/intake/released_starters.txt").read_text().splitlines()
+    would be built with the stubs instead of the reference solution. The grader also
+    compares files with starter/, which suffices for an instructor's own lab."""
+    listed = list(released_starters())
+    for lab in all_labs():
+        for name in () if lab.id in short_path.PATH else lab.files:
+            text = canonical_form((ROOT / "starter" / name).read_bytes())
+            listed.append(f"{name} {hashlib.sha256(text).hexdigest()[:16]}")
     current = set()
     for lab, track in itertools.product(all_labs(), TRACKS):
         for name in lab.files:
@@ -336,7 +342,7 @@ def test_every_current_starter_is_listed() -> None:
                     if starter.to_write(variant, name):
                         current.add(f"{name} {hashlib.sha256(text).hexdigest()[:16]}")
     missing = "\n".join(sorted(current.difference(listed)))
-    assert not missing, f"Add these lines to released_starters.txt:\n{missing}"
+    assert not missing, f"Add these lines as starter/README.md describes:\n{missing}"
 
 
 CHANGED = [
