@@ -192,7 +192,7 @@ def test_a_single_topic_gives_three_different_questions(tmp_path):
 
 
 def test_a_lab_without_topics_names_the_fix():
-    with pytest.raises(UserError, match="add them to TOPICS"):
+    with pytest.raises(UserError, match="lab6 has no check-offs"):
         questions.topics_of(replace(lab_of("lab1"), id="lab6"))
 
 

@@ -114,6 +114,7 @@ def test_an_edited_shop_must_pass_its_tests_again(folder: Folder) -> None:
 
 def test_a_self_learner_reaches_the_end(folder: Folder) -> None:
     folder.write("handouts/lab5-answers.html")
+    folder.write("labs/lab5-tail/answers.md.in")
     assert folder.follow("lab1") == (
         "test-lab1 figures-lab1 warmup-lab2 test-lab2 figures-lab2 puzzles "
         "test-lab3 figures-lab3 puzzles test-lab4 figures-lab4 puzzles "

@@ -249,6 +249,11 @@ def listed(names: Iterable[str]) -> str:
 
 
 def files(lab: Lab, _: str) -> str:
+    if lab.self_study and lab.id not in tour.SECTIONS:  # an instructor's own lab
+        return (
+            "Once your tests pass, [compare your work](guide.html#compare) with the "
+            "reference solution in `labs/solution/`."
+        )
     if lab.self_study:
         return (
             "Once your tests pass, [compare your work](guide.html#compare) with the "

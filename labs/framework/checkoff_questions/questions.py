@@ -59,8 +59,8 @@ def topics_of(lab: Lab) -> list[Topic]:
     returns all of the lab's topics, which then concern provided code."""
     if lab.id not in TOPICS:
         raise UserError(
-            f"{lab.id} has no check-off questions; add them to TOPICS in "
-            "labs/framework/checkoff_questions/questions.py"
+            f"{lab.id} has no check-offs, because the kit has questions only for "
+            f"{', '.join(TOPICS)}"
         )
     parts = {part.id for part in lab.parts}
     return [topic for topic in TOPICS[lab.id] if topic.part in parts] or TOPICS[lab.id]

@@ -14,7 +14,7 @@ from urllib.parse import quote
 
 from labs.framework.export.modules import Modules, module_of
 from labs.framework.export.quorums import Quorums
-from labs.framework.export.stores import Choice, Workspace, same_contents
+from labs.framework.export.stores import Choice, Store, Workspace, same_contents
 
 CONFLICTS = """## Conflicts
 
@@ -145,10 +145,10 @@ def authors(
     return text
 
 
-def features(program: str, quorums: Quorums) -> str:
+def features(store: Store, quorums: Quorums) -> str:
     text = f"{textwrap.fill(quorums.warning, 100)}\n\n" if quorums.warning else ""
-    text += CONFLICTS * (program in ("dvv", "dynamo"))
-    return text + FAILURES * (program == "dynamo" and quorums.n > 1)
+    text += CONFLICTS * store.shows_conflicts
+    return text + FAILURES * (store.is_sloppy and quorums.n > 1)
 
 
 def _play_sales_day(work: Workspace, choice: Choice) -> bool:
@@ -172,7 +172,7 @@ def _play_sales_day(work: Workspace, choice: Choice) -> bool:
 
 def scorecard(work: Workspace, choice: Choice) -> Scorecard | None:
     has_shop = Path("labs/lab5-tail/shop.mk").is_file() and work.is_started("shop")
-    if choice.store.program != "dynamo" or not has_shop:
+    if not choice.store.serves_shop or not has_shop:
         return None
     if not _play_sales_day(work, choice):
         print("The README has no scorecard, because make shop failed.")

@@ -45,14 +45,14 @@ def contents(
 ) -> dict[str, bytes]:
     store, kit = choice.store, _kit(choice.store)
     files = course_text.for_visitors(kit | modules.files)
-    default = Quorums(1, 1, 1) if store.program == "ring" else Quorums(3, 2, 2)
+    default = Quorums(3, 2, 2) if store.is_replicated else Quorums(1, 1, 1)
     quorums = card.quorums if card else default
     values = {
         "PROGRAM": store.program,
         "SYMBOL": store.symbol,
         "REPLICAS": str(default.n),
         "QUORUMS": quorums.settings if card else f"n {default.n}",
-        "FEATURES": readme.features(store.program, quorums),
+        "FEATURES": readme.features(store, quorums),
         "SUMMARY": textwrap.fill(store.summary, 100),
         "PACKAGES": PACKAGES + " libbsd-dev" * build_rules.needs_libbsd(modules),
         "SCORECARD": card.section if card else "",

@@ -30,6 +30,10 @@ class Store:
     new: tuple[str, ...]  # the modules that its lab adds
     earlier: tuple[str, ...] = ()
     host_only: tuple[str, ...] = ()  # needed by the lab's host, but not by a node
+    is_replicated: bool = True
+    shows_conflicts: bool = False  # whether its README demonstrates siblings
+    is_sloppy: bool = False  # whether it stays writable while a key's owners are down
+    serves_shop: bool = False  # whether `make shop` runs it
 
     @property
     def lab(self) -> str:
@@ -59,6 +63,9 @@ STORES = (
         ("detector", "sloppy", "handoff", "merkle", "antientropy", "view", "gossip"),
         ("ring", "quorum", "vclock", "siblings", "coordinator", "dvv"),
         ("outage",),
+        shows_conflicts=True,
+        is_sloppy=True,
+        serves_shop=True,
     ),
     Store(
         "dvv",
@@ -69,6 +76,7 @@ STORES = (
         ("vclock", "siblings", "coordinator", "dvv"),
         ("ring", "quorum"),
         ("cart",),
+        shows_conflicts=True,
     ),
     Store(
         "vclock",
@@ -97,6 +105,7 @@ STORES = (
         "A store that partitions its keys across nodes with consistent hashing. It "
         "keeps one copy of each key.",
         ("ring",),
+        is_replicated=False,
     ),
 )
 
@@ -200,9 +209,17 @@ def choose(work: Workspace, program: str | None) -> Choice:
     """Returns the named store, or the latest one that the student has finished."""
     available = [store for store in STORES if Path("labs", store.slug).is_dir()]
     candidates = [store for store in available if program in (None, store.program)]
+    if not available:
+        raise UserError(
+            "only the stores of labs 1 to 4 can be exported, and this folder has none "
+            "of those labs"
+        )
     if not candidates:
         names = ", ".join(store.program for store in available)
-        raise UserError(f"this folder has no program '{program}'; it has {names}")
+        raise UserError(
+            f"'{program}' is not one of the programs that can be exported from this "
+            f"folder: {names}"
+        )
     obstacle, alternative = "", ""
     for store in candidates:
         problems = {

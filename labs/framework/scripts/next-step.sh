@@ -150,7 +150,7 @@ suggest_cluster() {
 }
 
 suggest_answers() {
-    [ ! -e "handouts/$1-answers.html" ] ||
+    [ ! -e "handouts/$1-answers.html" ] || ! exists "labs/$1"-*/answers.md.in ||
         suggest "answer the questions in $(answers_file "$folder" "$1"), and check them in handouts/$1-answers.html"
 }
 
@@ -173,6 +173,7 @@ suggest_export() {
         suggest "add your course's next lab to this folder, as handouts/guide.html describes"
         lead='      or'
     fi
+    exists labs/lab[1-4]-* || return # see STORES in export/stores.py
     target=my-dynamo number=1 parent=${HOME:-} shown_parent=\~/
     # The user's computer cannot see the container's home folder.
     [ -z "${DYNAMO_CONTAINER:-}" ] || parent=. shown_parent=
