@@ -24,9 +24,11 @@ from handouts.tools import (
 )
 from handouts.tools.errors import HandoutError
 from labs.course import course_file, short_path, starter
-from labs.course.lab import ROOT, Lab, all_labs, lab_of
+from labs.course.lab import ROOT, Lab, lab_of
 
-LABS = build.self_study_labs()
+# An instructor's own lab need not be divided into steps.
+LABS = [lab for lab in build.self_study_labs() if lab.id in short_path.PATH]
+FULL_LABS = [lab_of(lab.id) for lab in LABS]
 HEADERS = headers.find(ROOT, LABS)
 FUNCTIONS = {name for header in HEADERS.values() for name in header.functions}
 # The reference solution calls these functions only to handle invalid input and failed
@@ -52,7 +54,7 @@ def test_the_steps_cover_the_tests_of_the_path(lab: Lab) -> None:
     )
 
 
-@pytest.mark.parametrize("lab", [*LABS, *all_labs()], ids=lambda x: x.id + x.track)
+@pytest.mark.parametrize("lab", [*LABS, *FULL_LABS], ids=lambda x: x.id + x.track)
 def test_every_step_has_a_folded_hint(lab: Lab) -> None:
     hint = re.compile(r"<details><summary>Hints</summary>\s+- ")
     found = directives.steps_of(lab)
@@ -129,7 +131,7 @@ def test_the_path_quotes_every_function_that_the_reference_needs(lab: Lab) -> No
     assert sorted(needed - known - set(NOT_NEEDED)) == []
 
 
-@pytest.mark.parametrize("lab", [*LABS, *all_labs()], ids=lambda x: x.id + x.track)
+@pytest.mark.parametrize("lab", [*LABS, *FULL_LABS], ids=lambda x: x.id + x.track)
 def test_a_handout_quotes_each_function_of_its_starters_once(lab: Lab) -> None:
     text = directives.expand(lab)
     for name in set(lab.files) - {"shop.c"}:  # shop.c has no stubs

@@ -1,9 +1,9 @@
-"""Creates a minimal working lab with one function, as a starting point for a new lab.
+"""Creates a small working lab, as a starting point for an instructor's own.
 
-  make new-lab NAME=leases
+  make new-lab NAME=leases                  students write a function
+  make new-lab NAME=leases KIND=protocol    students write the program of a node
 
-The lab is generated from labs/framework/new-lab/, and no existing file is
-modified. The command prints the next steps.
+The lab is generated from labs/framework/new-lab/, and no existing file is modified.
 """
 
 from __future__ import annotations
@@ -19,46 +19,70 @@ from labs.course.lab import all_labs
 
 ROOT = Path(__file__).resolve().parents[2]
 TEMPLATES = ROOT / "labs/framework/new-lab"
-MUTANTS, ATTACKS = "tests/solutions/mutants", "tests/solutions/attacks"
+HOME, TESTS = "labs/@LAB@-@NAME@", "tests/@LAB@-@NAME@"
+# The destination of each template. A kind of lab consists of the templates in its own
+# folder, and of those directly in TEMPLATES.
 DESTINATIONS = {
-    "lab.toml": "labs/@LAB@-@NAME@/lab.toml",
-    "calls.c": "labs/@LAB@-@NAME@/calls.c",
     "contract.h": "labs/include/dynamo/@NAME@.h",
+    "messages.h": f"{HOME}/messages.h",
     "solution.c": "solution/@NAME@.c",
     "starter.c": "starter/@NAME@.c",
-    "student.h": "tests/@LAB@-@NAME@/student_@NAME@.h",
-    "student.cc": "tests/@LAB@-@NAME@/student_@NAME@.cc",
-    "public_test.cc": "tests/@LAB@-@NAME@/public_test.cc",
-    "hidden_test.cc": "tests/@LAB@-@NAME@/hidden/hidden_test.cc",
-    "unit_public.cc": "tests/@LAB@-@NAME@/unit_public.cc",
-    "unit_hidden.cc": "tests/@LAB@-@NAME@/hidden/unit_hidden.cc",
+    "lab.toml": f"{HOME}/lab.toml",
+    "calls.c": f"{HOME}/calls.c",
+    "programs.c": f"{HOME}/programs.c",
+    "student.h": f"{TESTS}/student_@NAME@.h",
+    "student.cc": f"{TESTS}/student_@NAME@.cc",
+    "fixture.h": f"{TESTS}/cluster_fixture.h",
+    "fixture.cc": f"{TESTS}/cluster_fixture.cc",
+    "public_test.cc": f"{TESTS}/public_test.cc",
+    "real_public_test.cc": f"{TESTS}/real_public_test.cc",
+    "unit_public.cc": f"{TESTS}/unit_public.cc",
+    "hidden_test.cc": f"{TESTS}/hidden/hidden_test.cc",
+    "unit_hidden.cc": f"{TESTS}/hidden/unit_hidden.cc",
+    "scenario": "tests/scenarios/@LAB@-primary-restarts.scenario",
+    "mutants.toml": "tests/solutions/mutants/@LAB@/@NAME@.c.toml",
+    "attack.c": "tests/solutions/attacks/@NAME@-never-returns.c",
+    "attacks.toml": "tests/solutions/attacks/@LAB@.toml",
     "handout.md": "handouts/@LAB@.md",
-    "mutants.toml": f"{MUTANTS}/@LAB@/@NAME@.c.toml",
-    "attack.c": f"{ATTACKS}/@NAME@-never-returns.c",
-    "attacks.toml": f"{ATTACKS}/@LAB@.toml",
 }
-NEXT = """Created lab {number} in {count} new files. Try it with: make test-{lab}
-Next:
-  1. Specify the API in labs/include/dynamo/{name}.h. Write the solution in
-     solution/{name}.c, and its stubs in starter/{name}.c.
-  2. Register the functions with the host in labs/{lab}-{name}/calls.c and with the
-     judge in tests/{lab}-{name}/student_{name}.cc. Write the tests in that folder.
-  3. List the tests and their points in labs/{lab}-{name}/lab.toml. Each graded test
-     must catch at least one mutant in {mutants}/{lab}/{name}.c.toml.
-     Adapt {attacks}/{name}-never-returns.c to your API, and
-     run make test-{lab} again.
-  4. Write handouts/{lab}.md. For its sample failure report, set handout = "always"
-     in one mutant that a public test catches, and run:
-     ANEW=1 {python} -m pytest tests/verdicts/mutants/test_examples.py -k {lab}
-  5. Record the finished starter's hash, or make test will fail. This command prints
-     the line to add to grader/intake/released_starters.txt:
-     {python} -m pytest grader/tests/legacy/test_earlier_packages.py -k is_listed
-  6. To assign the lab, add a table [{lab}] to your course.toml."""
+KINDS = ("function", "protocol")
+# The tools give these words a meaning in the names of tests, files, parts or programs.
+RESERVED = re.compile(r"^real|hidden|figures|^(all|dynamo|lab\d*)$")
 
 
-def create_lab(name: str) -> list[Path]:
-    """Writes the files of the new lab and returns their paths."""
-    number = 1 + max(int(re.sub(r"\D", "", lab.id) or 0) for lab in all_labs())
+def check_name(name: str) -> None:
+    """Raises UserError if the lab's program, part, tests or symbols cannot be named
+    after `name`."""
+    if not re.fullmatch(r"[a-z][a-z0-9]{1,19}", name):
+        raise UserError(
+            "the lab's name must be one word of 2 to 20 lowercase letters and "
+            "digits, as in make new-lab NAME=leases"
+        )
+    if owner := _owner_of(name):
+        raise UserError(f"{owner}; choose another NAME")
+
+
+def _owner_of(name: str) -> str:
+    """Describes what already uses a name, or returns an empty string."""
+    if reserved := RESERVED.search(name):
+        return f"the kit reserves the word {reserved[0]!r}"
+    for header in ROOT.glob(f"labs/include/*/{name}.h"):
+        return f"{header.relative_to(ROOT)} already exists"
+    for lab in all_labs():
+        if any(part.name == name for part in lab.parts):
+            return f"{lab.id} has a part named {name}"
+        for suite in (test.name.partition(".")[0] for test in lab.tests):
+            if suite.removeprefix("Real") == name.capitalize():
+                return f"{lab.id} has a test suite named {suite}"
+    symbols = re.compile(rf"\b{name}_(program|calls|majority)\b".encode())
+    for source in sorted(ROOT.glob("labs/**/*.[ch]")):
+        if symbol := symbols.search(source.read_bytes()):
+            return f"{source.relative_to(ROOT)} uses the symbol {symbol[0].decode()}"
+    return ""
+
+
+def lab_texts(name: str, kind: str, number: int) -> dict[Path, str]:
+    """Returns the contents of a new lab's files, by path relative to the root."""
     variables = {
         "NAME": name,
         "UPPER": name.upper(),
@@ -70,45 +94,38 @@ def create_lab(name: str) -> list[Path]:
     def expand(text: str) -> str:
         return re.sub(r"@([A-Z]+)@", lambda word: variables[word[1]], text)
 
-    texts = {
-        ROOT
-        / expand(destination): expand((TEMPLATES / f"{template}.in").read_text("utf-8"))
-        for template, destination in DESTINATIONS.items()
+    templates = [*TEMPLATES.glob("*.in"), *TEMPLATES.glob(f"{kind}/*.in")]
+    return {
+        Path(expand(DESTINATIONS[path.stem])): expand(path.read_text("utf-8"))
+        for path in templates
     }
-    existing = [path for path in texts if path.exists()]
-    if existing:
-        raise UserError(
-            f"{existing[0].relative_to(ROOT)} already exists; choose another NAME"
-        )
+
+
+def create_lab(name: str, kind: str) -> None:
+    """Writes the files of the new lab, and lists them."""
+    if kind not in KINDS:
+        raise UserError(f"there is no KIND {kind!r}; use {' or '.join(KINDS)}")
+    check_name(name)
+    number = 1 + max(int(re.sub(r"\D", "", lab.id) or 0) for lab in all_labs())
+    texts = lab_texts(name, kind, number)
+    for path in texts:
+        if (ROOT / path).exists():
+            raise UserError(f"{path} already exists; remove it, or choose another NAME")
     for path, text in texts.items():
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text, "utf-8")
+        (ROOT / path).parent.mkdir(parents=True, exist_ok=True)
+        (ROOT / path).write_text(text, "utf-8")
     if shutil.which("clang-format"):  # line breaks depend on the length of the name
         sources = [path for path in texts if path.suffix in (".c", ".h", ".cc")]
-        subprocess.run(["clang-format", "-i", *sources], check=True)
-    print(
-        NEXT.format(
-            number=number,
-            count=len(texts),
-            lab=f"lab{number}",
-            name=name,
-            mutants=MUTANTS,
-            attacks=ATTACKS,
-            python=sys.executable,
-        )
-    )
-    return list(texts)
+        subprocess.run(["clang-format", "-i", *sources], cwd=ROOT, check=True)
+    print(f"Created lab {number} in {len(texts)} new files:")
+    print("".join(f"  {path}\n" for path in sorted(texts)), end="")
+    print(f"Next: run make test-lab{number}, and then follow labs/authoring.md.")
 
 
 def main(arguments: list[str]) -> int:
-    name = arguments[0] if arguments else ""
+    name, kind = [*arguments, "", ""][:2]
     try:
-        if not re.fullmatch(r"[a-z][a-z0-9]{1,19}", name):
-            raise UserError(
-                "the lab's name must be one word of 2 to 20 lowercase letters and "
-                "digits, as in make new-lab NAME=leases"
-            )
-        create_lab(name)
+        create_lab(name, kind or KINDS[0])
     except UserError as error:
         print(f"new-lab: {error}.", file=sys.stderr)
         return 1

@@ -17,6 +17,7 @@ kit: $(KIT)/stamp $(kit_o)
 $(KIT)/stamp: $(call objects,$(KIT)/obj,$(kit_c) $(if $(originals),,$(lab_c))) $(kit_files) $(KIT)/declared-symbols \
     $(F)/scripts/archive-library.sh
 	@rm -f $(filter-out $(kit_o),$(wildcard $(KIT)/obj/*/*.o)) # remove objects of deleted sources
+	@rm -rf $(filter-out $(dir $(kit_o)),$(wildcard $(KIT)/obj/lab*/)) # and of deleted labs
 	@sh $(F)/scripts/archive-library.sh $(KIT)/lib $(KIT)/declared-symbols $(call objects,$(KIT)/obj,$(lib_c))
 	@touch $@
 $(KIT)/declared-symbols: $(F)/host/compile/c-tokens.awk $(F)/scripts/list-symbols.awk \

@@ -22,7 +22,8 @@ endif
 # make restarts after it has updated an included file. Ignore the timestamps after a restart,
 # because a lab.toml from the future would otherwise restart make forever.
 lab_tomls := $(wildcard labs/*/lab.toml)
-$(B)/labs.mk: $(if $(MAKE_RESTARTS),,$(lab_tomls) $(F)/scripts/lab-variables.awk)
+deleted_labs := $(filter-out $(lab_tomls),$(foreach l,$(labs),labs/$(folder_$l)/lab.toml))
+$(B)/labs.mk: $(if $(MAKE_RESTARTS),,$(lab_tomls) $(F)/scripts/lab-variables.awk $(if $(deleted_labs),again))
 	@mkdir -p $(@D) && awk -f $(F)/scripts/lab-variables.awk $(lab_tomls) >$@.$$$$ && mv $@.$$$$ $@
 ifneq ($(wildcard labs/packed),)
 include $(F)/make/current-lab.mk

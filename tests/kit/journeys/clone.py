@@ -3,6 +3,7 @@
 import shutil
 from pathlib import Path
 
+from tests.kit.journeys.same_cases import OTHER_MACHINE
 from tests.support import ROOT, git, minimal_environment, run
 
 
@@ -13,6 +14,15 @@ def clean_clone(folder: Path) -> Path:
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy2(ROOT / name, folder / name, follow_symlinks=False)
     return folder
+
+
+def install_broken_cross_compiler(kit: Path) -> None:
+    """Makes `make handout` skip the other architecture, which would take minutes."""
+    cross = kit / "build/cross" / OTHER_MACHINE
+    (cross / "bin").mkdir(parents=True)
+    shutil.copy(kit / "handouts/tools/cross-compiler.sh", cross / "tools")
+    for name in ("gcc", "g++"):
+        (cross / "bin" / name).symlink_to(shutil.which("false") or "/bin/false")
 
 
 class Shell:

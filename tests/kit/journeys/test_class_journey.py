@@ -20,7 +20,11 @@ import pytest
 
 from labs.course.lab import SUITES, all_labs, lab_of
 from tests.builds import ccache_variables, copy_objects
-from tests.kit.journeys.clone import Shell, clean_clone
+from tests.kit.journeys.clone import (
+    Shell,
+    clean_clone,
+    install_broken_cross_compiler,
+)
 from tests.kit.journeys.same_cases import IS_PORTABLE, OTHER_MACHINE, check_same_cases
 from tests.support import ROOT, git, make, run
 from tests.thorough import is_thorough
@@ -193,14 +197,6 @@ def check_upcoming_deadline(instructor):
     text = settings.read_text().replace("[lab3]", "[lab3]\ndue = 2099-01-07")
     settings.write_text(text)
     assert "earlier settings for upcoming labs" in instructor("dynamo-labs report")
-
-
-def install_broken_cross_compiler(kit):
-    cross = kit / "build/cross" / OTHER_MACHINE
-    (cross / "bin").mkdir(parents=True)
-    shutil.copy(kit / "handouts/tools/cross-compiler.sh", cross / "tools")
-    for name in ("gcc", "g++"):
-        (cross / "bin" / name).symlink_to(shutil.which("false"))
 
 
 def compare_architectures(kit):

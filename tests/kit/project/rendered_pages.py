@@ -16,7 +16,11 @@ HEADING = re.compile(r"h[1-6]")
 # The handouts' templates are checked when they are built.
 TEMPLATE = re.compile(r"handouts/(lab\w+|guide)\.md")
 # The first page explains the directives. The second has <!-- lab --> in its commands.
-DIRECTIVES_IN_CODE = ("handouts/README.md", "handouts/student-README.md")
+DIRECTIVES_IN_CODE = (
+    "handouts/README.md",
+    "handouts/student-README.md",
+    "labs/authoring.md",
+)
 # Markup that GitHub shows as text.
 LEFTOVER_MARKUP = re.compile(
     r"""<!--.*                      # a directive

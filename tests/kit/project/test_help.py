@@ -32,6 +32,7 @@ def test_default_groups_are_labs_course_and_store() -> None:
         "handout",
         "init",
         "leaderboard",
+        "new-lab",
         "regrade",
     ]
 

@@ -1,7 +1,8 @@
 """Tests that a new lab can be added without changing any existing file.
 
-The tests add a sixth lab to a copy of the project, and check that it can be built,
-tested, graded and packaged, and that its mutants are caught.
+The tests add a lab of each kind to a copy of the project: lab 6 has a function, and
+lab 7 a protocol. They check that the labs can be built, tested, graded and packaged,
+and that their mutants are caught.
 """
 
 from __future__ import annotations
@@ -10,15 +11,22 @@ import hashlib
 import json
 import re
 import shutil
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
 
+from labs.course import lab_files, new_lab
+from labs.course.errors import UserError
+from labs.course.lab import all_labs
 from tests.builds import build_host, copy_objects
 from tests.kit.journeys.clone import clean_clone
-from tests.support import PYTHON, make, run, write_files
+from tests.support import PYTHON, ROOT, make, run, write_files
 
-STEPS = "build/steps.txt"  # the output of make new-lab
+pytestmark = pytest.mark.skipif(len(all_labs()) > 5, reason="lab 6 already exists")
+
+PAGE = ROOT / "labs/authoring.md"
 
 
 def files_of(project: Path) -> dict[str, str]:
@@ -32,14 +40,15 @@ def files_of(project: Path) -> dict[str, str]:
 
 @pytest.fixture(scope="module")
 def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """Returns a copy of the project and its build outputs, with a sixth lab added."""
+    """Returns a copy of the project and its build outputs, with two labs added."""
     copy = clean_clone(tmp_path_factory.mktemp("sixth") / "project")
     copy_objects(copy, judges=True)
     before = files_of(copy)
-    (copy / STEPS).write_text(make(copy, "new-lab", "NAME=leases"))
+    make(copy, "new-lab", "NAME=leases")
+    make(copy, "new-lab", "NAME=primary", "KIND=protocol")
     after = files_of(copy)
     assert {name: after[name] for name in before} == before, "an existing file changed"
-    assert 15 <= len(after) - len(before) <= 20
+    assert 30 <= len(after) - len(before) <= 40
     for name in after.keys() - before.keys():  # a real lab replaces the sample test
         text = (copy / name).read_text()
         (copy / name).write_text(text.replace("IsMoreThanHalf", "Overlaps"))
@@ -95,20 +104,25 @@ def test_mutants_of_new_lab_are_caught(project: Path) -> None:
     assert "passed" in output
 
 
-def test_the_printed_commands_work(project: Path) -> None:
-    report, starter = re.findall(r".* -m pytest .*", (project / STEPS).read_text())
+def test_a_sample_report_can_be_generated(project: Path) -> None:
+    (report,) = re.findall(r"ANEW=1 \S+ (.*)", PAGE.read_text())
+    report = f"ANEW=1 {PYTHON} {report}"
+    mutants = project / "tests/solutions/mutants/lab6/leases.c.toml"
+    mutants.write_text(mutants.read_text() + 'handout = "always"\n')
     example = project / "handouts/examples/lab6-failure.txt"
     make(project, "test-lab6")
     run("sh", "-c", report, cwd=project)
     text = example.read_text()
-    assert text.startswith("  FAIL  majority  Majority.Overlaps\n")
+    assert text.startswith("  FAIL  leases  Leases.Overlaps\n")
     assert "Expected  2\n" in text
     example.write_text(text.replace("Overlaps", "FormerName"))
     run("sh", "-c", report, cwd=project)
     assert example.read_text() == text
 
-    output = run("sh", "-c", starter, cwd=project, status=1)
-    assert re.search(r"leases\.c [0-9a-f]{16}\n", output)
+
+def test_new_starters_need_no_hash(project: Path) -> None:
+    test = "grader/tests/legacy/test_earlier_packages.py"
+    run(PYTHON, "-m", "pytest", test, "-k", "is_listed", cwd=project)
 
 
 def test_new_lab_can_be_packaged(project: Path) -> None:
@@ -118,3 +132,79 @@ def test_new_lab_can_be_packaged(project: Path) -> None:
     package = project / "dynamo-lab6"
     assert "make test-lab6" in make(package, "help")
     assert (package / "starter/leases.c").is_file()
+    assert "lab6 has no experiments" in make(package, "figures-lab6", status=2)
+
+
+def test_the_simulated_tests_of_a_protocol_lab(project: Path) -> None:
+    assert "5 passed, 0 failed" in make(project, "test-lab7", "T=Primary.*", "SEED=1")
+    starter = make(project, "test-lab7", "T=Primary.*", "SRC=starter", status=2)
+    assert "0 passed, 0 failed, 5 not written yet" in starter
+    assert "Next: on_open in primary.c" in starter
+
+
+@pytest.mark.parametrize(
+    "name, kind, message",
+    [
+        ("chain", "protocl", "there is no KIND 'protocl'; use function or protocol"),
+        ("Chain", "protocol", "one word of 2 to 20 lowercase letters"),
+        ("ring", "protocol", "labs/include/dynamo/ring.h already exists"),
+        ("counter", "function", "labs/include/lib/counter.h already exists"),
+        ("dynamo", "protocol", "reserves the word 'dynamo'"),
+        ("realtime", "function", "reserves the word 'real'"),
+        ("failure", "protocol", "uses the symbol failure_program"),
+        ("tokens", "function", "lab1 has a part named tokens"),
+        ("churn", "function", "lab1 has a test suite named Churn"),
+    ],
+)
+def test_a_bad_name_or_kind_is_refused(
+    name: str, kind: str, message: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.delattr(new_lab, "lab_texts")  # never write to the real project
+    with pytest.raises(UserError, match=message):
+        new_lab.create_lab(name, kind)
+
+
+@contextmanager
+def renamed(path: Path, name: str) -> Iterator[None]:
+    moved = path.rename(path.with_name(name))
+    try:
+        yield
+    finally:
+        moved.rename(path)
+
+
+@pytest.mark.parametrize(
+    "name, command",
+    [
+        ("labs/lab6-leases/calls.c", "test-lab6"),
+        ("labs/lab7-primary/programs.c", "test-lab7"),
+        ("tests/lab7-primary/unit_public.cc", "test-lab7"),
+        ("tests/lab7-primary/real_public_test.cc", "test-lab7"),
+        ("tests/lab7-primary/hidden/unit_hidden.cc", "grade LAB=lab7 SUBMISSIONS=x"),
+        ("solution/primary.c", "handout LAB=lab7"),
+        ("starter/primary.c", "handout LAB=lab7"),
+        ("handouts/lab7.md", "start"),
+    ],
+)
+def test_a_missing_file_is_named(name: str, command: str, project: Path) -> None:
+    with renamed(project / name, "misnamed"):
+        assert f"{name} is missing" in make(project, "-n", *command.split(), status=2)
+
+
+def test_a_file_that_is_not_compiled_is_named(project: Path) -> None:
+    assert not [path for lab in all_labs() for path in lab_files.unused_sources(lab)]
+    with renamed(project / "tests/lab7-primary/cluster_fixture.cc", "helpers.cc"):
+        output = make(project, "-n", "test-lab7", status=None)
+    assert "tests/lab7-primary/helpers.cc is not compiled" in output
+
+
+def test_a_lab_builds_without_its_optional_files(project: Path) -> None:
+    make(project, "new-lab", "NAME=bare", "KIND=protocol")
+    tests, toml = project / "tests/lab8-bare", project / "labs/lab8-bare/lab.toml"
+    shutil.rmtree(tests / "hidden")
+    (tests / "real_public_test.cc").unlink()
+    (tests / "cluster_fixture.cc").rename(tests / "cluster.cc")
+    with open(tests / "unit_public.cc", "a") as unit:
+        unit.write('#include "cluster.cc"\n')
+    toml.write_text(re.sub(r'.*("Real|"hidden").*\n', "", toml.read_text()))
+    assert "4 passed, 0 failed" in make(project, "test-lab8", "SEED=1")
