@@ -26,21 +26,6 @@ std::string Quoted(const std::string &text)
     return "\"" + text + "\"";
 }
 
-// Reverses the \xNN escapes in a key or value of a trace.
-std::string Unescaped(const std::string &text)
-{
-    std::string bytes;
-
-    for (size_t at = 0; at < text.size(); at++)
-        if (text.compare(at, 2, "\\x") == 0 && at + 4 <= text.size()) {
-            bytes += FromHexDigits(text.substr(at + 2, 2));
-            at += 3;
-        } else {
-            bytes += text[at];
-        }
-    return bytes;
-}
-
 // Returns the escaped string `text` without its first `count` bytes.
 std::string AfterBytes(const std::string &text, size_t count)
 {
@@ -431,6 +416,20 @@ struct EventFormatter {
 };
 
 } // namespace
+
+std::string Unescaped(const std::string &text)
+{
+    std::string bytes;
+
+    for (size_t at = 0; at < text.size(); at++)
+        if (text.compare(at, 2, "\\x") == 0 && at + 4 <= text.size()) {
+            bytes += FromHexDigits(text.substr(at + 2, 2));
+            at += 3;
+        } else {
+            bytes += text[at];
+        }
+    return bytes;
+}
 
 std::string DescribeOperationNumber(uint64_t number)
 {

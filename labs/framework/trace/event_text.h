@@ -58,6 +58,9 @@ std::string DescribeKey(const std::string &key);
 // a version and a value. Other values are quoted.
 std::string DescribeStoredValue(const TraceRun &run, const std::string &value);
 
+// Reverses the \xNN escapes in a key or value of a trace.
+std::string Unescaped(const std::string &text);
+
 // A parsed key from a node's local store.
 struct StoreKey {
     std::string name; // such as "the hint for n5 (key x)"

@@ -57,6 +57,29 @@ std::string RecordPhrase(const StoryScope &scope, const std::string &version,
                 : "");
 }
 
+// A lab's own program has its own record format, but a record usually ends with
+// the client's value.
+std::string BinaryRecordPhrase(const StoryScope &scope,
+                               const std::string &record)
+{
+    const std::string bytes = Unescaped(record);
+    std::string longest;
+
+    for (const auto &[op, it] : scope.links.operations) {
+        if (!scope.trace.run.HasOwnProtocol() || !IsPut(scope.trace, it))
+            continue;
+        const std::string text =
+            scope.trace.events[it.invoke].value.value_or("");
+        const std::string value = Unescaped(text);
+
+        if (text.size() > longest.size() && value.size() <= bytes.size() &&
+            bytes.substr(bytes.size() - value.size()) == value)
+            longest = text;
+    }
+    return longest.empty() ? "a new value"
+                           : "a record with \"" + Abbreviated(longest) + "\"";
+}
+
 // Returns whether to show a message's operation number. For violations that
 // involve forwarding, only forwarded puts show it. Otherwise it is omitted from
 // the tested node's replies, which just echo the request's number.
@@ -158,8 +181,9 @@ std::string ValuesPhrase(const StoryScope &scope, const TraceEvent &event)
         if (quote != 0 && quote != std::string::npos)
             return RecordPhrase(scope, text.substr(0, quote - 1),
                                 text.substr(quote));
-        return text.find("\\x") == std::string::npos ? Abbreviated(text)
-                                                     : "a new value";
+        return text.find("\\x") == std::string::npos
+                   ? Abbreviated(text)
+                   : BinaryRecordPhrase(scope, *event.value);
     }
     if (const auto set = OtherField(event, "versions"))
         return SetPhrase(scope, *set);

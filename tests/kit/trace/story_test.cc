@@ -75,6 +75,9 @@ TEST(StoryTest, AnUnknownProgramGetsNoQuorumsAndNamesItsNetworkFaults)
     const Story story = StoryOfTrace(trace);
 
     EXPECT_EQ(story.setting, "2 nodes, key x");
+    EXPECT_EQ(
+        StepTexts(story).at(0),
+        "Client 0 puts \"b\" at node 1. Node 1 stores a record with \"b\".");
     EXPECT_EQ(StepTexts(story).at(1),
               "A message \"store\" with \"b\" from node 1 to node 2 is "
               "duplicated.");

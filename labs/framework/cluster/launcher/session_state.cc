@@ -69,12 +69,21 @@ void SessionState::AddProgress(json *reply)
                 (*reply)["cuts"].push_back({from, to});
 }
 
+// Lists the entries for the clients' keys, or all entries if none is recognised.
 void SessionState::ListRawEntries()
 {
     for (const node_id node : run_.stage.Nodes()) {
+        const auto add_entries = [&](const std::string &suffix) {
+            for (const auto &[key, text] :
+                 RawEntriesAt(run_.stage, node, suffix))
+                stores_[node].entries.push_back({{"key", key}, {"text", text}});
+        };
+
         stores_[node] = {};
-        for (const auto &[key, value] : RawEntriesAt(run_.stage, node))
-            stores_[node].entries.push_back({{"key", key}, {"text", value}});
+        for (const std::string &key : run_.interpreter.Keys())
+            add_entries(key);
+        if (stores_[node].entries.empty())
+            add_entries("");
     }
 }
 
