@@ -75,7 +75,8 @@ def test_the_package_contains_only_its_own_lab(
     assert under("labs/starter") == {Path(n).stem for n in lab.files}
     assert under("labs/reference") == {Path(n).stem + ".o" for n in lab.needs}
     others = {lab_of(other).slug for other in LABS} - {lab.slug}
-    assert not [n for n in packed if any(f"/{slug}/" in n for slug in others)]
+    foreign = [n for n in packed if any(f"/{slug}/" in n for slug in others)]
+    assert all(n.endswith("/messages.h") for n in foreign)  # part of their contracts
     assert not [n for n in packed if re.search(r"hidden|^solution|^grader|mutant", n)]
     assert {f"labs/{lab.slug}/lab.toml", "README.md", "Makefile"} <= set(packed)
     assert "tests/nemesis/README.md" in packed

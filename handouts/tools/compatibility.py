@@ -14,10 +14,12 @@ labs/framework/scripts/package-versions.sh.
 
 from __future__ import annotations
 
+import posixpath
 import re
 import subprocess
 import tempfile
 from collections.abc import Iterable, Mapping
+from fnmatch import fnmatchcase
 from functools import cache
 from hashlib import sha256
 from pathlib import Path
@@ -27,6 +29,7 @@ from labs.course.lab import ROOT
 
 MANIFEST = "framework-version"
 FRAMEWORK, HEADERS = "labs/framework", "labs/include/"
+MESSAGES = "labs/lab*/messages.h"  # part of a lab's contract
 NOT_SHARED = ("tests/", "labs/starter/")
 UNUSED = "unused"
 
@@ -60,11 +63,15 @@ def code_checksum(source: bytes) -> str:
 
 def _used(sources: Mapping[str, bytes], student_files: Iterable[str]) -> set[str]:
     """Returns the paths of all sources, except for contracts that nothing includes."""
-    pending = [name for name in sources if not name.startswith(HEADERS)]
+    pending = [
+        name
+        for name in sources
+        if not (name.startswith(HEADERS) or fnmatchcase(name, MESSAGES))
+    ]
     pending += [f"{HEADERS}dynamo/{Path(name).stem}.h" for name in student_files]
     used = set()
     while pending:
-        name = pending.pop()
+        name = posixpath.normpath(pending.pop())
         if name in sources and name not in used:
             used.add(name)
             for header in map(bytes.decode, _INCLUDE.findall(sources[name])):

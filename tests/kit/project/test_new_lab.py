@@ -132,6 +132,9 @@ def test_new_lab_can_be_packaged(project: Path) -> None:
     package = project / "dynamo-lab6"
     assert "make test-lab6" in make(package, "help")
     assert (package / "starter/leases.c").is_file()
+    make(package, "build/kit/declared-symbols")  # this reads lab 7's contract too
+    manifest = (package / "labs/lab6-leases/framework-version").read_text()
+    assert "labs/lab7-primary/messages.h  unused" in manifest
     assert "lab6 has no experiments" in make(package, "figures-lab6", status=2)
 
 
