@@ -1,5 +1,7 @@
 #include "simulator/engine/fault_schedule.h"
 
+#include "consistency/history.h"
+
 #include <algorithm>
 #include <utility>
 
