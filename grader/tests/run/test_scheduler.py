@@ -348,7 +348,7 @@ def test_grading_resumes_after_random_kills(course: Course) -> None:
 INTERRUPTED_FINALIZER = """
 import signal, sys, time
 from grader.cli import main
-from grader.tests.fake_backend import FakeBackend
+from grader.tests.support.fake_backend import FakeBackend
 
 class Garbage:
     def __del__(self):
