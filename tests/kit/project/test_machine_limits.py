@@ -70,7 +70,8 @@ def test_gcc_11_warns_if_the_class_checks_uninitialised_variables(
     tmp_path, edition, warns
 ):
     gcc = '#!/bin/sh\n[ "$1" != -dumpversion ] || exec echo 11\n'
-    gcc += f'exec {shutil.which("gcc")} "$@"\n'
+    # A ccache wrapper on PATH would call this script again.
+    gcc += f'exec {shutil.which("gcc", path=os.defpath)} "$@"\n'
     write_files(tmp_path, {"gcc": gcc.encode(), "ring.c": whole("ring.c").encode()})
     (tmp_path / "gcc").chmod(0o755)
     variables = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "EDITION": edition}
