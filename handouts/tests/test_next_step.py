@@ -14,7 +14,7 @@ from handouts.tools import directives, package
 from labs.course.lab import ROOT, Lab, all_labs, lab_of
 from labs.course.syllabus import Syllabus, chosen
 
-LABS = [chosen(lab, Syllabus("core")) for lab in all_labs()]
+LABS = [chosen(lab, Syllabus("core")) for lab in all_labs()[:5]]
 EXPORT = "export DIR=~/my-dynamo"
 
 

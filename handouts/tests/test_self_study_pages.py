@@ -14,9 +14,11 @@ from handouts.tests.documents import from_html, from_markdown
 from handouts.tests.links import dead_links
 from handouts.tools import directives, package, tour
 from handouts.tools.errors import HandoutError
-from labs.course import questions
+from labs.course import questions, short_path
 
 LABS = build.self_study_labs()
+# An instructor's own lab has no tour, and need not have figures or model answers.
+KIT_LABS = [lab for lab in LABS if lab.id in short_path.PATH]
 CLASS_WORDS = re.compile(
     r"\b(points\b(?! (to|into|out)\b)|penalt|(hidden|public) (test|seq|work)|upload"
     r"|(un)?grad(e|ing)|check-?off|instructor|student|classmate|leaderboard|lecture"
@@ -52,7 +54,7 @@ def test_the_pages_link_to_each_other(folder: Path) -> None:
     assert dead_links(folder / "handouts") == []
     home = (folder / "handouts/index.html").read_text("utf-8")
     assert home.count("<img") == 2
-    for number, lab in enumerate(LABS):
+    for number, lab in enumerate(KIT_LABS):
         page = (folder / f"handouts/{lab.id}.html").read_text("utf-8")
         assert f'href="{lab.id}.html"' in home
         for target in ("index.html", f"{lab.id}-answers.html", directives.PAPER):
@@ -68,7 +70,7 @@ def test_the_tour_comes_with_the_reference(folder: Path) -> None:
     assert not CLASS_WORDS.search(text)
     links = [target for _, target in tour.LINK_DEFINITION.findall(text)]
     assert links and {normpath(f"labs/solution/{each}") for each in links} <= names
-    for lab in LABS:
+    for lab in KIT_LABS:
         page = (folder / f"handouts/{lab.id}.html").read_text("utf-8")
         assert f'href="{tour.link(lab.id)}"' in page
 
@@ -81,7 +83,7 @@ def test_a_class_package_with_the_tour_is_refused(folder: Path) -> None:
 
 
 def test_each_question_and_figure_exercise_has_an_answer(folder: Path) -> None:
-    for lab in LABS:
+    for lab in KIT_LABS:
         page = (folder / f"handouts/{lab.id}-answers.html").read_text("utf-8")
         text = " ".join(from_html("", page).paragraphs)
         assert text.count("Model answer.") == len(questions.assigned(lab))
