@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import re
 import shutil
-import zipfile
 from pathlib import Path
 
 import pytest
@@ -13,7 +12,7 @@ import pytest
 from labs.course.lab import all_labs
 from tests.builds import ccache_variables, copy_objects
 from tests.kit.journeys.clone import Shell, clean_clone, install_broken_cross_compiler
-from tests.support import PYTHON, ROOT, git
+from tests.support import PYTHON, ROOT, git, write_files
 
 pytestmark = [
     pytest.mark.thorough(only=True),
@@ -69,9 +68,11 @@ def test_a_protocol_lab_is_handed_out_and_graded(tmp_path: Path) -> None:
     student = Shell(tmp_path, tmp_path, **ccache_variables())
     archive = take_lab(student, kit / "solution/leases.c")
 
-    with zipfile.ZipFile(tmp_path / "submissions.zip", "w") as download:
-        download.write(archive, f"ada/{archive.name}")
-        download.write(kit / "starter/leases.c", "bob/leases.c")
+    files = {
+        f"ada/{archive.name}": archive.read_bytes(),
+        "bob/leases.c": (kit / "starter/leases.c").read_bytes(),
+    }
+    write_files(tmp_path / "submissions", files)
     output = author(documented("make grade"))
     assert re.search(r"ada +100/100", output) and re.search(r"bob +0/100", output)
     status = git(kit, "status", "--porcelain").splitlines()
