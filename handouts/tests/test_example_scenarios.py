@@ -82,7 +82,6 @@ def test_only_plain_clocks_lose_the_write(
         ("lab2", 0, 5, "ring", "register"),
         ("lab3", 0, 3, "register", "vclock"),
         ("lab4", 0, 5, "dvv", "dynamo"),
-        ("lab4", 1, 5, "dynamo", "dvv"),
     ],
 )
 def test_a_transcript_shows_a_failure_that_the_other_store_avoids(
@@ -107,13 +106,35 @@ def test_a_transcript_shows_a_failure_that_the_other_store_avoids(
     assert not any(line.startswith("UNAVAILABLE") for line in earlier)
 
 
+def test_strict_quorums_do_not_acknowledge_the_put_that_is_missed(
+    tmp_path: Path,
+) -> None:
+    text = (ROOT / "tests/scenarios/lab4-stale-read.scenario").read_text("utf-8")
+    (strict := tmp_path / "strict.scenario").write_text(
+        text.replace("sloppy 1", "sloppy 0"), "utf-8"
+    )
+    status, output = run(strict, tmp_path)
+    assert status == 1
+    assert "> put milk fresh at 4\nUNAVAILABLE" in output
+    assert "> restart 1 2\n> get milk at 1\nnothing\n" in output
+
+
+def test_the_lesson_on_stale_reads_quotes_the_router() -> None:
+    lesson = (ROOT / "handouts/lab4.md").read_text("utf-8").partition("{#stale}")[2]
+    excerpt = re.findall(r"(?s)```c\n(.*?)```", lesson)[0]
+    router = (ROOT / "labs/framework/lib/router.c").read_text("utf-8")
+    function = re.findall(r"(?ms)^static bool accept_reply\(.*?^}", router)[0]
+    pieces = (re.escape(" ".join(each.split())) for each in excerpt.split("/* ... */"))
+    assert re.search(".*".join(pieces), " ".join(function.split()))
+
+
 def test_anti_entropy_restores_replicas_but_not_hints(tmp_path: Path) -> None:
     status, output = run("lab4-lost-hints", tmp_path)
     assert status == 0, output
     assert "> get milk at 1\nnothing\n> get tea at 1\ngreen\n" in output
 
 
-def test_overlapping_quorums_reject_the_put_instead(tmp_path: Path) -> None:
+def test_overlapping_quorums_do_not_acknowledge_the_put(tmp_path: Path) -> None:
     status, output = run("lab2-stale-read", tmp_path, "--r=2", "--w=2")
     assert status == 1
     assert "> alice put x b at 1\nUNAVAILABLE" in output

@@ -189,7 +189,8 @@ def test_the_prompt_prints_what_the_handout_shows(package: Package) -> None:
         return
     prepare(package)
     count = sessions.replay_page(package.home / f"handouts/{lab.id}.html", package.home)
-    assert count == expand(lab).count(f"\n{sessions.START}")
+    starts = (sessions.START, sessions.SCENARIO_START)
+    assert count == sum(expand(lab).count(f"\n{start}") for start in starts)
 
 
 def test_editors_get_the_flags_of_the_build(package: Package) -> None:

@@ -50,7 +50,8 @@ class Folder:
             text=True,
         )
         assert (run.returncode, run.stderr) == (status, "")
-        assert run.stdout.count("Next: ") == bool(run.stdout)
+        follows_the_judge = run.stdout.startswith("      but first, ")
+        assert run.stdout.count("Next: ") + follows_the_judge == bool(run.stdout)
         self.output += run.stdout
         return re.findall(r"(?m)^ +make (.*)", run.stdout)
 
@@ -216,6 +217,39 @@ def test_each_step_leads_to_the_next_one(tmp_path: Path) -> None:
         assert f"test-lab3 PART={step.part.name}" in folder.after("selection", "lab3")
         assert re.findall(r"lab3.html#(.*)", folder.output)[-1] == step.anchor
         passed += "".join(f"{name} passed 1\n" for name in step.tests)
+
+
+@pytest.mark.parametrize("status", [0, 1], ids=["one-part", "all-parts"])
+@pytest.mark.parametrize(
+    ("lab", "expected"),
+    [
+        (self_study_labs()[2], {"forwarding": ["cluster", "race"]}),
+        (self_study_labs()[3], {"delivery": ["stale"], "convergence": ["cluster"]}),
+        (
+            chosen(lab_of("lab4"), Syllabus("core", ("A", "D"))),
+            {"suspicion": ["stale"]},
+        ),
+    ],
+    ids=["lab3", "lab4", "lab4-without-handoff"],
+)
+def test_a_section_without_tests_is_suggested_once_after_its_step(
+    tmp_path: Path, lab: Lab, expected: dict[str, list[str]], status: int
+) -> None:
+    """A run of all parts fails until the last step, and the judge names the next one."""
+    folder, passed, found = Folder(tmp_path, [lab]), "", {}
+    folder.write(f"starter/{lab.id}.c", "int work;")
+    folder.write(f"handouts/{lab.id}.html", 'id="cluster"')
+    steps = directives.steps_of(lab)
+    for step in steps:
+        passed += "".join(f"{name} passed 1\n" for name in step.tests)
+        folder.write("build/failures/last-run", passed)
+        folder.output = ""
+        folder.after("selection", lab.id, status if step != steps[-1] else 0)
+        links = re.findall(r"html#(\S+)", folder.output)
+        if stops := [each for each in links if each not in {s.anchor for s in steps}]:
+            assert links[0] == stops[0]
+            found[step.anchor] = stops
+    assert found == expected
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,8 @@ A directive is an HTML comment that is replaced by text generated from another s
     <!-- check: Ring.* Table.* -->       a command; the tests that belong to this step
     <!-- check: A -->                    the same for the last step of part A
     <!-- rule: a node never ... -->      nothing; a checked rule that the step teaches
+    <!-- next: do the exercise -->       nothing; `Next:` suggests this section, with
+                                         these words, once the step before it passes
     <!-- side-trip -->                   nothing; self-learners may skip this section
     <!-- points -->                      the table of parts and points
     <!-- points: A -->                   the points for part A, as a whole number
@@ -368,6 +370,7 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
     "check": steps.check,
     "code": lambda lab, functions: "",  # instructors' handouts may still have it
     "rule": lambda lab, rule: "",
+    "next": lambda lab, advice: "",
     "points": points,
     "worth": worth,
     "source": source,
@@ -505,6 +508,10 @@ def source_of(lab: Lab) -> str:
 
 def steps_of(lab: Lab) -> list[steps.Step]:
     return steps.find(lab, source_of(lab)) if lab.handout else []
+
+
+def stops_of(lab: Lab) -> list[steps.Stop]:
+    return steps.find_stops(source_of(lab)) if lab.handout else []
 
 
 def expand(lab: Lab, show_code: bool = True) -> str:

@@ -1,6 +1,7 @@
 """Finds the steps in a handout, along with their tests.
 
 A step is a section of a part, with a heading of the form `## Step: Title {#anchor}`.
+A stop is a section without tests that everybody should read after a step.
 """
 
 from __future__ import annotations
@@ -17,6 +18,10 @@ from labs.course.lab import Lab, Part
 # Matches a top-level section, and captures its anchor.
 SECTION = re.compile(r"(?ms)^# [^\n]*\{#([\w-]+)\}$.*?(?=^# [^\n]*\{#[\w-]+\}$|\Z)")
 STEP = re.compile(r"(?ms)^## Step: ([^\n]*) \{#([\w-]+)\}$.*?(?=^## |\Z)")
+HEADING = re.compile(
+    r"(?m)^#+ (?P<step>Step: )?.*\{#(?P<anchor>[\w-]+)\}\n+"
+    r"(?:<!-- next: (?P<advice>.*) -->)?"
+)
 
 
 @dataclass(frozen=True)
@@ -35,6 +40,13 @@ class Step:
     def rules(self) -> tuple[str, ...]:
         """The monitors' rules that this step teaches."""
         return tuple(" ".join(rule.split()) for rule in _arguments(self.text, "rule"))
+
+
+@dataclass(frozen=True)
+class Stop:
+    after: str  # the anchor of the preceding step
+    anchor: str
+    advice: str  # the text of the `Next:` line
 
 
 def _arguments(text: str, directive: str) -> list[str]:
@@ -59,6 +71,17 @@ def find(lab: Lab, markdown: str) -> list[Step]:
             names = (name for each in patterns for name in _matching(lab, part, each))
             tests = dict.fromkeys(name for name in names if name not in taken)
             found.append(Step(part, step[1], step[2], step[0], tuple(tests)))
+    return found
+
+
+def find_stops(markdown: str) -> list[Stop]:
+    """Returns the sections that start with <!-- next: ... --> and follow a step."""
+    found, after = [], ""
+    for heading in HEADING.finditer(markdown):
+        if heading["step"]:
+            after = heading["anchor"]
+        elif heading["advice"] and after:
+            found.append(Stop(after, heading["anchor"], heading["advice"]))
     return found
 
 

@@ -139,13 +139,41 @@ suggest_step() {
     exit "$status"
 }
 
+# Prints the current lab's [[stop]] tables as lines of the form STEP ANCHOR ADVICE. A stop
+# is a section of the handout that has no tests, and that should be read after STEP.
+stops() {
+    sed -n '/^\[\[stop]]$/,/^$/ s/^[a-z]* = "\(.*\)"$/\1/p' "labs/$current"-*/lab.toml | paste - - -
+}
+
+step_has_passed() {
+    ! tests_of "$current" | sed -n "/ test .* $1\$/s/ .*//p" | while read -r name; do
+        grep -qs "^$name passed" "$hosts/failures/last-run" || echo "$name"
+    done | grep -q .
+}
+
+# Suggests each stop once, as soon as the step before it passes.
+suggest_stops() {
+    case $ended in test | selection) ;; *) return ;; esac
+    while read -r after anchor advice; do
+        if [ -z "$anchor" ] || [ -e "$finished/$current-$anchor" ] || ! step_has_passed "$after"; then continue; fi
+        [ "$anchor" = cluster ] && set -- "cluster LAB=$current" || set --
+        suggest "$advice: handouts/$current.html#$anchor" "$@"
+        touch "$finished/$current-$anchor"
+    done <<STOPS
+$(stops)
+STOPS
+}
+
+has_section() { grep -qs "id=\"$1\"" "handouts/$current.html"; }
+
 # Suggests a cluster once, as soon as the lab's tests on real processes pass.
 suggest_cluster() {
     case $ended in test | selection) ;; *) return ;; esac
     [ ! -e "$finished/$current-cluster" ] && ! exists "labs/$current"-*/shop.mk &&
         [ -z "$(unfinished_part "$current" ' test real ')" ] || return
     tests_of "$current" | sed -n '/ test real /s/ .*/ passed/p' | grep -qsF -f - "$hosts/failures/last-run" || return
-    suggest "run your store as a real cluster, and try crashing a node" "cluster LAB=$current"
+    has_section cluster && link=": handouts/$current.html#cluster" || link=
+    suggest "run your store as a real cluster$link" "cluster LAB=$current"
     touch "$finished/$current-cluster"
 }
 
@@ -155,7 +183,7 @@ suggest_answers() {
 }
 
 suggest_review() {
-    if grep -qs 'id="break"' "handouts/$current.html" && ! exists "$folder"/scenarios/*; then
+    if has_section break && ! exists "$folder"/scenarios/*; then
         suggest "break your own store, and write a test for it: handouts/$current.html#break"
     fi
     suggest_answers "$current"
@@ -205,6 +233,9 @@ suggest_rest_of_step() {
     test:* | selection:* | case:*)
         if [ "$ended:$status" = test:4 ]; then # only a saved scenario failed
             suggest "fix the failure above, and run the tests and your scenarios again" "test-$current"
+        else # the judge has named the next step
+            lead='      but first,'
+            suggest_stops
         fi
         exit "$status"
         ;;
@@ -231,6 +262,7 @@ suggest_rest_of_step() {
 if [ "$ended-${DAY:-}" = missed-stalls ] && is_starter "$folder/shop.c"; then ended=stalls; fi
 record
 suggest_rest_of_step
+suggest_stops
 suggest_cluster
 reached=
 for toml in labs/*/lab.toml; do
