@@ -49,6 +49,14 @@ void RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
                         " and W = " + std::to_string(setup.w));
     if (is_put)
         op.ExpectValueSent(t);
+    // If a get's wrong value is also in its write-back, report that instead, so
+    // that the failure links to the step on the write-back.
+    if (!is_put && special.stamp.counter > 0 &&
+        node->RepliedValue() != special.value) {
+        t.Guards(Harm::Unsafe);
+        op.ExpectWriteBackOf(t, special);
+        t.Guards(Harm::None);
+    }
 }
 
 // Checks that an operation does not succeed while only `needed` - 1 replicas

@@ -67,6 +67,8 @@ void ScriptedOperation::Collect(const SentMessages &sent)
             in_flight_[{to, BytesOf(message)}] = message;
         if (IsOwnWrite(message))
             stored = message.version;
+        if (message.kind == MESSAGE_STORE)
+            last_store_ = Copy{message.version, message.value};
     }
     if (!result)
         result = node_->Replied();
@@ -120,6 +122,18 @@ void ScriptedOperation::ExpectValueSent(Trial &t) const
     t.Expect(stored.has_value(), "a put sends its value to the replicas",
              "the coordinator sent no \"store\" message with the value " +
                  Quoted(*value_));
+}
+
+void ScriptedOperation::ExpectWriteBackOf(Trial &t, const Copy &chosen) const
+{
+    if (!last_store_ || IsHigher(chosen.stamp, last_store_->stamp) ||
+        IsHigher(last_store_->stamp, chosen.stamp))
+        return;
+    t.Expect(last_store_->value == chosen.value,
+             "a get writes back the value that belongs to the chosen version",
+             "it wrote back " + Quoted(last_store_->value) + " as version " +
+                 VersionText(chosen.stamp) + ", whose value is " +
+                 Quoted(chosen.value));
 }
 
 } // namespace judge

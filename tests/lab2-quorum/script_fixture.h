@@ -92,6 +92,8 @@ class ScriptedOperation
     // If the put has chosen its version, checks that it is higher than `held`.
     void ExpectVersionAbove(Trial &t, version held) const;
     void ExpectValueSent(Trial &t) const;
+    // If the get has written back the version of `chosen`, checks its value.
+    void ExpectWriteBackOf(Trial &t, const Copy &chosen) const;
 
     std::optional<int> result;     // the code of the reply to the client
     std::optional<version> stored; // the put's version, once it has been sent
@@ -102,6 +104,7 @@ class ScriptedOperation
 
     SingleNode *node_;
     std::optional<std::string> value_; // nullopt for a get
+    std::optional<Copy> last_store_;
     // Keyed by recipient and encoding, which drops duplicates.
     std::map<std::pair<node_id, std::string>, OwnedMessage> in_flight_;
 };

@@ -354,7 +354,14 @@ Clock NumberRange::Choose(uint64_t nodes, uint64_t most) const
 
 bool CanTruncate(Trial &t)
 {
-    return StudentClock(t).Truncate(0) != DYN_ETODO;
+    StudentClock clock(t);
+
+    if (clock.Truncate(0) != DYN_ETODO)
+        return true;
+    // If the stub were the last function called, the judge would attribute any
+    // later failure of the test's nodes to it.
+    (void)clock.Counter(0);
+    return false;
 }
 
 // ---- Checks ----

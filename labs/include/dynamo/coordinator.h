@@ -93,7 +93,8 @@
  * Forwarding. Any other node finds a live replica with "versions?", and sends
  * the put to that replica in a "forward". The replica handles it like a
  * client's put, and returns the result in "forwarded" for the node to relay.
- * - A put is only ever forwarded to one replica, under one `operation` number.
+ * - A put is only ever forwarded to one replica, under one `operation` number,
+ *   which is never 0.
  * - "forward" is idempotent, even if the replica crashes. A duplicate of a
  *   finished put gets the result again.
  * - If the replica no longer knows whether it has executed the put, it replies

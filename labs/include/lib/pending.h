@@ -21,7 +21,8 @@ struct peer {
     struct slice set;       /* the same, for lab 3 */
 };
 
-/* Identifies a forwarded put by its sender and that node's operation number. */
+/* Identifies a forwarded put by its sender and that node's operation number.
+ * The number is never 0, but 0 is a valid node ID. */
 struct forward_id {
     node_id node;
     uint64_t number;

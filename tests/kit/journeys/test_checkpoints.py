@@ -102,6 +102,13 @@ def test_a_later_steps_test_links_to_the_step_of_the_broken_rule(learner):
     assert set(re.findall(r"lab2.html#([\w-]+)", output)) == {"put"}
 
 
+def test_a_write_back_without_its_value_links_to_the_write_back(learner):
+    copy_value = "rv = slice_assign(&op->value, replies[chosen].value);"
+    write_register(learner, "by-hand", (copy_value, "rv = DYN_OK;"))
+    output = at_terminal(learner, "make test-lab2 T=Register.GetReturnsNewestReply")
+    assert 'wrote back ""' in output and next_step(output) == "by-hand"
+
+
 def test_an_unwritten_step_does_not_block_later_ones(learner):
     facts = "struct quorum_facts *facts)\n{\n"
     write_register(learner, "put", WAITS_FOR_R, (facts, f"{facts}return DYN_ETODO;\n"))
