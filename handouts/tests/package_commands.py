@@ -68,15 +68,21 @@ def test_for(package: Package, target: str) -> str:
     return (candidates.get(target.partition("-")[0]) or package.graded_tests)[0]
 
 
+def runs_another_lab(package: Package, command: Command) -> bool:
+    labs = {word.removeprefix("LAB=") for word in command if word.startswith("LAB=")}
+    return command[0] == "cluster" and bool(labs - {package.lab.id})
+
+
 def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
     """Maps each distinct command, with its placeholders filled in, to a document that
     mentions it. Commands that replay a saved session are omitted, because sessions.py
-    runs them. So is add-lab, which needs a second package (see test_unpacked.py)."""
+    runs them. So are add-lab and the clusters of other labs, which need a second
+    package (see test_unpacked.py and test_example_scenarios.py)."""
     found = {
         command: document.name
         for document in documents
         for command in mentioned(document)
-        if command[0] != "add-lab"
+        if command[0] != "add-lab" and not runs_another_lab(package, command)
         if not any(f"SCENARIO={name}" in command for name in saved_scenarios(document))
     }
     examples = dict(

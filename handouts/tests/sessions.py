@@ -9,8 +9,10 @@ On a line of its own, it matches any number of lines. A block that starts with
 
 A cluster runs in a pseudo-terminal, on free ports. It starts with an empty store,
 unless an earlier session of the page has named the same DATA folder. The package must
-contain a solution. This file uses only the standard library of Python 3.9, because
-tests/kit/packages.sh runs it on Debian 11.
+contain a solution, and a session is skipped if its LAB is not in the package.
+
+This file uses only the standard library of Python 3.9, because tests/kit/packages.sh
+runs it on Debian 11.
 """
 
 from __future__ import annotations
@@ -238,9 +240,14 @@ def replay_cluster(session: Session, folder: Path, data: str) -> None:
             raise SessionError(f"make cluster exited with status {status}")
 
 
+def can_run(session: Session, folder: Path) -> bool:
+    lab = session.options.get("LAB")
+    return lab is None or any(folder.glob(f"labs/{lab}-*/lab.toml"))
+
+
 def replay_page(page: Path, folder: Path) -> int:
     """Replays a page's sessions in the package `folder`, and returns their count."""
-    sessions = sessions_of(page)
+    sessions = [each for each in sessions_of(page) if can_run(each, folder)]
     with tempfile.TemporaryDirectory() as stores:
         for number, session in enumerate(sessions, 1):
             name = session.options.get("DATA", str(number)).replace("/", "-")

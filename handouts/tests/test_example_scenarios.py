@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from handouts.tests import sessions
 from tests.support import ROOT
 
 SCENARIOS = sorted(path.stem for path in ROOT.glob("tests/scenarios/*.scenario"))
@@ -77,33 +78,31 @@ def test_only_plain_clocks_lose_the_write(
 
 
 @pytest.mark.parametrize(
-    "lab, index, nodes, shown, other",
-    [
-        ("lab2", 0, 5, "ring", "register"),
-        ("lab3", 0, 3, "register", "vclock"),
-        ("lab4", 0, 5, "dvv", "dynamo"),
-    ],
+    "lab, program", [("lab2", "register"), ("lab3", "vclock"), ("lab4", "dynamo")]
 )
-def test_a_transcript_shows_a_failure_that_the_other_store_avoids(
-    lab: str, index: int, nodes: int, shown: str, other: str, tmp_path: Path
+def test_a_lab_opens_with_a_failure_that_its_own_store_avoids(
+    lab: str, program: str, tmp_path: Path
 ) -> None:
-    """The text after each transcript quotes the other store's reply to the last get."""
+    """The session runs the previous lab's store. The text after it quotes the reply of
+    this lab's store to the last get."""
     handout = (ROOT / f"handouts/{lab}.md").read_text("utf-8")
-    pattern = r"(?s)```text\n(> .*?)```.*?answers\s`(.*?)`"
-    transcript, promised = re.findall(pattern, handout)[index]
-    commands = re.findall(r"(?m)^> (.*\n)", transcript)
+    pattern = r"(?s)```text\n(\$ make cluster LAB=.*?)```.*?answers\s`(.*?)`"
+    ((transcript, promised),) = re.findall(pattern, handout)
+    session = sessions.parse(transcript)
+    sessions.replay_cluster(session, ROOT, str(tmp_path / "data"))
+
     scenario = tmp_path / "transcript.scenario"
-    scenario.write_text(f"cluster nodes {nodes}\n" + "".join(commands), "utf-8")
+    scenario.write_text("".join(f"{line}\n" for line, _ in session.steps), "utf-8")
+    status, output = run(scenario, tmp_path, f"--program={program}")
+    assert status == 0 and "UNAVAILABLE" not in output, output
+    assert output.endswith(f"\n{promised}\n\nNo expectation failed.\n")
 
-    def replay(program: str) -> str:
-        status, output = run(scenario, tmp_path, f"--program={program}")
-        assert status == 0, output
-        return output.removesuffix("\nNo expectation failed.\n")
 
-    assert replay(shown) == transcript
-    *earlier, last = replay(other).splitlines()
-    assert last.removesuffix(": too few nodes answered in time") == promised
-    assert not any(line.startswith("UNAVAILABLE") for line in earlier)
+def test_the_clusters_of_a_lab_can_share_a_students_folder() -> None:
+    """The default data folder accepts only the lab's default cluster size."""
+    text = "".join(path.read_text("utf-8") for path in ROOT.glob("handouts/*.md"))
+    resized = re.findall(r"make cluster [^`\n]*NODES=[^`\n]*", text)
+    assert resized and [each for each in resized if " DATA=" not in each] == []
 
 
 def test_strict_quorums_do_not_acknowledge_the_put_that_is_missed(

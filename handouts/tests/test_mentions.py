@@ -189,8 +189,10 @@ def test_the_prompt_prints_what_the_handout_shows(package: Package) -> None:
         return
     prepare(package)
     count = sessions.replay_page(package.home / f"handouts/{lab.id}.html", package.home)
-    starts = (sessions.START, sessions.SCENARIO_START)
-    assert count == sum(expand(lab).count(f"\n{start}") for start in starts)
+    # test_example_scenarios.py replays the opening session, which needs another lab.
+    assert count == len(
+        re.findall(r"\n\$ make (cluster|scenario)(?! LAB=)", expand(lab))
+    )
 
 
 def test_editors_get_the_flags_of_the_build(package: Package) -> None:

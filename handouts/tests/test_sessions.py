@@ -9,7 +9,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from handouts.tests.sessions import replay_page
+from handouts.tests.sessions import START, replay_page
 from tests.support import ROOT
 
 DEMOS = ROOT / "grader/docs/demos.md"
@@ -42,5 +42,8 @@ def test_the_replay_covers_every_command_of_the_demos() -> None:
         # Without DATA, a session would be replayed in a new folder, although an
         # instructor's run would share build/cluster with other clusters.
         assert clusters and all(" DATA=" in line for line in clusters)
-        # Only the banners, which depend on earlier runs, may be omitted entirely.
-        assert demo.count("\n...\n") == demo.count("\n...\n> reset\n") == len(clusters)
+        # At a prompt, only the banners, which depend on earlier runs, may be omitted.
+        typed = "".join(each for each in BLOCK.findall(demo) if START in each)
+        assert (
+            typed.count("\n...\n") == typed.count("\n...\n> reset\n") == len(clusters)
+        )

@@ -161,7 +161,9 @@ def worth(lab: Lab, part: str) -> str:
 
 
 def source(lab: Lab, name: str) -> str:
-    return "" if lab.self_study else f"*Source: {name}.*"
+    # The kit follows one particular lecture, which most students have not attended.
+    shown = "standard material" if name == "lecture" else name
+    return "" if lab.self_study else f"*Source: {shown}.*"
 
 
 def paper(_: Lab, __: str) -> str:
