@@ -9,9 +9,10 @@ from pathlib import Path
 
 import pytest
 
+from handouts.build import self_study_labs
 from handouts.tools import package
 from handouts.tools.directives import HandoutError
-from labs.course import questions
+from labs.course import questions, short_path
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, Lab, all_labs, lab_of
 
@@ -53,6 +54,13 @@ def test_some_selection_uses_each_question(lab: Lab) -> None:
         parts = tuple(part for part in lab.parts if part.id in question.parts)
         assert question in questions.assigned(replace(lab, parts=parts))
         assert len(question.rubric) == 2
+
+
+@pytest.mark.parametrize("lab", self_study_labs(), ids=lambda lab: lab.id)
+def test_a_self_learner_gets_three_questions_about_the_path(lab: Lab) -> None:
+    found = questions.assigned(lab)
+    needed = {lab.part_name(part) for each in found for part in each.parts}
+    assert len(found) == 3 and needed <= set(short_path.PATH[lab.id])
 
 
 def test_titles_and_first_words_identify_a_question() -> None:

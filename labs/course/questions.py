@@ -83,10 +83,11 @@ def of_all_labs(root: Path) -> tuple[Question, ...]:
 
 
 def assigned(lab: Lab) -> tuple[Question, ...]:
-    """Returns the questions in the package for the lab's selection of parts."""
+    """Returns the questions in the package for the lab's selection of parts. A
+    self-learner gets none that require a side trip."""
     if lab.questions is not None:
         return lab.questions
-    parts = {part.id for part in lab.parts}
+    parts = {part.id for part in lab.parts if part not in side_trips(lab)}
     suitable = (q for q in pool(lab) if q.parts <= parts and q.since <= lab.edition)
     return tuple(suitable)[:PER_PACKAGE]
 
@@ -127,11 +128,8 @@ def blank_file(lab: Lab) -> str:
     blocks = [INTRODUCTION, HOURS_PROMPT]
     if lab.self_study:
         blocks = [SELF_STUDY_INTRODUCTION.format(lab=lab.id)]
-    trips = {part.id for part in side_trips(lab)}
     for number, question in enumerate(assigned(lab), 1):
         blocks.append(f"## Question {number}: {question.title}")
-        if trips & question.parts:
-            blocks.append("*This question is about a side trip, so you can skip it.*")
         blocks += [question.text, f"{PROMPT}\n\n"]
     body = "\n\n".join(blocks)
     return f"{TITLE.format(lab=lab.id, checksum=_checksum(body))}\n\n{body}"
