@@ -156,7 +156,8 @@ suggest_stops() {
     case $ended in test | selection) ;; *) return ;; esac
     while read -r after anchor advice; do
         if [ -z "$anchor" ] || [ -e "$finished/$current-$anchor" ] || ! step_has_passed "$after"; then continue; fi
-        [ "$anchor" = cluster ] && set -- "cluster LAB=$current" || set --
+        set --
+        [ "$anchor" != cluster ] || set -- "cluster LAB=$current"
         suggest "$advice: handouts/$current.html#$anchor" "$@"
         touch "$finished/$current-$anchor"
     done <<STOPS
