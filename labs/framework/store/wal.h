@@ -35,8 +35,9 @@ int wal_start(struct store *store, const struct store_owner *owner,
               uint32_t log_size);
 
 /* Commits all writes and deletes the log. Afterwards, the store can only be
- * closed. On failure, the log is kept for the next recovery, and store->error has
- * the reason. Closing a store also stops it, but cannot report a failure. */
+ * closed. On failure, the log is kept for the next recovery, and store->error
+ * has the reason. Closing a store also stops it, but cannot report a
+ * failure. */
 int wal_stop(struct store *store);
 
 #endif

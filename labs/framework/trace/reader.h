@@ -16,7 +16,7 @@ namespace judge
 // empty or 0.
 struct TraceRun {
     std::string world, test, seed, program, lab, page;
-    // The program's row from the kit's table, or the facts that its lab declared.
+    // From the kit's table, except for a protocol that the trace records.
     program_facts facts = FactsOf("");
     std::optional<uint64_t> case_number;
     std::vector<uint64_t> nodes;

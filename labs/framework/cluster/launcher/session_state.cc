@@ -69,7 +69,7 @@ void SessionState::AddProgress(json *reply)
                 (*reply)["cuts"].push_back({from, to});
 }
 
-// Lists the entries for the clients' keys, or all entries if none is recognised.
+// Lists the entries for the clients' keys, or else all entries.
 void SessionState::ListRawEntries()
 {
     for (const node_id node : run_.stage.Nodes()) {

@@ -25,8 +25,8 @@ struct StoredHint {
     KeyCopy replica;
 };
 
-// Returns false if the program has its own protocol. The tools then know neither
-// its owners nor how to query it, and can show only RawEntriesAt.
+// Returns false if the program has its own protocol. The tools then cannot
+// locate or query a key's replicas, and can show only RawEntriesAt.
 bool CanInspectReplicas(Stage &stage);
 
 // Returns the printable keys and values of a node's first few store entries

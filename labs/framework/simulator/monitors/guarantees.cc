@@ -20,7 +20,7 @@ Finding UndecidedBecause(const std::string &reason)
     return finding;
 }
 
-// Returns whether every read quorum includes enough nodes of every write quorum.
+// Returns whether all read and write quorums share enough nodes.
 bool QuorumsOverlap(const NodeSetup &setup, const program_facts &program)
 {
     const uint64_t masked = program.masks_faults ? 2 * uint64_t{setup.f} : 0;
