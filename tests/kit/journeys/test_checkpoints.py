@@ -137,6 +137,8 @@ def test_each_checkpoint_leads_to_the_next_step(learner, lab):
         results = (learner.folder / LAST_RUN).read_text()
         assert so_far <= set(re.findall(r"(\S+) passed", results))
         assert "warning" not in output
+        if each.file == "coordinator.c":  # truncation is a side trip
+            assert "todo  vclock_truncate" not in output
         assert following is None or next_step(output) == following.step.anchor
 
 
