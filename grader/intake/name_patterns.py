@@ -82,6 +82,8 @@ PATTERNS = (
         "{login}",
     ),
     # 52113-61007 - Milo Arden - Sep 30, 2026 1148 PM/ring.c
+    # We assume that the first number identifies the student, and that each upload has
+    # its own folder. Neither has been checked on a real site.
     Pattern(
         Platform.BRIGHTSPACE,
         r"(?P<stem>(?P<participant>\d+)-\d+ - (?P<name>.+?) - "
@@ -109,6 +111,7 @@ PATTERNS = (
         "{stem}",
     ),
     # Abgaben/Team 7/Berg_Anna_aberg_4711/ring.c
+    # Our sources disagree on whether the first or the last name comes first.
     Pattern(
         Platform.ILIAS,
         r"(Abgaben|Submissions)/((?P<group>Team \d+)/)?"
