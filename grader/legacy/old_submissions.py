@@ -24,7 +24,7 @@ from grader.legacy import old_starters
 from grader.legacy.editions import NEW_FILES_EDITION, latest_like, new_files
 from grader.sandbox.slot import SlotConfig
 from labs.course.history import FIRST
-from labs.course.lab import EDITION, ROOT, Lab
+from labs.course.lab import EDITION, ROOT, Lab, history_files
 
 _EDITION = re.compile(rb"Package\s+edition\s+(\d{1,3})")
 
@@ -49,9 +49,15 @@ def edition_in(text: bytes) -> int:
     return FIRST
 
 
+def _is_recent(lab: Lab) -> bool:
+    """Returns whether a lab cannot have had a package of an earlier edition. Those
+    could not declare programs, and the kit's own labs have a history."""
+    return bool(lab.programs) and not history_files(lab.home)
+
+
 def _assumed_edition(text: bytes, lab: Lab) -> int:
     """Like edition_in(), but a course knows which edition it handed out."""
-    is_known = lab.in_course and not lab.earlier_packages
+    is_known = (lab.in_course and not lab.earlier_packages) or _is_recent(lab)
     return lab.edition if is_known else edition_in(text)
 
 
@@ -91,6 +97,8 @@ def _has_comment(file: Candidate) -> bool:
 def edition_of(choice: Choice, lab: Lab) -> int | None:
     """Returns the edition whose points fit the files, or None if there are no files."""
     files = list(_older_files(choice, lab))
+    if files and _is_recent(lab):
+        return lab.edition
     new = new_files(lab)
     # Updating a folder adds the starters of new files, so only work in them counts.
     submitted = [choice.files.get(name) or choice.needs.get(name) for name in new]

@@ -100,6 +100,15 @@ def test_added_parts_count_only_if_they_raise_the_percentage(course: Course) -> 
     assert "Started from an earlier package (4)" in overview
 
 
+def test_a_lab_with_its_own_programs_has_no_earlier_edition(course: Course) -> None:
+    course = with_part_b(course, EVERY_TRACK)
+    with course.lab.path.open("a") as file:
+        file.write('\n[[program]]\nname = "chain"\n')
+    submit(course, "uncommented", "", "int extra;")
+    run(course, "grade")
+    assert course.result("uncommented").edition == EDITION
+
+
 def reweight(course: Course, track: str) -> Course:
     """Makes Ring.Finds worth 10 more points than in the earlier edition."""
     table = frozen.to_toml(frozen.freeze(course.lab, Syllabus()))

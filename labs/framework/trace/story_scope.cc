@@ -2,10 +2,10 @@
 
 #include "judge/support/columns.h"
 #include "judge/support/regex.h"
+#include "trace/decisive_messages.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/format.h"
-#include "trace/network_faults.h"
 
 #include <algorithm>
 
@@ -40,8 +40,8 @@ StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
             effects_[links.events[i].handler].push_back(i);
     FindOperations();
     FindHandlers();
-    FindMessages();
     FindKeys();
+    FindMessages();
 }
 
 std::optional<std::string> StoryScope::KeyOf(size_t index) const
@@ -148,13 +148,8 @@ void StoryScope::FindMessages()
     // The stories of the kit's protocols explain a failure by its replies.
     if (!trace.run.HasOwnProtocol() || trace.run.tested)
         return;
-    network_faults = NetworkFaults(trace, links, std::min(faulty, end));
-    for (const size_t fault : network_faults) {
-        const size_t arrival = links.messages.at(*trace.events[fault].m).end;
-
-        if (arrival < end && trace.events[arrival].kind == "recv")
-            handlers.insert(arrival);
-    }
+    network_faults = NetworkFaults(*this);
+    handlers.merge(DecisiveDeliveries(*this));
 }
 
 // A monitor may crash and restart the faulty node at the end of the run,

@@ -39,7 +39,7 @@ struct StoryScope {
     std::set<size_t> stray_replies;
     // The last message that a node sent although it was invalid.
     size_t invalid_send = kNoEvent;
-    std::set<size_t> network_faults; // see NetworkFaults
+    std::set<size_t> network_faults; // see decisive_messages.h
     // These details are shown only if the violation mentions them.
     bool shows_versions = false, shows_numbers = false, shows_timers = false;
     bool is_about_forwarding = false;

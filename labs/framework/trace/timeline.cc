@@ -6,6 +6,7 @@
 #include "trace/format.h"
 #include "trace/message_roles.h"
 #include "trace/replica_replies.h"
+#include "trace/story_phrases.h"
 #include "trace/timeline_lines.h"
 
 #include <algorithm>
@@ -256,7 +257,10 @@ class TimelineWriter
 
         for (const ReplicaReplies &it :
              ReplicaRepliesTo(trace_, links_, operation))
-            lines.push_back(ReplyCount(it) + DescribeSenders(it));
+            lines.push_back(trace_.run.HasOwnProtocol()
+                                ? "its node had received \"" + it.label +
+                                      "\" from " + ListPhrase(it.from)
+                                : ReplyCount(it) + DescribeSenders(it));
         return lines;
     }
 

@@ -107,7 +107,30 @@ TEST(StoryTest, NamesAMessageThatALaterOneOvertakes)
     EXPECT_EQ(StepTexts(story).at(1),
               "A message \"grant\" from node 1 to node 2 is delayed.");
     EXPECT_EQ(StepTexts(story).at(2),
+              "Node 2 receives \"revoke\" from node 1.");
+    EXPECT_EQ(StepTexts(story).at(3),
               "Node 2 receives \"grant\" from node 1 (the delayed message).");
+}
+
+TEST(StoryTest, NamesTheSourceOfACachedValueAndTheFirstMessageThatACutDrops)
+{
+    const std::string revoke =
+        R"("e":"send","n":2,"to":1,"kind":"revoke","key":"x","m":)";
+    const Story story = StoryOfEvents(
+        {R"("e":"send","n":2,"to":1,"m":1,"kind":"grant","key":"x","value":"a")",
+         R"("e":"recv","n":1,"from":2,"m":1)", revoke + "2",
+         R"("e":"lose","m":2,"why":"cut")", revoke + "3",
+         R"("e":"lose","m":3,"why":"cut")", kGetStarts, kGetArrives,
+         R"("e":"reply","n":1,"op":1,"request":1,"code":0,"values":["a"])",
+         R"("e":"return","op":1,"client":0,"code":0,"values":["a"])",
+         R"("e":"violation","rule":"R","text":"t","ops":[1],"at":9)"},
+        "lease");
+
+    EXPECT_EQ(
+        StepTexts(story),
+        (Sentences{"Node 1 receives \"grant\" with \"a\" from node 2.",
+                   "A message \"revoke\" from node 2 to node 1 is lost.",
+                   "Client 0 starts a get at node 1. The get returns \"a\"."}));
 }
 
 TEST(StoryTest, SaysWhyAnInvalidMessageIsDropped)

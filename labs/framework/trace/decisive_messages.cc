@@ -1,0 +1,156 @@
+#include "trace/decisive_messages.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace judge
+{
+namespace
+{
+
+bool IsBetweenNodes(const TraceEvent &event)
+{
+    return event.kind == "send" && event.n != event.to && !event.invalid;
+}
+
+// Returns how long a message was in flight, at most until the trace's end.
+uint64_t TimeInFlightUs(const Trace &trace, size_t send, size_t arrival)
+{
+    return trace.events[std::min(arrival, trace.events.size() - 1)].time_us -
+           trace.events[send].time_us;
+}
+
+uint64_t MedianLatencyUs(const Trace &trace, const TraceLinks &links)
+{
+    std::vector<uint64_t> latencies;
+
+    for (const auto &[number, it] : links.messages)
+        if (it.send != kNoEvent && it.end != kNoEvent &&
+            trace.events[it.end].kind == "recv" &&
+            IsBetweenNodes(trace.events[it.send]))
+            latencies.push_back(TimeInFlightUs(trace, it.send, it.end));
+    std::sort(latencies.begin(), latencies.end());
+    return latencies.empty() ? 0 : latencies[(latencies.size() - 1) / 2];
+}
+
+// Returns the sends of the messages that a later message overtook, or that took
+// more than twice the usual time. Without faults, the simulator has neither.
+std::set<size_t> DelayedSends(const Trace &trace, const TraceLinks &links)
+{
+    const uint64_t usual_us = MedianLatencyUs(trace, links);
+    size_t first_later_arrival = kNoEvent;
+    std::set<size_t> delayed;
+
+    for (size_t i = trace.events.size(); i-- > 0;) {
+        if (!IsBetweenNodes(trace.events[i]))
+            continue;
+        const size_t arrival = links.messages.at(*trace.events[i].m).end;
+
+        if (arrival != kNoEvent && trace.events[arrival].kind != "recv")
+            continue;
+        if (arrival > first_later_arrival ||
+            TimeInFlightUs(trace, i, arrival) > 2 * usual_us)
+            delayed.insert(i);
+        first_later_arrival = std::min(first_later_arrival, arrival);
+    }
+    return delayed;
+}
+
+// Returns the deliveries to `node` between two events that concern the story's
+// keys.
+std::vector<size_t> DeliveriesTo(const StoryScope &scope, uint64_t node,
+                                 size_t after, size_t before)
+{
+    std::vector<size_t> found;
+
+    for (size_t i = after + 1; i < std::min(before, scope.end); i++)
+        if (const TraceEvent &event = scope.trace.events[i];
+            event.kind == "recv" && event.n == node && event.from != node &&
+            scope.MessageOf(i) != nullptr && scope.Follows(i))
+            found.push_back(i);
+    return found;
+}
+
+// Adds the message from which a get's node last learned the returned value, and
+// the first one that was in flight to that node when it replied.
+void AddDeliveriesAround(const StoryScope &scope, const OperationLink &get,
+                         std::set<size_t> *deliveries)
+{
+    const TraceEvent &reply = scope.trace.events[get.reply];
+    size_t source = kNoEvent;
+
+    for (const size_t recv : DeliveriesTo(scope, *reply.n, 0, scope.end)) {
+        const auto &value = scope.MessageOf(recv)->value;
+
+        if (recv < get.reply && value &&
+            std::count(reply.values.begin(), reply.values.end(), *value) > 0)
+            source = recv;
+        if (recv > get.reply && scope.links.events[recv].send < get.reply) {
+            deliveries->insert(recv);
+            break;
+        }
+    }
+    deliveries->insert(source);
+}
+
+} // namespace
+
+std::set<size_t> NetworkFaults(const StoryScope &scope)
+{
+    constexpr size_t kMaxFaults = 8;
+    const Trace &trace = scope.trace;
+    // Real processes reorder their messages even without faults.
+    const std::set<size_t> delayed = trace.run.world == "real"
+                                         ? std::set<size_t>{}
+                                         : DelayedSends(trace, scope.links);
+    std::set<std::tuple<uint64_t, uint64_t, std::string>> lost;
+    std::vector<size_t> faults;
+
+    for (size_t i = 0; i < std::min(scope.faulty, scope.end); i++) {
+        const TraceEvent &event = trace.events[i], *sent = scope.MessageOf(i);
+        // A partition or a crash drops every retransmission too, so report only
+        // the first message of each kind on each link.
+        const bool is_loss =
+            event.kind == "lose" && sent != nullptr &&
+            (event.why == "loss" ||
+             (scope.Follows(i) &&
+              lost.insert({*sent->n, *sent->to, *sent->label}).second));
+
+        if (is_loss || (event.kind == "copy" && sent != nullptr) ||
+            delayed.count(i) > 0)
+            faults.push_back(i);
+    }
+    return {faults.end() - long(std::min(faults.size(), kMaxFaults)),
+            faults.end()};
+}
+
+std::set<size_t> DecisiveDeliveries(const StoryScope &scope)
+{
+    const std::vector<TraceEvent> &events = scope.trace.events;
+    std::set<size_t> deliveries;
+
+    for (const size_t fault : scope.network_faults) {
+        const size_t arrival = scope.links.messages.at(*events[fault].m).end;
+
+        if (arrival >= scope.end || events[arrival].kind != "recv")
+            continue;
+        deliveries.insert(arrival);
+        if (events[fault].kind != "send")
+            continue;
+        for (const size_t recv :
+             DeliveriesTo(scope, *events[arrival].n, fault, arrival))
+            if (scope.links.events[recv].send > fault) {
+                deliveries.insert(recv);
+                break;
+            }
+    }
+    if (scope.faulty != kNoEvent && events[scope.faulty].kind == "return")
+        if (const auto &it =
+                scope.links.operations.at(*events[scope.faulty].op);
+            !IsPut(scope.trace, it) && it.reply != kNoEvent)
+            AddDeliveriesAround(scope, it, &deliveries);
+    deliveries.erase(kNoEvent);
+    return deliveries;
+}
+
+} // namespace judge
