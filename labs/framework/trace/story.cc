@@ -309,9 +309,9 @@ Story BuildStory(const Trace &trace, const TraceLinks &links)
     if (scope.invalid_send != kNoEvent)
         AppendSentence(&story.sentence,
                        NodesPhrase({*trace.events[scope.invalid_send].n}) +
-                           " had sent " +
+                           " sent " +
                            *trace.events[scope.invalid_send].invalid +
-                           ", and such a message is dropped");
+                           ", so it was dropped");
     return story;
 }
 

@@ -197,7 +197,7 @@ StoryStep NetworkFaultStep(const StoryScope &scope, size_t index)
     const TraceEvent &message = scope.trace.events[send];
     StoryStep step = {"message", message.n, "", {index}};
 
-    AppendSentence(&step.text, "a message " + MessagePhrase(scope, send) +
+    AppendSentence(&step.text, "the message " + MessagePhrase(scope, send) +
                                    " from " + NodesPhrase({*message.n}) +
                                    " to " + NodesPhrase({*message.to}) +
                                    (kind == "lose"   ? " is lost"

@@ -79,10 +79,11 @@ TEST(StoryTest, AnUnknownProgramGetsNoQuorumsAndNamesItsNetworkFaults)
         StepTexts(story).at(0),
         "Client 0 puts \"b\" at node 1. Node 1 stores a record with \"b\".");
     EXPECT_EQ(StepTexts(story).at(1),
-              "A message \"store\" with \"b\" from node 1 to node 2 is "
+              "The message \"store\" with \"b\" from node 1 to node 2 is "
               "duplicated.");
-    EXPECT_EQ(StepTexts(story).at(2),
-              "A message \"store\" with \"b\" from node 1 to node 2 is lost.");
+    EXPECT_EQ(
+        StepTexts(story).at(2),
+        "The message \"store\" with \"b\" from node 1 to node 2 is lost.");
 }
 
 TEST(StoryTest, ATraceCanSayThatItsProgramSpeaksAProtocolOfTheKit)
@@ -105,7 +106,7 @@ TEST(StoryTest, NamesAMessageThatALaterOneOvertakes)
         "lease");
 
     EXPECT_EQ(StepTexts(story).at(1),
-              "A message \"grant\" from node 1 to node 2 is delayed.");
+              "The message \"grant\" from node 1 to node 2 is delayed.");
     EXPECT_EQ(StepTexts(story).at(2),
               "Node 2 receives \"revoke\" from node 1.");
     EXPECT_EQ(StepTexts(story).at(3),
@@ -129,7 +130,7 @@ TEST(StoryTest, NamesTheSourceOfACachedValueAndTheFirstMessageThatACutDrops)
     EXPECT_EQ(
         StepTexts(story),
         (Sentences{"Node 1 receives \"grant\" with \"a\" from node 2.",
-                   "A message \"revoke\" from node 2 to node 1 is lost.",
+                   "The message \"revoke\" from node 2 to node 1 is lost.",
                    "Client 0 starts a get at node 1. The get returns \"a\"."}));
 }
 
@@ -143,8 +144,7 @@ TEST(StoryTest, SaysWhyAnInvalidMessageIsDropped)
     EXPECT_EQ(StepTexts(story).at(0),
               "Client 0 starts a get at node 1. The node sends an odd one to "
               "node 2, which is dropped.");
-    EXPECT_NE(story.sentence.find("Node 1 had sent an odd one"),
-              std::string::npos);
+    EXPECT_NE(story.sentence.find("Node 1 sent an odd one"), std::string::npos);
 }
 
 TEST(StoryTest, IsEmptyWithoutAViolation)
