@@ -1,5 +1,5 @@
-"""Adds the kit's pytest plugins and the run's shared folder, and lets pytest accept the
-paths under which earlier releases documented some tests."""
+"""Registers the kit's pytest plugins, and creates the folder that the tests share. Also
+lets pytest accept the old test paths that earlier releases documented."""
 
 import pytest
 

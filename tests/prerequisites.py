@@ -1,7 +1,7 @@
-"""A pytest plugin for runs that make did not start, such as those of an editor.
+"""A pytest plugin for running tests without make, for example from an editor.
 
-A test that needs a package which `make test` does not install is skipped. If a test
-fails before everything has been built, its report names the make target.
+A test is skipped if it needs an optional package that is not installed. If a test fails
+and its prerequisites have not been built, the report names the make target to run.
 """
 
 from __future__ import annotations
@@ -14,7 +14,8 @@ import pytest
 
 from tests.support import ROOT
 
-# The Debian packages of the Python modules and programs that `make test` does not need.
+# Maps each optional Python module and program to the Debian package that provides it.
+# `make test` does not need any of them.
 MODULES = {
     "clang": "python3-clang",
     "lmdb": "python3-lmdb",
@@ -29,7 +30,8 @@ PROGRAMS = {
 
 
 def skip_reason(error: BaseException | None) -> str | None:
-    """Names the package to install if `error` is due to a missing optional one."""
+    """Returns a message that names the package to install if `error` was caused by a
+    missing optional dependency. Otherwise returns None."""
     package = None
     if isinstance(error, ModuleNotFoundError):
         package = MODULES.get(error.name or "")
@@ -39,7 +41,8 @@ def skip_reason(error: BaseException | None) -> str | None:
 
 
 def pending_target(test_file: Path) -> str | None:
-    """Returns the make target that builds a test's prerequisites, unless it has run."""
+    """Returns the make target that builds a test's prerequisites, or None if that
+    target has already been built."""
     target = "ready-basic" if test_file.is_relative_to(ROOT / "grader") else "ready"
     return None if (ROOT / f"build/{target}.stamp").exists() else target
 

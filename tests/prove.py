@@ -98,7 +98,8 @@ def pytest(
     cores: int | None = None,
     files: Sequence[str] = (),
 ) -> Step:
-    """Returns a step that runs a folder's tests, or else `files`, with `jobs` workers.
+    """Returns a step that runs tests with `jobs` workers. It runs `files` if any are
+    given, and otherwise all tests in `folder`.
 
     Tests that share an expensive fixture declare an xdist_group to stay on one worker.
     """

@@ -350,7 +350,7 @@ def _added_tests(
     kit: Lab, record: Frozen, course: Course, out: Path, args: argparse.Namespace
 ) -> str:
     """Returns a notice about the tests that were added to lab.toml after the lab was
-    frozen, or an empty string. Tests of a later edition need no notice."""
+    frozen, or an empty string. Tests that belong to a later edition are ignored."""
     if args.command != "handout" and not _is_grading(args):
         return ""
     current = editions.freeze(kit, record.syllabus, record.edition)

@@ -28,7 +28,8 @@ from grader.common.paths import COMMAND, IMPLICIT_COURSE, INSTALLED, find_course
 from grader.run.backend import Backend
 from labs.course.file_url import in_container
 
-# In the order of --help. Every run imports all of these, so they must stay light.
+# Listed in the order in which --help shows them. Every command imports all of these
+# modules, so they must be quick to import.
 COMMAND_PARSERS = (
     init_parser,
     handout_parser,

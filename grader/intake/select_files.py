@@ -69,7 +69,8 @@ def _course_starter_definitions(lab: Lab, name: str) -> tuple[frozenset[bytes], 
 
 @cache
 def released_starters() -> frozenset[str]:
-    """Returns the lines of the kit's table, and of those in the labs' own folders."""
+    """Returns the hash entries of all released starters, from the kit's table and from
+    any tables in the labs' own folders."""
     tables = [Path(__file__).with_name(STARTER_HASHES)]
     tables += ROOT.glob(f"labs/*/{STARTER_HASHES}")
     return frozenset(

@@ -50,8 +50,9 @@ def edition_in(text: bytes) -> int:
 
 
 def _is_recent(lab: Lab) -> bool:
-    """Returns whether a lab cannot have had a package of an earlier edition. Those
-    could not declare programs, and the kit's own labs have a history."""
+    """Returns whether a lab is too new to have packages from an earlier edition. This
+    is the case if it declares programs, which earlier editions did not support, and has
+    no history files, which the kit's own labs have."""
     return bool(lab.programs) and not history_files(lab.home)
 
 

@@ -109,7 +109,7 @@ def _apply_team(roster: Roster, line: int, team: str, may_join: bool) -> None:
 
 
 class _History(NamedTuple):
-    """What the stored lists of students record about one person."""
+    """The information about one student in the roster and the stored student lists."""
 
     lines: list[int]  # on the current roster
     team: str  # as stored for this lab
@@ -118,7 +118,8 @@ class _History(NamedTuple):
 
 
 def _histories(roster: Roster, lists: list[Seen]) -> Iterator[_History]:
-    """Matches a roster's students with the result of _seen_in_all_labs()."""
+    """Matches a roster's students against `lists`, which comes from
+    _seen_in_all_labs()."""
     lines = list(roster.students)
     current = tuple(replace(s, participant="") for s in roster.students.values())
     people = _join(current, *(tuple(s for s, _ in each) for each in lists))

@@ -268,8 +268,9 @@ class Row:
 
 
 class Overlap(Enum):
-    """The students of a finding whom accounting.summary() already covers. `collect`
-    prints that summary, and omits them from the finding."""
+    """Specifies which students in a finding are already reported by
+    accounting.summary(). `collect` prints that summary, so it omits those students from
+    the finding."""
 
     NONE = auto()  # the finding adds information that the summary lacks
     UNSCORED = auto()  # those who are on the roster but have no score

@@ -1,4 +1,4 @@
-"""Adds the kit's pytest plugins and the run's shared folder."""
+"""Registers the kit's pytest plugins, and creates the folder that the tests share."""
 
 import pytest
 

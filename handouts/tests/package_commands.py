@@ -75,9 +75,9 @@ def runs_another_lab(package: Package, command: Command) -> bool:
 
 def commands(package: Package, documents: list[Document]) -> dict[Command, str]:
     """Maps each distinct command, with its placeholders filled in, to a document that
-    mentions it. Commands that replay a saved session are omitted, because sessions.py
-    runs them. So are add-lab and the clusters of other labs, which need a second
-    package (see test_unpacked.py and test_example_scenarios.py)."""
+    mentions it. Omits commands that replay a saved session, because sessions.py runs
+    them. Also omits add-lab and commands that start another lab's cluster, because they
+    need a second package (see test_unpacked.py and test_example_scenarios.py)."""
     found = {
         command: document.name
         for document in documents

@@ -83,8 +83,8 @@ def test_only_plain_clocks_lose_the_write(
 def test_a_lab_opens_with_a_failure_that_its_own_store_avoids(
     lab: str, program: str, tmp_path: Path
 ) -> None:
-    """The session runs the previous lab's store. The text after it quotes the reply of
-    this lab's store to the last get."""
+    """The handout's opening session runs the previous lab's store. The text below the
+    session quotes the reply that this lab's store gives to the last get."""
     handout = (ROOT / f"handouts/{lab}.md").read_text("utf-8")
     pattern = r"(?s)```text\n(\$ make cluster LAB=.*?)```.*?answers\s`(.*?)`"
     ((transcript, promised),) = re.findall(pattern, handout)

@@ -235,7 +235,8 @@ def test_each_step_leads_to_the_next_one(tmp_path: Path) -> None:
 def test_a_section_without_tests_is_suggested_once_after_its_step(
     tmp_path: Path, lab: Lab, expected: dict[str, list[str]], status: int
 ) -> None:
-    """A run of all parts fails until the last step, so the judge prints `Next:`."""
+    """When all parts are tested, the run keeps failing until the last step is done. In
+    that case, the `Next:` line comes from the judge instead of next-step.sh."""
     folder, passed, found = Folder(tmp_path, [lab]), "", {}
     folder.write(f"starter/{lab.id}.c", "int work;")
     folder.write(f"handouts/{lab.id}.html", 'id="cluster"')

@@ -42,7 +42,8 @@ def test_the_replay_covers_every_command_of_the_demos() -> None:
         # Without DATA, a session would be replayed in a new folder, although an
         # instructor's run would share build/cluster with other clusters.
         assert clusters and all(" DATA=" in line for line in clusters)
-        # At a prompt, only the banners, which depend on earlier runs, may be omitted.
+        # An interactive session may abbreviate its output with "..." only for the
+        # startup banner, whose text depends on earlier runs.
         typed = "".join(each for each in BLOCK.findall(demo) if START in each)
         assert (
             typed.count("\n...\n") == typed.count("\n...\n> reset\n") == len(clusters)

@@ -161,7 +161,8 @@ def worth(lab: Lab, part: str) -> str:
 
 
 def source(lab: Lab, name: str) -> str:
-    # The kit follows one particular lecture, which most students have not attended.
+    # "lecture" refers to the lecture that the kit is based on. Most students have not
+    # attended it, so handouts use a generic label.
     shown = "standard material" if name == "lecture" else name
     return "" if lab.self_study else f"*Source: {shown}.*"
 

@@ -20,8 +20,8 @@ from labs.course.lab import all_labs
 ROOT = Path(__file__).resolve().parents[2]
 TEMPLATES = ROOT / "labs/framework/new-lab"
 HOME, TESTS = "labs/@LAB@-@NAME@", "tests/@LAB@-@NAME@"
-# The destination of each template. A kind of lab consists of the templates in its own
-# folder, and of those directly in TEMPLATES.
+# The destination of each template. Each kind of lab uses the templates in its own
+# subfolder of TEMPLATES, plus the shared templates at the top level.
 DESTINATIONS = {
     "contract.h": "labs/include/dynamo/@NAME@.h",
     "messages.h": f"{HOME}/messages.h",
@@ -46,13 +46,13 @@ DESTINATIONS = {
     "handout.md": "handouts/@LAB@.md",
 }
 KINDS = ("function", "protocol")
-# The tools give these words a meaning in the names of tests, files, parts or programs.
+# These words have a special meaning in test, file, part or program names.
 RESERVED = re.compile(r"^real|hidden|figures|^(all|dynamo|lab\d*)$")
 
 
 def check_name(name: str) -> None:
-    """Raises UserError if the lab's program, part, tests or symbols cannot be named
-    after `name`."""
+    """Raises UserError unless `name` is valid for use in the lab's program, part, test
+    and symbol names."""
     if not re.fullmatch(r"[a-z][a-z0-9]{1,19}", name):
         raise UserError(
             "the lab's name must be one word of 2 to 20 lowercase letters and "
@@ -63,7 +63,8 @@ def check_name(name: str) -> None:
 
 
 def _owner_of(name: str) -> str:
-    """Describes what already uses a name, or returns an empty string."""
+    """Returns a description of whatever already uses the name, or an empty string if
+    the name is available."""
     if reserved := RESERVED.search(name):
         return f"the kit reserves the word {reserved[0]!r}"
     for header in ROOT.glob(f"labs/include/*/{name}.h"):

@@ -83,8 +83,8 @@ def of_all_labs(root: Path) -> tuple[Question, ...]:
 
 
 def assigned(lab: Lab) -> tuple[Question, ...]:
-    """Returns the questions in the package for the lab's selection of parts. A
-    self-learner gets none that require a side trip."""
+    """Returns the questions that the package includes for the lab's selected parts.
+    Self-study packages omit questions that require a side trip."""
     if lab.questions is not None:
         return lab.questions
     parts = {part.id for part in lab.parts if part not in side_trips(lab)}

@@ -49,8 +49,8 @@ void RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
                         " and W = " + std::to_string(setup.w));
     if (is_put)
         op.ExpectValueSent(t);
-    // If a get's wrong value is also in its write-back, report that instead, so
-    // that the failure links to the step on the write-back.
+    // If a get returned a wrong value and also wrote it back, report the
+    // write-back, so that the failure links to the handout's write-back step.
     if (!is_put && special.stamp.counter > 0 &&
         node->RepliedValue() != special.value) {
         t.Guards(Harm::Unsafe);

@@ -92,7 +92,8 @@ class ScriptedOperation
     // If the put has chosen its version, checks that it is higher than `held`.
     void ExpectVersionAbove(Trial &t, version held) const;
     void ExpectValueSent(Trial &t) const;
-    // If the get has written back the version of `chosen`, checks its value.
+    // If the get has written back the version of `chosen`, checks that the
+    // write-back carried the matching value.
     void ExpectWriteBackOf(Trial &t, const Copy &chosen) const;
 
     std::optional<int> result;     // the code of the reply to the client

@@ -358,8 +358,8 @@ bool CanTruncate(Trial &t)
 
     if (clock.Truncate(0) != DYN_ETODO)
         return true;
-    // If the stub were the last function called, the judge would attribute any
-    // later failure of the test's nodes to it.
+    // Call another function, because the judge would blame any later node
+    // failure in this test on the stub if it were the last function called.
     (void)clock.Counter(0);
     return false;
 }

@@ -332,9 +332,10 @@ def test_edition_6_keeps_its_points(lab: Lab) -> None:
 
 
 def test_every_current_starter_is_listed() -> None:
-    """A later lab recognizes a starter of an earlier lab only by its hash. Otherwise it
-    would be built with the stubs instead of the reference solution. The grader also
-    compares files with starter/, which suffices for an instructor's own lab."""
+    """A later lab recognizes an earlier lab's starter only by its hash. If the hash
+    were missing, the later lab would be built with the starter's stubs instead of the
+    reference solution. An instructor's own lab needs no hash, because the grader also
+    compares files with starter/."""
     listed = list(released_starters())
     for lab in all_labs():
         for name in () if lab.id in short_path.PATH else lab.files:

@@ -1,4 +1,5 @@
-"""Locates the expected outputs, and the folders that earlier releases wrote."""
+"""Locates the golden files: expected outputs, and folders written by earlier
+releases."""
 
 from pathlib import Path
 

@@ -10,7 +10,8 @@ const char *const protocol_names[PROTOCOL_COUNT] = {
 const char *const guarantee_names[GUARANTEE_COUNT] = {
     "none", "no-invented-values", "safe", "linearizable", "no-lost-writes"};
 
-/* The labs' rows follow the kit's. An unused row has no name. */
+/* The kit's programs come first, followed by those that labs declare. An unused
+ * row has no name. */
 static struct program_facts rows[PROGRAMS_MAX] = {
     {.name = "ring",
      .lab = "lab1",
@@ -54,7 +55,7 @@ const struct program_facts *program_named(const char *name)
 {
     static const struct program_facts unknown = {.name = "", .lab = ""};
 
-    if (strcmp(name, "failure") == 0) /* its name in earlier releases */
+    if (strcmp(name, "failure") == 0) /* the program's former name */
         name = "dynamo";
     for (size_t i = 0; program_at(i) != NULL; i++)
         if (strcmp(rows[i].name, name) == 0)

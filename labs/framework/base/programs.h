@@ -38,8 +38,9 @@ struct program_facts {
     const char *lab; /* the ID of the lab whose host contains the program */
     enum protocol protocol;
     enum guarantee guarantee;
-    /* True for a row from a lab.toml. The guarantees of the kit's own rows
-     * apply only if read and write quorums overlap. */
+    /* True if the program is declared in a lab.toml. For the kit's built-in
+     * programs, the guarantee applies only if read and write quorums
+     * overlap. */
     bool is_declared;
     bool masks_faults; /* it tolerates f Byzantine replicas */
     bool plain_clocks; /* it uses vector clocks without dots */
@@ -49,12 +50,12 @@ struct program_facts {
  * is that lab's default. */
 const struct program_facts *program_at(size_t index);
 
-/* Never returns NULL. An unknown program has its own protocol, no guarantee,
- * and an empty name and lab. */
+/* Never returns NULL. For an unknown program, returns a row with PROTOCOL_OWN,
+ * no guarantee, and an empty name and lab. */
 const struct program_facts *program_named(const char *name);
 
-/* Appends a copy of a lab's row, whose strings must stay valid. Returns false
- * if the table is full. */
+/* Appends a copy of a row that a lab declares. The strings are not copied, so
+ * they must stay valid. Returns false if the table is full. */
 bool program_declare(struct program_facts row);
 
 /* Returns true if a put replaces only the versions that its context covers. */

@@ -212,7 +212,7 @@ class HostedProgram
         const std::string note = kNotSent + ProblemOf(message);
 
         Note(env, note);
-        // Retransmissions would repeat the line.
+        // Print each warning only once, even if the message is retransmitted.
         if (budget_bytes == 0 && reported_drops_.insert(note).second)
             std::fprintf(stderr, "node %u: %s\n", setup_.self, note.c_str());
     }

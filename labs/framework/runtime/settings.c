@@ -50,7 +50,8 @@ void settings_format(const struct node_options *options,
 {
     const struct config *const config = &options->config;
     const struct ring_config *const ring = &config->ring;
-    /* Resolves an alias, so that nodes of different releases agree. */
+    /* Use the program's canonical name, so that nodes of different releases
+     * produce the same settings. */
     const char *const known_name = program_named(options->program)->name;
 
     memset(text, 0, SETTINGS_SIZE);

@@ -26,7 +26,8 @@ std::vector<std::string> KindWords()
 #include "dynamo/message.def"
         KindWord(0)};
 
-    // A scenario is parsed before its `cluster` line selects a lab.
+    // Accept the labels of all labs, because a scenario is parsed before its
+    // `cluster` line selects one.
     words.insert(words.end(), DeclaredLabels().begin(), DeclaredLabels().end());
     return words;
 }

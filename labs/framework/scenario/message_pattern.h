@@ -10,8 +10,8 @@
 namespace judge
 {
 
-// Returns the label of a kind, with hyphens for spaces, or "malformed" if there
-// is no such kind.
+// Returns the label of a message kind, with spaces replaced by hyphens, or
+// "malformed" if the kind is unknown.
 std::string KindWord(int kind);
 std::vector<std::string> KindWords();
 

@@ -47,7 +47,7 @@ OwnedMessage Owned(const message &borrowed);
 // Returns the wire encoding of a message.
 std::string BytesOf(const OwnedMessage &owned);
 
-// Describes an encoded message that is invalid (message_problem in wire.h).
+// Explains why an encoded message is invalid (see message_problem in wire.h).
 std::string ProblemOf(slice bytes);
 
 } // namespace judge

@@ -89,7 +89,8 @@ struct Linker {
 
             is_response = cause.kind == "recv" && cause.from == event.to &&
                           event.to != event.n;
-            // An unknown protocol may pass a request along several nodes.
+            // In a lab's own protocol, a request may be relayed through several
+            // nodes.
             if (const size_t received = links.events[link.handler].send;
                 trace.run.HasOwnProtocol() && received != kNoEvent)
                 is_response |=

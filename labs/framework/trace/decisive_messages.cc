@@ -13,7 +13,8 @@ bool IsBetweenNodes(const TraceEvent &event)
     return event.kind == "send" && event.n != event.to && !event.invalid;
 }
 
-// Returns how long a message was in flight, at most until the trace's end.
+// Returns how long a message was in flight. If it never arrived, the time is
+// measured to the end of the trace.
 uint64_t TimeInFlightUs(const Trace &trace, size_t send, size_t arrival)
 {
     return trace.events[std::min(arrival, trace.events.size() - 1)].time_us -
@@ -33,8 +34,9 @@ uint64_t MedianLatencyUs(const Trace &trace, const TraceLinks &links)
     return latencies.empty() ? 0 : latencies[(latencies.size() - 1) / 2];
 }
 
-// Returns the sends of the messages that a later message overtook, or that took
-// more than twice the usual time. Without faults, the simulator has neither.
+// Returns the "send" events of delayed messages. A message counts as delayed if
+// a later message overtook it, or if it took more than twice the median
+// latency. Neither happens in a simulation without faults.
 std::set<size_t> DelayedSends(const Trace &trace, const TraceLinks &links)
 {
     const uint64_t usual_us = MedianLatencyUs(trace, links);
@@ -56,8 +58,8 @@ std::set<size_t> DelayedSends(const Trace &trace, const TraceLinks &links)
     return delayed;
 }
 
-// Returns the deliveries to `node` between two events that concern the story's
-// keys.
+// Returns the "recv" events at `node` that lie between the events `after` and
+// `before`, and whose messages concern the story's keys.
 std::vector<size_t> DeliveriesTo(const StoryScope &scope, uint64_t node,
                                  size_t after, size_t before)
 {
@@ -71,8 +73,10 @@ std::vector<size_t> DeliveriesTo(const StoryScope &scope, uint64_t node,
     return found;
 }
 
-// Adds the message from which a get's node last learned the returned value, and
-// the first one that was in flight to that node when it replied.
+// Adds up to two of the messages received by the node that handled `get`. One
+// is the last message that brought it the returned value before it replied. The
+// other is the first message that was sent before the reply but arrived after
+// it.
 void AddDeliveriesAround(const StoryScope &scope, const OperationLink &get,
                          std::set<size_t> *deliveries)
 {

@@ -9,13 +9,14 @@
 namespace judge
 {
 
-// Returns "lose" and "copy" events, and the "send" events of delayed messages.
-// A shrunk run has only the few faults that its failure depends on. Of any
-// other run, only the last few are returned.
+// Returns the "lose" and "copy" events, and the "send" events of delayed
+// messages. Only the last few are returned. For a shrunk run, that is usually
+// all of them, because it has only the faults that are needed for the failure.
 std::set<size_t> NetworkFaults(const StoryScope &scope);
 
-// Returns the "recv" events of duplicated and delayed messages, of those that
-// overtook them, and of those that determined the result of a wrong get.
+// Returns the "recv" events that help to explain the failure. They cover
+// duplicated messages, delayed messages, the first message that overtook each
+// delayed one, and the messages that determined an incorrect get result.
 std::set<size_t> DecisiveDeliveries(const StoryScope &scope);
 
 } // namespace judge

@@ -16,7 +16,8 @@ namespace judge
 // empty or 0.
 struct TraceRun {
     std::string world, test, seed, program, lab, page;
-    // From the kit's table, except for a protocol that the trace records.
+    // Looked up in the program table. If the trace records a protocol, that
+    // protocol overrides the table's.
     program_facts facts = FactsOf("");
     std::optional<uint64_t> case_number;
     std::vector<uint64_t> nodes;
@@ -28,12 +29,13 @@ struct TraceRun {
 #define CONFIG_VALUE_LAB4(name, min, max, fallback, text)
 #include "dynamo/config.def"
 
-    // Reports about such a program mention no quorums and no replica protocol.
+    // If this is true, reports do not mention quorums or the replica protocol.
     bool HasOwnProtocol() const
     {
         return facts.protocol == PROTOCOL_OWN;
     }
-    // Returns whether it is a register whose gets write their result back.
+    // Returns whether the program is a register whose gets write back their
+    // result.
     bool WritesBack() const
     {
         return facts.protocol == PROTOCOL_REGISTER && !facts.masks_faults;

@@ -139,13 +139,15 @@ void StoryScope::FindHandlers()
 
 void StoryScope::FindMessages()
 {
-    // A test sends invalid messages on purpose.
+    // Consider only messages that a handler sent, because tests inject invalid
+    // messages on purpose.
     for (size_t i = 0; i < end; i++)
         if (trace.events[i].invalid && links.events[i].handler != kNoEvent)
             invalid_send = i;
     if (invalid_send != kNoEvent)
         handlers.insert(links.events[invalid_send].handler);
-    // The stories of the kit's protocols explain a failure by its replies.
+    // For the kit's protocols, the story explains a failure in terms of the
+    // replies, so it does not need the network faults.
     if (!trace.run.HasOwnProtocol() || trace.run.tested)
         return;
     network_faults = NetworkFaults(*this);

@@ -37,7 +37,7 @@ struct StoryScope {
     std::set<size_t> handlers;
     // Replies that may have been counted towards the wrong operation.
     std::set<size_t> stray_replies;
-    // The last message that a node sent although it was invalid.
+    // The "send" event of the last invalid message that a node sent.
     size_t invalid_send = kNoEvent;
     std::set<size_t> network_faults; // see decisive_messages.h
     // These details are shown only if the violation mentions them.

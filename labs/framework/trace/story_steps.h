@@ -65,7 +65,7 @@ StoryStep ChangeStep(const StoryScope &scope,
 // Returns the faults and recoveries that affected the story's keys or nodes.
 std::set<size_t> RelevantFaults(const StoryScope &scope);
 
-// Describes one of StoryScope::network_faults.
+// Returns the story step for an event in StoryScope::network_faults.
 StoryStep NetworkFaultStep(const StoryScope &scope, size_t index);
 
 // Describes consecutive faults and recoveries.

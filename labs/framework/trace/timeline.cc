@@ -220,7 +220,8 @@ class TimelineWriter
             if (event.kind != "send" || !owner || !event.operation ||
                 !event.key || IsReplyLabel(*event.label))
                 continue;
-            // In an unknown protocol, other handlers may relay a peer's number.
+            // In a lab's own protocol, a handler may relay a peer's operation
+            // number, so consider only the handlers of client requests.
             if (const size_t handler = links_.events[i].handler;
                 trace_.run.HasOwnProtocol() &&
                 (handler == kNoEvent ||

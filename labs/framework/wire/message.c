@@ -16,8 +16,8 @@ enum field {
 
 #define BIT(number) ((uint64_t)1 << (number))
 
-/* Each entry of message.def is a constant expression for two bit sets. The low
- * half has the required fields, and the high half the optional ones. */
+/* Each entry of message.def expands to a constant that packs two bit sets: the
+ * required fields in the low half, and the optional fields in the high half. */
 static const struct message_schema kit_kinds[] = {
 #define HAS(name) | BIT(FIELD_##name)
 #define MAY(name) | BIT(FIELD_##name + FIELDS_MAX)
@@ -260,7 +260,8 @@ static const char *field_name(uint64_t wanted)
     return "?";
 }
 
-/* Describes the first byte string of an invalid size, if there is one. */
+/* Finds the first byte-string field that is empty or too long to be valid, if
+ * any, and describes the problem in `text`. */
 static void describe_size(struct fields *fields,
                           const struct message_schema *kind, char *text)
 {

@@ -56,8 +56,9 @@ uint64_t message_fields(const struct message *message);
  * unknown kind. */
 const char *message_label(enum message_kind kind);
 
-/* If message_decode rejects `bytes`, describes them in `text`, as in: a "value"
- * message whose key is empty. Otherwise returns false. */
+/* If message_decode rejects `bytes`, writes the reason to `text` and returns
+ * true. Otherwise returns false. An example of a reason is: a "value" message
+ * whose key is empty. */
 enum { MESSAGE_PROBLEM_SIZE = 120 };
 bool message_problem(struct slice bytes, char text[MESSAGE_PROBLEM_SIZE]);
 
@@ -73,8 +74,8 @@ enum {
     LAB_KIND_COUNT = LAB_KIND_LAST - LAB_KIND_FIRST + 1
 };
 
-/* The kinds that this process's lab declares, from LAB_KIND_FIRST on. The judge
- * fills in the table, and passes it to its hosts. */
+/* The message kinds declared by the current lab, indexed by kind number minus
+ * LAB_KIND_FIRST. The judge fills in the table, and passes it to its hosts. */
 extern struct message_schema lab_kinds[LAB_KIND_COUNT];
 
 #endif

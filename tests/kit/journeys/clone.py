@@ -17,7 +17,8 @@ def clean_clone(folder: Path) -> Path:
 
 
 def install_broken_cross_compiler(kit: Path) -> None:
-    """Makes `make handout` skip the other architecture, which would take minutes."""
+    """Makes `make handout` skip the build for the other architecture, which would take
+    minutes."""
     cross = kit / "build/cross" / OTHER_MACHINE
     (cross / "bin").mkdir(parents=True)
     shutil.copy(kit / "handouts/tools/cross-compiler.sh", cross / "tools")

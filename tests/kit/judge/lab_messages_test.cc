@@ -11,7 +11,7 @@ namespace judge
 namespace
 {
 
-// Returns a line for each kind, or else the error message.
+// Returns one line per message kind, or the error message if parsing fails.
 std::string Declared(const std::string &text)
 {
     const std::string path =

@@ -51,7 +51,7 @@ def flags(source: Path, tmp_path: Path):
 
 
 def read_report(path: Path) -> dict[str, tuple[str, str]]:
-    """Maps each test to "passed", "failure" or "skipped", and to its message."""
+    """Maps each test to its status ("passed", "failure" or "skipped") and message."""
     tests = {}
     for case in ElementTree.parse(path).iter("testcase"):
         name = f"{case.get('classname')}.{case.get('name')}"
@@ -87,7 +87,8 @@ def test_an_unwritten_side_trip_is_skipped(flags, tmp_path: Path) -> None:
 
 
 def test_a_test_that_awaits_a_function_is_skipped(flags, tmp_path: Path) -> None:
-    """No test of lab 1 awaits a function, so this edits an earlier judge's verdict."""
+    """No lab 1 test waits for an unimplemented function, so this test simulates one by
+    editing a verdict from an earlier judge."""
     report, verdicts = tmp_path / "report.xml", tmp_path / "verdicts"
     environment = os.environ | {"JUDGE_RUN": str(tmp_path)}
     run(JUDGE, *flags("none", EFFICIENCY), env=environment)

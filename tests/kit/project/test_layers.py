@@ -73,8 +73,9 @@ INCLUDE_PATH = ("labs/include", F, f"{F}/host", "labs", "tests", "solution/provi
 PART_OF = {
     f"{F}/load/run_state": f"{F}/load/run",
 }
-# The headers that labs' tests include are at the top of simulator/. Each one counts as
-# part of the subfolder that has its source file. These headers have no source file.
+# The headers that the labs' tests include are directly in simulator/. Each one is
+# treated as part of the subfolder that contains its source file. The headers listed
+# here have no source file, so their subfolders are given explicitly.
 HEADER_FOLDERS = {
     "key_text": "tracing",
     "step_control": "engine",

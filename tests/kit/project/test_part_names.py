@@ -84,7 +84,8 @@ def test_the_awk_readers_agree_with_the_toml_parser(restyle, tmp_path: Path) -> 
     ],
 )
 def test_the_key_real_overrides_the_name(name, key, is_real, tmp_path: Path) -> None:
-    """Packages and the autograder get a generated lab.toml, which must keep the key."""
+    """Packages and the autograder use a generated lab.toml, which must preserve the
+    `real` key."""
     path = tmp_path / "lab.toml"
     text = LAB.path.read_text().replace(", real = true", key)
     path.write_text(text.replace("RealHandoff", name))

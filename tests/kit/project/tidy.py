@@ -110,7 +110,7 @@ def mentions(files: list[Path]) -> list[str]:
             if not any((folder / path).exists() for folder in (page.parent, ROOT)):
                 problems.append(f"{place} names {path}, which does not exist")
         for target in re.findall(r"(?m)(?:^|`)make ([a-z][\w/-]*)", text):
-            # labs/authoring.md describes a sixth lab.
+            # labs/authoring.md uses a hypothetical lab 6 as its example.
             if target.replace("-lab6", "-lab1") not in known:
                 problems.append(f"{place} names make {target}, which does not exist")
     return problems

@@ -10,7 +10,7 @@ PYTEST = [PYTHON, "-m", "pytest", "-q", "-rs", "-p", "no:cacheprovider"]
 
 
 def without_optional_modules(folder):
-    """Returns an environment in which importing any of them fails."""
+    """Returns an environment in which importing any optional module fails."""
     for name in MODULES:
         (folder / f"{name}.py").write_text(f"raise ModuleNotFoundError(name={name!r})")
     return os.environ | {"PYTHONPATH": str(folder)}

@@ -10,7 +10,8 @@ namespace judge
 namespace
 {
 
-// Checks a get that misses an acknowledged put, in a cluster with N=3.
+// Runs the checker on a history in which a get misses an acknowledged put, in a
+// cluster with N=3.
 Finding CheckStaleGet(const std::string &program, uint32_t r_and_w)
 {
     NodeSetup setup;

@@ -1,4 +1,5 @@
-// faulty_event_test.cc: tests which event a report and a replay open at.
+// faulty_event_test.cc: tests the choice of the event that a report or replay
+// shows first.
 #include "trace/faulty_event.h"
 
 #include "kit/trace/sample.h"

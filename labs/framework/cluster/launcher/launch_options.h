@@ -27,7 +27,7 @@ struct LaunchOptions {
     std::map<std::string, std::string> values;
     // The path of each lab's host program, by lab name, such as "lab3".
     std::map<std::string, std::string> hosts;
-    // The lab.toml of each of those labs that declares programs.
+    // The path of lab.toml for each lab in `hosts` that declares programs.
     std::map<std::string, std::string> lab_files;
     std::vector<std::string> wrap; // command prefix for real nodes
     // The judge's --wrap and --symbolizer options (judge/support/options.h).

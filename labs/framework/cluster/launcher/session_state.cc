@@ -69,7 +69,8 @@ void SessionState::AddProgress(json *reply)
                 (*reply)["cuts"].push_back({from, to});
 }
 
-// Lists the entries for the clients' keys, or else all entries.
+// Lists each node's store entries for the keys that clients have used. If a
+// node has no such entries, lists its entries without filtering.
 void SessionState::ListRawEntries()
 {
     for (const node_id node : run_.stage.Nodes()) {

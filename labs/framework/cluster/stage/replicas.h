@@ -25,8 +25,9 @@ struct StoredHint {
     KeyCopy replica;
 };
 
-// Returns false if the program has its own protocol. The tools then cannot
-// locate or query a key's replicas, and can show only RawEntriesAt.
+// Returns false if the program has its own protocol. In that case, the tools
+// cannot locate or query a key's replicas, and can show only the raw store
+// entries (see RawEntriesAt).
 bool CanInspectReplicas(Stage &stage);
 
 // Returns the printable keys and values of a node's first few store entries

@@ -88,7 +88,7 @@ class EarlierTest : public testing::Test
     std::string name_;
 };
 
-// Its source file is unknown here, so the report names lab.toml instead.
+// The test's source file is unknown here, so the report names lab.toml instead.
 void RegisterEarlierTest(const std::string &name)
 {
     const size_t dot = name.find('.');

@@ -27,8 +27,8 @@ void WriteGtestReport();
 // returns true. In that case, the caller must not run the test.
 bool ReplayVerdict(const std::string &test);
 
-// Returns whether GoogleTest should count a verdict as a failure. An unwritten
-// side trip is not one.
+// Returns whether GoogleTest should count a verdict as a failure. A side trip
+// that the student has not implemented does not count.
 bool CountsAsFailure(const Verdict &verdict);
 
 } // namespace judge

@@ -5,8 +5,8 @@
 // prints the verdicts in the suggested order of work, so that the most basic
 // failure comes first.
 //
-// Workers do not shrink failures, unless every report goes to a file. The main
-// process runs a test again if its report is to be printed.
+// Workers shrink failures only if all reports are written to files. When a
+// report has to be printed, the main process reruns the test.
 //
 // If a hang or a failing step ends the run, all workers are killed. The grader
 // does not use workers.

@@ -104,8 +104,8 @@ void ReadSteps(const toml::array &tables, const std::string &path, LabFile *lab)
     }
 }
 
-// Returns the value among `allowed` whose name is the value of `key`. The first
-// of them is the default.
+// Parses the value of `key` as one of the enum values in `allowed`. If the key
+// is missing, returns the first allowed value.
 template <typename Enum>
 Enum OneOf(const toml::table &table, const char *key, const char *const names[],
            const std::vector<Enum> &allowed, const std::string &path)

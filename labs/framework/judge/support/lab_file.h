@@ -82,13 +82,15 @@ struct LabFile {
 // that names the file and the problem.
 LabFile LoadLab(const std::string &path);
 
-// Adds a lab's programs to the table of programs, and its messages' labels to
-// DeclaredLabels(). If two labs declare the same program, the first one counts.
+// Adds a lab's programs to the program table, and its message labels to
+// DeclaredLabels(). If two labs declare the same program, the first declaration
+// wins.
 void Declare(const LabFile &lab);
 const std::set<std::string> &DeclaredLabels();
 
-// Loads and declares the file named by --lab, which TheLab() then returns. The
-// codec then accepts that lab's messages. Throws the same errors as LoadLab.
+// Loads the file named by --lab and passes it to Declare. Afterwards, TheLab()
+// returns that lab, and the codec accepts its messages. Throws the same errors
+// as LoadLab.
 void LoadTheLab();
 const LabFile &TheLab();
 

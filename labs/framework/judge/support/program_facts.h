@@ -23,7 +23,7 @@ inline bool Speaks(const std::string &program, protocol expected)
 }
 
 // Returns the fields that describe a program in the first line of a trace. The
-// kit's programs need none.
+// result is empty for the kit's built-in programs.
 inline std::vector<std::pair<const char *, const char *>>
 TracedFacts(const std::string &program)
 {

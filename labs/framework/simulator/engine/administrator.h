@@ -20,13 +20,15 @@ class Administrator
     {
     }
 
-    // Schedules a Command event, whose ID is the `number` below.
+    // Schedules a Command event. The event's ID is the command's number, which
+    // Command and Attempted take as an argument.
     void Schedule(const AdminCommand &command);
     const AdminCommand &Command(size_t number) const
     {
         return commands_[number];
     }
-    // Finishes the command, or schedules a retry at the next node.
+    // Records the result of an attempt. Either marks the command as finished,
+    // or schedules a retry on the next node.
     void Attempted(size_t number, std::optional<int> code);
     size_t Unfinished() const
     {
@@ -41,7 +43,8 @@ class Administrator
     // adds `who`, or removes it if `weight` is 0.
     void BeginRequest(uint32_t node, uint64_t request, node_id who,
                       uint32_t weight);
-    // Returns false unless this is the first reply to the most recent command.
+    // Records a reply and returns true if it is the first reply to the most
+    // recent command. Otherwise returns false.
     bool TakeReply(uint32_t node, uint64_t request, int code);
     void EndRequest(node_id who, uint32_t weight);
     // Returns the code of the reply to the most recent command, if any.

@@ -8,8 +8,9 @@ namespace judge::engine
 {
 
 // Returns a Byzantine node's reply to `sent`, if any. The reply is well formed,
-// as a compromised node's would be. `forger` is the writer of forged versions.
-// `disk` keeps the first version of each key, for ByzantineMode::Replay.
+// like that of a compromised node. Forged versions name `forger` as their
+// writer. `disk` keeps the first version of each key, for
+// ByzantineMode::Replay.
 std::optional<std::string> ByzantineReply(ByzantineMode lie,
                                           const InFlight &sent, node_id forger,
                                           Disk *disk);

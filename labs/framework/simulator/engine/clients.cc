@@ -56,7 +56,7 @@ Clients::Next(int client, const std::function<bool(uint32_t node)> &is_up)
 
         if (is_up(node)) {
             state.operations.pop_front();
-            unfinished_--; // Invoke counts it again
+            unfinished_--; // Invoke increments it again
             PutContext carried;
             const auto read = state.read.find(next.key);
             if (next.with_context && read != state.read.end())

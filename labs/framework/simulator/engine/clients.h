@@ -37,7 +37,7 @@ class Clients
 
     // ---- Starting operations ----
 
-    // Adds a client that runs these operations sequentially, after Start.
+    // Adds a client that runs these operations in order once Start is called.
     void Add(const std::vector<ClientOperation> &operations);
     void Start();
     // Starts a client's next operation, and returns its request. Returns
@@ -62,7 +62,7 @@ class Clients
     {
         return connections_[node].requests;
     }
-    // Encodes a request. A local get is a "versions?" message instead.
+    // Encodes a request. A local get is encoded as a "versions?" message.
     std::string Encode(int op, uint64_t request) const;
     // Completes a request's operation. `decoded` is null if the reply is
     // malformed.
@@ -76,7 +76,8 @@ class Clients
         connections_[node].requests.clear();
     }
     bool IsPending(int op) const;
-    // Counts the operations that have not finished, even if not yet started.
+    // Returns the number of unfinished operations, including those that have
+    // not started yet.
     size_t Unfinished() const
     {
         return unfinished_;
@@ -118,9 +119,9 @@ class Clients
         std::deque<ClientOperation> operations; // not yet started
         std::map<std::string, int> read; // last successful get of each key
         uint64_t request_count = 0;
-        uint64_t depth = 0; // of the event that ended its last operation
+        uint64_t depth = 0; // depth of the event that ended its last operation
     };
-    // The requests to one node.
+    // The client requests that have been sent to one node.
     struct Connections {
         std::map<uint64_t, int> requests;
         uint64_t request_count = 0;

@@ -21,7 +21,8 @@ class Disk
     {
         return stored_;
     }
-    // Returns the disk's number, which starts at 1 and counts the wipes.
+    // Returns the disk's generation number, which starts at 1 and is
+    // incremented by each wipe.
     uint32_t Number() const
     {
         return number_;

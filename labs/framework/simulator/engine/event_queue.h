@@ -37,7 +37,8 @@ enum class EventKind : uint8_t {
 
 struct Event {
     uint64_t time;
-    // Breaks ties. For an event that is ready, this is its stable ID.
+    // Breaks ties between events with the same time. For a ready event, this is
+    // its stable ID.
     uint64_t rank;
     EventKind kind;
     uint32_t node;
@@ -90,8 +91,9 @@ class EventQueue
     // Reschedules an event that was removed, keeping its rank.
     void PutBack(const Event &event);
 
-    // A step is a scheduled event that has run, other than a fault tick. Fault
-    // scripts count steps to identify a position within an instant.
+    // A step is the execution of any scheduled event other than a fault tick.
+    // Fault scripts use the step count to distinguish between events that have
+    // the same virtual time.
     void CountStep();
     uint64_t Steps() const
     {
@@ -112,7 +114,8 @@ class EventQueue
     {
         return ready_;
     }
-    // Removes Ready()[index], and delays the events that it overtakes.
+    // Removes and returns Ready()[index], and delays the events that were ahead
+    // of it.
     Event TakeReady(size_t index);
     void CancelReadyDelivery(uint64_t number);
 

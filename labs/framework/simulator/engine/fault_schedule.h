@@ -1,9 +1,9 @@
 // fault_schedule.h: decides which faults occur and when, either at random or
 // from a fault script (scenario/fault_script.h).
 //
-// The schedule applies no fault itself. network.h applies the faults of single
-// messages, random_faults.h the strikes, and script_target.h the lines of a
-// script.
+// The schedule does not inject faults itself. Per-message faults are injected
+// by network.h, other random faults (see Strike) by random_faults.h, and
+// scripted faults by script_target.h.
 #pragma once
 
 #include "judge/api/graded_test.h"
@@ -16,7 +16,7 @@
 namespace judge::engine
 {
 
-// A random fault of a node, a disk or a group of links.
+// A kind of random fault that affects a node, a disk or a group of links.
 enum class Strike {
     Crash,
     Cut,
@@ -85,7 +85,8 @@ class FaultSchedule
     {
         return random_.wipes;
     }
-    // These take the rates from a script's line. A null line ends the faults.
+    // These two functions set the random fault rates from a line of a fault
+    // script. Passing null turns the corresponding faults off.
     void SetRandomMessageFaults(const NemesisLine *line);
     void SetStrikes(const NemesisLine *line);
 
@@ -101,7 +102,8 @@ class FaultSchedule
     {
         return !scheduled_.empty();
     }
-    // Removes the next fault if it is due by `until` and no event precedes it.
+    // Removes and returns the next fault, provided that it is due by `until`
+    // and no event has to run before it.
     std::optional<ScheduledFault> TakeDue(uint64_t until);
     // Returns true once BeginFaultPhase has scheduled a script.
     bool RunsScript() const

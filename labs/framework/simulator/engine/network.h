@@ -25,7 +25,7 @@ struct InFlight {
     uint32_t incarnation = 0; // sender's incarnation; used if from == to
     int cause = -1; // the operation that led to this message, if known
     uint64_t original = number; // the original's number, for a duplicate
-    // Set by the network, from the sender and the sender's message count.
+    // Derived by the network from the sender and its message count.
     uint64_t stable_id = 0;
 
     bool IsOlderThan(const InFlight &other) const
@@ -33,8 +33,8 @@ struct InFlight {
         return std::pair(original, number) <
                std::pair(other.original, other.number);
     }
-    // Returns the message, which points into `bytes`, or a zeroed message if it
-    // is malformed.
+    // Decodes the message. The result points into `bytes`, and is zeroed if the
+    // message is malformed.
     message Decoded() const;
 };
 
@@ -74,7 +74,7 @@ class Network
     // Drops a message, if it is in flight. `why` appears in the trace.
     void Lose(uint64_t number, const char *why);
     void LoseAllFrom(uint32_t node, const char *why);
-    // Returns a hash of the messages that Lose has dropped, in any order.
+    // Returns an order-independent hash of the messages that Lose has dropped.
     uint64_t LostHash() const
     {
         return lost_hash_;
@@ -87,14 +87,16 @@ class Network
     {
         return cut_[from * setup_.nodes + to];
     }
-    // Cuts the links, and schedules an EndCut event, whose ID is for LinksOf.
+    // Cuts the links, and schedules an EndCut event at time `until`. Passing
+    // the event's ID to LinksOf returns the links to restore.
     void CutUntil(Links links, uint64_t until);
     void IsolateUntil(uint32_t node, uint64_t until);
     const Links &LinksOf(uint64_t cut) const
     {
         return cuts_.at(cut);
     }
-    // Returns the trace event at which a link to `node` was last cut.
+    // Returns the number of the trace event that most recently cut a link to
+    // `node`.
     std::optional<uint64_t> LastCutTo(uint32_t node) const
     {
         return cut_at_[node];
@@ -107,8 +109,8 @@ class Network
     {
         return held_;
     }
-    // If the event is a delivery and the network is held, keeps the event until
-    // the network is released, and returns true.
+    // If the event is a delivery and the network is on hold, defers the event
+    // until the hold is released, and returns true.
     bool HoldBack(const Event &event);
     // Removes a message's Deliver event, whether it is scheduled or held back.
     std::optional<Event> Unschedule(uint64_t number);
@@ -130,7 +132,7 @@ class Network
     Observers &observers_;
     std::unordered_map<uint64_t, InFlight> in_flight_;
     uint64_t next_number_ = 1, lost_hash_ = 0;
-    std::vector<uint64_t> sent_; // the number of messages from each node
+    std::vector<uint64_t> sent_; // the number of messages sent by each node
     std::vector<bool> cut_;      // indexed by from * setup_.nodes + to
     std::vector<std::optional<uint64_t>> cut_at_;
     std::vector<Links> cuts_;

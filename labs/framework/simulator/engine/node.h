@@ -16,7 +16,7 @@ struct SetTimer {
     uint64_t arg = 0;
 };
 
-// A crash that is due in one of the node's next handlers.
+// A pending crash, which will occur during one of the node's next handlers.
 struct ArmedCrash {
     bool is_armed = false;
     uint64_t restart_at = 0;
@@ -36,7 +36,7 @@ struct Node {
     {
         return host != nullptr;
     }
-    // Returns the moment of the effect that is being applied.
+    // Returns the time and depth of the effect that is being applied.
     Moment EffectMoment() const
     {
         return {processor.FreeAt(), depth};

@@ -39,7 +39,7 @@ class Nodes
     size_t CrashLosingWrites(uint32_t node);
     // Makes a node crash at a random point during its next handler.
     void ArmRandomCrash(uint32_t node, uint64_t restart);
-    // Makes a node crash after that many more effects.
+    // Arms a crash that occurs once the node has applied `after` more effects.
     void ArmCrash(uint32_t node, uint64_t after, uint64_t unsynced_kept,
                   uint64_t restart)
     {
@@ -74,7 +74,8 @@ class Nodes
     // Returns true for a timer event, unless it was cancelled or its node has
     // crashed.
     bool IsLiveTimer(const Event &event) const;
-    // Delivers a client's request (clients.h), and returns its operation.
+    // Delivers a client's request (clients.h), and returns the index of its
+    // operation in the history.
     int Submit(const Event &request);
     void Serve(uint32_t node); // see Processor::Serve
     // Sends `node` a command to add `who`, or to remove it if `weight` is 0.
@@ -88,12 +89,13 @@ class Nodes
     {
         return handlers_;
     }
-    // Counts the handlers that Setup::event_limit ignores.
+    // Returns the number of timer handlers that were classified as polls. These
+    // do not count towards Setup::event_limit.
     uint64_t Polls() const
     {
         return polls_;
     }
-    // Returns Trial::NextMoment of the last event.
+    // Returns the sequence number of the last event (see Trial::NextMoment).
     uint64_t LastMoment() const
     {
         return last_moment_;
@@ -126,7 +128,7 @@ class Nodes
     bool WaitForProcessor(const Event &event);
     void DeliverRequest(const Event &event);
     void HandleAsByzantine(const InFlight &sent);
-    // Applies a handler's effects, and may crash the node between any two.
+    // Applies a handler's effects. The node may crash between any two effects.
     void Apply(uint32_t node, const Effects &effects);
     // Returns true if the armed crash occurs in the current handler, whose
     // number of effects is `effects`. If so, sets *count to the number of

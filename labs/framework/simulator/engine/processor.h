@@ -28,7 +28,8 @@ class Processor
         busy_until_ = FreeAt() + us * slowdown_;
         work_us_ += us;
     }
-    // Returns the time at which the work so far is done.
+    // Returns the time at which the processor will finish its current work, or
+    // the current time if it is idle.
     uint64_t FreeAt() const
     {
         return std::max(queue_.Now(), busy_until_);
@@ -37,7 +38,8 @@ class Processor
     {
         return work_us_;
     }
-    // The factor of a `slow` fault, which also applies to the node's messages.
+    // Sets the slowdown factor of a `slow` fault. The factor also applies to
+    // the latency of the node's messages.
     void SetSlowdown(uint32_t factor)
     {
         slowdown_ = factor;
@@ -59,8 +61,9 @@ class Processor
         return waiting_.size();
     }
     void Enqueue(const Event &event);
-    // Handles a Serve event by passing the first queued event to `handle`. A
-    // paused node serves nothing until it calls ScheduleServe.
+    // Handles a Serve event by passing the first queued event to `handle`. Does
+    // nothing if the node is paused, so the caller must call ScheduleServe when
+    // the node resumes.
     void Serve(bool is_paused,
                const std::function<void(const Event &)> &handle);
     void ScheduleServe();

@@ -1,5 +1,5 @@
-// random_faults.h: injects the strikes that the fault schedule draws, choosing
-// their victims and durations.
+// random_faults.h: injects the random faults that the fault schedule selects,
+// and chooses the target and duration of each.
 #pragma once
 
 #include "simulator/engine/fault_schedule.h"

@@ -82,10 +82,10 @@ class ScriptTarget : public FaultTarget, public SimulatedFaults
     {
         const uint64_t time = queue_.Now() + us;
         const Kind kind = fault.kind;
-        // The "+3" in a time such as "12+3" counts events from the event queue.
-        // A run with random faults queues an end event only for outages, and a
-        // replay must have the same event counts. Other faults therefore end
-        // through the fault schedule.
+        // In a timestamp such as "12+3", the "+3" counts events from the event
+        // queue, so a replay must queue the same events as the original run. A
+        // run with random faults queues an end event only for outages. All
+        // other faults are therefore ended by the fault schedule.
         const bool is_outage = kind == Kind::Down || kind == Kind::Paused ||
                                kind == Kind::Cut || kind == Kind::FullDisk;
 

@@ -28,7 +28,8 @@ class Simulation
     // Starts all nodes.
     Simulation(Trial &trial, const Setup &initial);
 
-    // Each part refers only to the parts above it, and never to the Simulation.
+    // Each member depends only on the members declared before it, and never on
+    // the Simulation itself.
     Trial &t;
     Setup setup;
     std::vector<node_id> ids;
@@ -57,9 +58,10 @@ class Simulation
     // a scripted fault still affects the node or link. For a link, `peer` is
     // the receiver.
     bool ScriptPrevents(EventKind end, uint32_t node, uint32_t peer = 0);
-    // Order::Chosen: lets the trial choose an event that is ready, or a fault.
+    // With Order::Chosen, lets the trial choose a ready event or a fault.
     void StepChosen();
-    // Returns a hash that is equal for equivalent schedules (event_queue.h).
+    // Returns a hash of the current state. Equivalent schedules produce the
+    // same hash (see event_queue.h).
     uint64_t StateNow() const;
 
     RandomFaults random_faults_{t,      setup,   queue,   observers,

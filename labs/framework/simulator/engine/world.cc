@@ -159,7 +159,8 @@ void World::Resume(uint32_t node)
 
 void World::Wipe(uint32_t node)
 {
-    // A scenario cannot leave a wiped node down.
+    // Stop recording, because replaying the recorded `wipe` command would also
+    // restart the node.
     simulation_->observers.StopRecorder();
     simulation_->nodes.Wipe(node);
 }

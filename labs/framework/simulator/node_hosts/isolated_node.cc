@@ -218,7 +218,8 @@ constexpr uint32_t kOpenElements = 13
 #include "dynamo/config.def"
     ;
 
-// Adds the call's name, and the lab's kinds of message if it declares any.
+// Writes the name of the call to `frame`, followed by the lab's message kinds
+// if it declares any.
 void BeginOpenCall(Frame *frame)
 {
     const std::vector<LabMessage> &kinds = TheLab().messages;

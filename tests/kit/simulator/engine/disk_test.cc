@@ -30,7 +30,7 @@ Disk DiskWithUnsyncedWrites()
     return disk;
 }
 
-// The contents of that disk after 3, 2, 1 and 0 of those writes.
+// The contents of that disk if 3, 2, 1 or 0 of the writes are kept.
 const std::vector<Entries> kDiskStates = {{{"a", "new"}, {"c", "added"}},
                                           {{"a", "new"}},
                                           {{"a", "new"}, {"b", ""}},

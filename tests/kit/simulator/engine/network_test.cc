@@ -112,7 +112,8 @@ TEST(EngineNetwork, TheChoicesSelectTheFaults)
 {
     Faults rates;
     rates.loss = rates.copy = rates.late = 100;
-    // No fault, a loss, a duplicate after 300 us, and a delay of 1 + 499 us.
+    // The first message has no fault, the second is lost, the third is
+    // duplicated 300 us later, and the fourth is delayed by 1 + 499 us.
     BareNetwork bare(rates, {0, 999, 899, 300, 799, 499});
 
     for (int i = 0; i < 4; i++)
