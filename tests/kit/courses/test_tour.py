@@ -47,12 +47,15 @@ def build_host(out: Path) -> None:
     includes = ("labs/include", "labs/framework", "solution/provided")
     gcc = ["gcc", "-std=c11", "-g1", *(f"-I{ROOT / each}" for each in includes)]
     run(*gcc, "-finstrument-functions", "-c", *sources, cwd=out)
-    run("ar", "rcs", "store.a", *sorted(out.glob("*.o")), cwd=out)
+    # programs.o overrides a weak symbol, so the linker would not take it from an
+    # archive.
+    programs = out / "programs.o"
+    run("ar", "rcs", "store.a", *sorted(set(out.glob("*.o")) - {programs}), cwd=out)
     run(
         *(*gcc, "-fsanitize=address,undefined", "-no-pie", "-o", out / "host"),
         *(f'-DCALL_LOG="{out}/calls"', Path(__file__).with_name("call_recorder.c")),
         *(*kit.glob("obj/[!l]*/*.o"), *kit.glob("obj/lab4-*/calls*.o")),
-        *(out / "store.a", "-Wl,--wrap=coordinator_open,--wrap=lockdown"),
+        *(programs, out / "store.a", "-Wl,--wrap=coordinator_open,--wrap=lockdown"),
         *("-lcrypto", "-lseccomp", "-lmsgpuck", "-lm"),
     )
 

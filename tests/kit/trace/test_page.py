@@ -591,7 +591,8 @@ def test_opens_at_a_put_that_is_missing(chromium: Chrome, make_page: MakePage) -
         {"e": "violation", "rule": "r", "text": "t", "ops": ops, "missing": 12}
     )
     lines = [json.dumps({"i": i, "t": 0, **event}) for i, event in enumerate(events)]
-    page = Page(chromium, make_page("\n".join(['{"trace":1,"nodes":[1]}', *lines])))
+    head = '{"trace":1,"program":"dvv","nodes":[1]}'
+    page = Page(chromium, make_page("\n".join([head, *lines])))
     assert page.values("#bars .bar.missing", "data-op") == ["12"]
     assert page.values("#bars .bar.chosen", "data-op") == ["12"]
     assert 'op 12 put x "v12" → ok, client 1, #48 to #51 missing' in page.text(
