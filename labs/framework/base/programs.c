@@ -1,5 +1,5 @@
 /* programs.c: the table of node programs. */
-#include "base/programs.h"
+#include "programs.h"
 
 #include <string.h>
 
