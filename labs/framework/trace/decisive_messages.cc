@@ -97,8 +97,9 @@ void AddDeliveriesAround(const StoryScope &scope, const OperationLink &get,
     deliveries->insert(source);
 }
 
-} // namespace
-
+// Returns the "lose" and "copy" events, and the "send" events of delayed
+// messages. Only the last few are returned. For a shrunk run, that is usually
+// all of them, because it has only the faults that are needed for the failure.
 std::set<size_t> NetworkFaults(const StoryScope &scope)
 {
     constexpr size_t kMaxFaults = 8;
@@ -128,6 +129,9 @@ std::set<size_t> NetworkFaults(const StoryScope &scope)
             faults.end()};
 }
 
+// Returns the "recv" events that help to explain the failure. They cover
+// duplicated messages, delayed messages, the first message that overtook each
+// delayed one, and the messages that determined an incorrect get result.
 std::set<size_t> DecisiveDeliveries(const StoryScope &scope)
 {
     const std::vector<TraceEvent> &events = scope.trace.events;
@@ -155,6 +159,16 @@ std::set<size_t> DecisiveDeliveries(const StoryScope &scope)
             AddDeliveriesAround(scope, it, &deliveries);
     deliveries.erase(kNoEvent);
     return deliveries;
+}
+
+} // namespace
+
+void AddDecisiveMessages(StoryScope *scope)
+{
+    if (!scope->trace.run.HasOwnProtocol() || scope->trace.run.tested)
+        return;
+    scope->network_faults = NetworkFaults(*scope);
+    scope->handlers.merge(DecisiveDeliveries(*scope));
 }
 
 } // namespace judge

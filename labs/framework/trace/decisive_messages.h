@@ -4,19 +4,12 @@
 
 #include "trace/story_scope.h"
 
-#include <set>
-
 namespace judge
 {
 
-// Returns the "lose" and "copy" events, and the "send" events of delayed
-// messages. Only the last few are returned. For a shrunk run, that is usually
-// all of them, because it has only the faults that are needed for the failure.
-std::set<size_t> NetworkFaults(const StoryScope &scope);
-
-// Returns the "recv" events that help to explain the failure. They cover
-// duplicated messages, delayed messages, the first message that overtook each
-// delayed one, and the messages that determined an incorrect get result.
-std::set<size_t> DecisiveDeliveries(const StoryScope &scope);
+// Sets the scope's network faults, and adds the handlers of the messages that
+// explain the failure. Does nothing for the kit's protocols, whose stories
+// explain a failure in terms of the replies.
+void AddDecisiveMessages(StoryScope *scope);
 
 } // namespace judge

@@ -34,8 +34,7 @@ struct TraceRun {
     {
         return facts.protocol == PROTOCOL_OWN;
     }
-    // Returns whether the program is a register whose gets write back their
-    // result.
+    // Returns whether the program is a register with read write-back.
     bool WritesBack() const
     {
         return facts.protocol == PROTOCOL_REGISTER && !facts.masks_faults;

@@ -2,6 +2,7 @@
 
 #include "judge/support/columns.h"
 #include "judge/support/regex.h"
+#include "trace/decisive_messages.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/story_phrases.h"
@@ -289,8 +290,9 @@ Story BuildStory(const Trace &trace, const TraceLinks &links)
 
     if (links.violations.empty())
         return story;
-    const StoryScope scope(trace, links);
+    StoryScope scope(trace, links);
 
+    AddDecisiveMessages(&scope);
     story.rule = Abbreviated(*scope.violation.rule);
     story.setting = StorySetting(scope);
     story.steps =

@@ -2,7 +2,6 @@
 
 #include "judge/support/columns.h"
 #include "judge/support/regex.h"
-#include "trace/decisive_messages.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/format.h"
@@ -41,7 +40,7 @@ StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
     FindOperations();
     FindHandlers();
     FindKeys();
-    FindMessages();
+    FindInvalidSend();
 }
 
 std::optional<std::string> StoryScope::KeyOf(size_t index) const
@@ -137,7 +136,7 @@ void StoryScope::FindHandlers()
     handlers.erase(handlers.lower_bound(end), handlers.end());
 }
 
-void StoryScope::FindMessages()
+void StoryScope::FindInvalidSend()
 {
     // Consider only messages that a handler sent, because tests inject invalid
     // messages on purpose.
@@ -146,12 +145,6 @@ void StoryScope::FindMessages()
             invalid_send = i;
     if (invalid_send != kNoEvent)
         handlers.insert(links.events[invalid_send].handler);
-    // For the kit's protocols, the story explains a failure in terms of the
-    // replies, so it does not need the network faults.
-    if (!trace.run.HasOwnProtocol() || trace.run.tested)
-        return;
-    network_faults = NetworkFaults(*this);
-    handlers.merge(DecisiveDeliveries(*this));
 }
 
 // A monitor may crash and restart the faulty node at the end of the run,

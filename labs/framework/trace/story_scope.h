@@ -47,7 +47,7 @@ struct StoryScope {
   private:
     void FindOperations();
     void FindHandlers();
-    void FindMessages();
+    void FindInvalidSend();
     void FindCrashDemo();
     void FindStrayReplies(uint64_t op);
     void FindKeys();

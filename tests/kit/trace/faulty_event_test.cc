@@ -1,5 +1,4 @@
-// faulty_event_test.cc: tests the choice of the event that a report or replay
-// shows first.
+// faulty_event_test.cc: tests which event a report or replay shows first.
 #include "trace/faulty_event.h"
 
 #include "kit/trace/sample.h"

@@ -8,7 +8,7 @@ namespace judge::engine
 namespace
 {
 
-// The numbers and arrival times of messages, in the order of their arrival.
+// The number and arrival time of each message, in the order of their arrival.
 using Arrivals = std::vector<std::pair<uint64_t, uint64_t>>;
 
 // A network of three nodes.
