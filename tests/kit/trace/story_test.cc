@@ -118,7 +118,8 @@ TEST(StoryTest, NamesTheSourceOfACachedValueAndTheFirstMessageThatACutDrops)
     const std::string revoke =
         R"("e":"send","n":2,"to":1,"kind":"revoke","key":"x","m":)";
     const Story story = StoryOfEvents(
-        {R"("e":"send","n":2,"to":1,"m":1,"kind":"grant","key":"x","value":"a")",
+        {R"("e":"send","n":2,"to":1,"m":1,"kind":"grant","key":"x",)"
+         R"("value":"a")",
          R"("e":"recv","n":1,"from":2,"m":1)", revoke + "2",
          R"("e":"lose","m":2,"why":"cut")", revoke + "3",
          R"("e":"lose","m":3,"why":"cut")", kGetStarts, kGetArrives,
