@@ -9,6 +9,7 @@ import os
 import pkgutil
 import signal
 import sys
+from pathlib import Path
 from typing import Any, Sequence
 
 from grader.cli import (
@@ -23,6 +24,7 @@ from grader.cli import (
 )
 from grader.cli.constants import FAILED
 from grader.cli.secret_guard import guard_secret
+from grader.common import disk
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, IMPLICIT_COURSE, INSTALLED, find_course
 from grader.run.backend import Backend
@@ -107,6 +109,11 @@ def _retry_interrupt(error: sys.UnraisableHookArgs) -> None:
         sys.__unraisablehook__(error)
 
 
+def _written_folders(options: argparse.Namespace) -> list[Path]:
+    named = (vars(options).get(name) for name in ("to", "out", "folder"))
+    return [*(Path(each) for each in named if each), options.course.folder]
+
+
 def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -> int:
     argv = list(sys.argv[1:] if arguments is None else arguments)
     if INSTALLED and argv[:1] == ["cluster"]:
@@ -145,8 +152,12 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
                 with guard_secret(options.course, options.command):
                     return int(command(options))
         return int(command(options))
-    except GraderError as error:
-        print(f"grader: {error}", file=sys.stderr)
+    except BrokenPipeError:  # for example, when the output is piped to head
+        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
+        return FAILED
+    except (GraderError, OSError) as error:
+        message = disk.explain(error, _written_folders(options)) or error
+        print(f"grader: {message}", file=sys.stderr)
         inputs = (vars(options).get(name) for name in ("submissions", "roster"))
         if in_container() and any(each and not os.path.exists(each) for each in inputs):
             print(UNSHARED_DOWNLOADS, file=sys.stderr)
@@ -154,9 +165,3 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
     except KeyboardInterrupt:
         print("\ngrader: interrupted; run the same command to resume", file=sys.stderr)
         return EXIT_INTERRUPTED
-    except BrokenPipeError:  # for example, when the output is piped to head
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-        return FAILED
-    except OSError as error:
-        print(f"grader: {error}", file=sys.stderr)
-        return EXIT_ERROR

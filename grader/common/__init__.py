@@ -1,6 +1,7 @@
 """Types and helpers shared by all packages of the grader.
 
 cleanup      removes folders with untrusted contents
+disk         detects and reports a full disk or a read-only folder
 errors       exceptions whose messages are shown to the user
 options      the grading options of the command line and the pytest plugin
 paths        the output folder and the paths of built programs

@@ -9,7 +9,6 @@ infrastructure error or a refused submission therefore never overwrites a grade.
 
 from __future__ import annotations
 
-import errno
 import json
 import os
 import re
@@ -22,6 +21,7 @@ from hashlib import sha256
 from pathlib import Path
 from typing import Any, Literal
 
+from grader.common import disk
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Platform, Receipt, Student
 from grader.common.text import cut, storable
@@ -564,11 +564,11 @@ def write_atomically(
             temporary.unlink(missing_ok=True)
         except OSError:
             pass
-        is_full = error.errno in (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
-        fix = "free some disk space" if is_full else "fix that problem"
+        error.filename, error.filename2 = str(path), None  # not the temporary file
         raise StoreError(
-            f"cannot write {path}: {error.strerror}; the previously stored data is "
-            f"intact, so {fix} and run the same command again"
+            disk.describe(error, path)
+            or f"cannot write {path}: {error.strerror}; the previously stored data is "
+            "intact, so fix that problem and run the same command again"
         ) from None
 
 

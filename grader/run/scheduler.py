@@ -22,6 +22,7 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from grader.common import disk
 from grader.common.errors import GraderError, StoreError
 from grader.common.options import Options
 from grader.common.paths import IMPLICIT_COURSE, judge_path
@@ -175,7 +176,8 @@ class Grading:
         except GraderError as error:
             self._abort(error)
         except OSError as error:
-            self._abort(GraderError(f"grading cannot continue: {error}"))
+            message = disk.explain(error, [self.plan.out])
+            self._abort(GraderError(message or f"grading cannot continue: {error}"))
         except Exception as error:  # a grader bug must not look like a completed run
             self._abort(GraderError(f"grading cannot continue: {error!r}"))
 
