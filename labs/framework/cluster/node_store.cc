@@ -53,6 +53,30 @@ void ReadAll(MDB_txn *txn, const std::filesystem::path &folder,
         Check(error, folder);
 }
 
+// Verifies and removes the entries' trailers. Stores in formats 1 and 2 have
+// none, and are recognized as in store/lmdb.c.
+void RemoveTrailers(const std::filesystem::path &folder, Content *content)
+{
+    const auto checkpoint =
+        content->find(std::string(View(wal_checkpoint_key())));
+    const auto is_intact = [](const auto &entry) {
+        slice stored = Slice(entry.second);
+
+        return entry_decode(Slice(entry.first), &stored);
+    };
+
+    if (checkpoint != content->end()
+            ? wal_checkpoint_is_format_2(Slice(checkpoint->second))
+            : std::none_of(content->begin(), content->end(), is_intact))
+        return;
+    for (auto &entry : *content) {
+        if (!is_intact(entry))
+            throw InfraError("cannot read the store in " + folder.string() +
+                             ": an entry does not match its checksum");
+        entry.second.resize(entry.second.size() - ENTRY_TRAILER_SIZE);
+    }
+}
+
 // Replaces the checkpoint entry in `content` with the writes that follow it in
 // the log.
 void ReplayLog(const std::filesystem::path &path, Content *content)
@@ -115,6 +139,7 @@ Content ReadStore(const std::filesystem::path &folder)
                                                                 mdb_txn_abort);
         content.clear();
         ReadAll(raw_txn, folder, &content);
+        RemoveTrailers(folder, &content);
         ReplayLog(folder / WAL_FILE, &content);
         Check(mdb_env_info(opened, &info), folder);
         current = info.me_last_txnid == mdb_txn_id(raw_txn);

@@ -5,12 +5,12 @@
 #include "base/version.h"
 #include "dynamo/err.h"
 #include "runtime/address.h"
+#include "runtime/disk_store.h"
 #include "runtime/log.h"
 #include "runtime/options.h"
 #include "runtime/runtime.h"
 #include "runtime/turn.h"
 #include "runtime/utf8.h"
-#include "store/errors.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -38,7 +38,7 @@ static void on_signal(uv_signal_t *handle, int number)
 }
 
 /* Formatted in advance, because a signal handler cannot call printf. */
-static char damage_message[512];
+static char damage_message[DISK_STORE_MESSAGE_SIZE + 32];
 
 /* LMDB maps its file into memory, so reading past the end of a truncated file
  * raises SIGBUS. A damaged page can also cause a segmentation fault or a failed
@@ -58,10 +58,13 @@ static void on_crash(int number)
     raise(number);
 }
 
-static void report_damage_on_crash(node_id self)
+static void report_damage_on_crash(const struct node_options *options)
 {
+    char why[DISK_STORE_MESSAGE_SIZE];
+
+    disk_store_describe_damage(options, why);
     snprintf(damage_message, sizeof damage_message, "dynamo-node %u: %s\n",
-             self, store_damaged_message());
+             options->config.self, why);
     signal(SIGBUS, on_crash);
     signal(SIGSEGV, on_crash);
     signal(SIGABRT, on_crash);
@@ -124,7 +127,7 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
     else if (!prepare_standalone(&options, &folder, lookup))
         return EX_SOFTWARE;
     if (options.store_folder != NULL)
-        report_damage_on_crash(options.config.self);
+        report_damage_on_crash(&options);
     /* Raise the file descriptor limit so that clients do not use up the
      * descriptors needed for peers. */
     if (getrlimit(RLIMIT_NOFILE, &files) == 0) {

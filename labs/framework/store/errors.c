@@ -4,27 +4,19 @@
 
 #include <errno.h>
 #include <lmdb.h>
-#include <stdbool.h>
 
 #define HOW_TO_RECOVER                                                         \
     "if the folder is a copy, stop the original and copy it again; "           \
     "otherwise, a lab 4 node can rejoin with an empty folder and a higher "    \
     "--disk, which make cluster sets automatically"
 
-/* LMDB has no checksums. It returns these errors if a page is inconsistent with
- * the rest of the tree. */
-static bool is_damaged_data(int error)
+/* The MDB_ errors mean that a page is inconsistent with the rest of the tree. */
+bool store_error_is_damage(int error)
 {
-    return error == MDB_INVALID || error == MDB_VERSION_MISMATCH ||
-           error == MDB_CORRUPTED || error == MDB_PAGE_NOTFOUND ||
-           error == MDB_PAGE_FULL || error == MDB_CURSOR_FULL ||
-           error == MDB_INCOMPATIBLE || error == MDB_BAD_TXN;
-}
-
-const char *store_damaged_message(void)
-{
-    return "the store's data.mdb is damaged, truncated or not an LMDB "
-           "database; " HOW_TO_RECOVER;
+    return error == STORE_CHECKSUM_MISMATCH || error == MDB_CORRUPTED ||
+           error == MDB_PAGE_NOTFOUND || error == MDB_PAGE_FULL ||
+           error == MDB_CURSOR_FULL || error == MDB_INCOMPATIBLE ||
+           error == MDB_BAD_TXN;
 }
 
 const char *store_error_message(int error)
@@ -84,11 +76,10 @@ const char *store_error_message(int error)
                "restore the backup, move the whole data folder away and copy "
                "the backup again";
     case STORE_FORMAT_UNKNOWN:
-        return "the store's data.mdb is damaged, or was written by a newer "
-               "release; upgrade, or restore the folder";
+        return "the store was written by a newer release; upgrade this node";
     default:
-        return is_damaged_data(error)
-                   ? store_damaged_message()
+        return store_error_is_damage(error)
+                   ? "the store's data.mdb is damaged"
                    : "the store's files could not be read or written; check "
                      "the disk that holds them";
     }
@@ -110,8 +101,10 @@ int store_error_code(int error)
     case STORE_LOG_FOREIGN:
     case STORE_LOG_LEFTOVER:
     case STORE_FORMAT_UNKNOWN:
+    case MDB_INVALID:
+    case MDB_VERSION_MISMATCH:
         return DYN_ECORRUPT;
     default:
-        return is_damaged_data(error) ? DYN_ECORRUPT : DYN_EIO;
+        return store_error_is_damage(error) ? DYN_ECORRUPT : DYN_EIO;
     }
 }

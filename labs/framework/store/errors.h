@@ -3,6 +3,8 @@
 #ifndef STORE_ERRORS_H
 #define STORE_ERRORS_H
 
+#include <stdbool.h>
+
 /* LMDB's errors are below -30000, and errno values are positive. */
 enum {
     STORE_LOG_MISSING = -1,
@@ -10,6 +12,7 @@ enum {
     STORE_LOG_FOREIGN = -3,
     STORE_FORMAT_UNKNOWN = -4,
     STORE_LOG_LEFTOVER = -5,
+    STORE_CHECKSUM_MISMATCH = -6,
 };
 
 /* Returns a static message that describes the error and how to fix it. */
@@ -18,7 +21,8 @@ const char *store_error_message(int error);
 /* Returns the DYN_ code for an error that occurred while opening a store. */
 int store_error_code(int error);
 
-/* Returns the message for a store whose data file is damaged. */
-const char *store_damaged_message(void);
+/* Returns true if the error means that the disk has damaged data.mdb. Its
+ * message names no fix, because that depends on the node's configuration. */
+bool store_error_is_damage(int error);
 
 #endif

@@ -16,11 +16,13 @@
  * - The data file is truncated. store_lmdb either reports corruption or raises
  *   SIGBUS (see check_length).
  * - A page is damaged. The call that reaches it either reports corruption or
- *   crashes (see store_lmdb_is_running). Damage inside a value goes
- *   undetected, because LMDB has no checksums. */
+ *   crashes (see store_lmdb_is_running).
+ * - A key or a value is damaged. LMDB has no checksums, so we append our own to
+ *   each value (see wal_format.h), and the read reports a mismatch. */
 #define _GNU_SOURCE
 #include "store/errors.h"
 #include "store/store.h"
+#include "store/wal_format.h"
 
 #include <assert.h>
 #include <errno.h>
@@ -51,6 +53,7 @@ struct lmdb {
     MDB_txn *writer; /* NULL if there are no unsynced writes */
     size_t writes;   /* number of writes in that transaction */
     bool broken;     /* true after a failed write or sync */
+    bool checksums;  /* false for a store in format 1 or 2 */
 };
 
 /* Set during the LMDB calls that follow pointers in the data file. */
@@ -155,6 +158,125 @@ static int begin_write(struct lmdb *lmdb)
     return DYN_OK;
 }
 
+/* ---- Verified reads ---- */
+
+/* The functions of this section return 0 or an error from errors.h. */
+
+/* Compares two keys, like memcmp. */
+static int compare(MDB_val name, struct slice key)
+{
+    const size_t common = key.size < name.mv_size ? key.size : name.mv_size;
+    const int order = common > 0 ? memcmp(name.mv_data, key.data, common) : 0;
+
+    return order != 0 ? order
+                      : (name.mv_size > key.size) - (name.mv_size < key.size);
+}
+
+static bool has_valid_sizes(const struct lmdb *lmdb, MDB_val name,
+                            MDB_val content)
+{
+    const size_t trailer_size = lmdb->checksums ? ENTRY_TRAILER_SIZE : 0;
+
+    return name.mv_size <= STORE_KEY_MAX &&
+           content.mv_size <= STORE_VALUE_MAX + trailer_size;
+}
+
+static int verify_key(const struct lmdb *lmdb, MDB_val name, MDB_val content)
+{
+    if (!has_valid_sizes(lmdb, name, content))
+        return MDB_CORRUPTED;
+    return !lmdb->checksums ||
+                   entry_key_is_intact(slice_of(name), slice_of(content))
+               ? 0
+               : STORE_CHECKSUM_MISMATCH;
+}
+
+/* Verifies the whole entry, and sets *value on success. */
+static int verify_entry(const struct lmdb *lmdb, MDB_val name, MDB_val content,
+                        struct slice *value)
+{
+    struct slice stored = slice_of(content);
+
+    if (!has_valid_sizes(lmdb, name, content))
+        return MDB_CORRUPTED;
+    if (lmdb->checksums && !entry_decode(slice_of(name), &stored))
+        return STORE_CHECKSUM_MISMATCH;
+    *value = stored;
+    return 0;
+}
+
+/* Moves the cursor to the last key before `missing`, which a lookup has failed
+ * to find. */
+static int seek_before(MDB_cursor *cursor, struct slice missing, MDB_val *name,
+                       MDB_val *content)
+{
+    int error;
+
+    *name = value_of(missing);
+    error = mdb_cursor_get(cursor, name, content, MDB_SET_RANGE);
+    if (error == MDB_NOTFOUND)
+        error = mdb_cursor_get(cursor, name, content, MDB_LAST);
+    else if (error == 0)
+        error = compare(*name, missing) > 0
+                    ? mdb_cursor_get(cursor, name, content, MDB_PREV)
+                    : MDB_CORRUPTED;
+    return error == 0 && compare(*name, missing) >= 0 ? MDB_CORRUPTED : error;
+}
+
+/* Moves the cursor to the first key greater than `after`.
+ *
+ * A damaged key can mislead the binary search, and thereby hide intact entries.
+ * Such a search always ends next to the damaged key, or between two keys that
+ * do not enclose `after`. We therefore verify the key before the position here,
+ * and find_next verifies the key after it. */
+static int seek(const struct lmdb *lmdb, MDB_cursor *cursor, struct slice after,
+                MDB_val *name, MDB_val *content)
+{
+    int error;
+
+    if (after.size == 0)
+        return mdb_cursor_get(cursor, name, content, MDB_FIRST);
+    *name = value_of(after);
+    error = mdb_cursor_get(cursor, name, content, MDB_SET_KEY);
+    if (error == MDB_NOTFOUND) {
+        error = seek_before(cursor, after, name, content);
+        if (error == MDB_NOTFOUND)
+            return mdb_cursor_get(cursor, name, content, MDB_FIRST);
+    }
+    if (error == 0)
+        error = verify_key(lmdb, *name, *content);
+    return error == 0 ? mdb_cursor_get(cursor, name, content, MDB_NEXT) : error;
+}
+
+/* Finds the first entry whose key is greater than `after`, and verifies that
+ * key. */
+static int find_next(const struct lmdb *lmdb, MDB_txn *txn, struct slice after,
+                     MDB_val *name, MDB_val *content)
+{
+    MDB_cursor *cursor;
+    int error = mdb_cursor_open(txn, lmdb->dbi, &cursor);
+
+    if (error != 0)
+        return error;
+    error = seek(lmdb, cursor, after, name, content);
+    mdb_cursor_close(cursor);
+    if (error == 0)
+        error = verify_key(lmdb, *name, *content);
+    /* A key that is out of order could also make a scan loop forever. */
+    return error == 0 && compare(*name, after) <= 0 ? MDB_CORRUPTED : error;
+}
+
+/* Returns MDB_NOTFOUND if the keys around a missing key are intact. Otherwise a
+ * node could take a damaged entry for a missing one, and reset a counter. */
+static int verify_absence(const struct lmdb *lmdb, MDB_txn *txn,
+                          struct slice key)
+{
+    MDB_val name, content;
+    const int error = find_next(lmdb, txn, key, &name, &content);
+
+    return error == 0 ? MDB_NOTFOUND : error;
+}
+
 /* ---- The engine ---- */
 
 static int lmdb_get(struct store *store, struct slice key, struct slice *value)
@@ -168,15 +290,14 @@ static int lmdb_get(struct store *store, struct slice key, struct slice *value)
         return rv;
     running = true;
     rv = mdb_get(txn, lmdb->dbi, &name, &found);
+    if (rv == 0)
+        rv = verify_entry(lmdb, name, found, value);
+    else if (rv == MDB_NOTFOUND)
+        rv = verify_absence(lmdb, txn, key);
     running = false;
-    if (rv == 0 && found.mv_size > STORE_VALUE_MAX)
-        rv = MDB_CORRUPTED;
     if (rv == MDB_NOTFOUND)
         return DYN_ENOENT;
-    if (rv != 0)
-        return fail(lmdb, rv);
-    *value = slice_of(found);
-    return DYN_OK;
+    return rv == 0 ? DYN_OK : fail(lmdb, rv);
 }
 
 static int lmdb_put(struct store *store, struct slice key, struct slice value)
@@ -188,7 +309,14 @@ static int lmdb_put(struct store *store, struct slice key, struct slice value)
     if (rv != DYN_OK)
         return rv;
     running = true;
-    rv = mdb_put(lmdb->writer, lmdb->dbi, &name, &content, 0);
+    if (lmdb->checksums) {
+        content.mv_size += ENTRY_TRAILER_SIZE;
+        rv = mdb_put(lmdb->writer, lmdb->dbi, &name, &content, MDB_RESERVE);
+        if (rv == 0)
+            entry_encode(content.mv_data, key, value);
+    } else {
+        rv = mdb_put(lmdb->writer, lmdb->dbi, &name, &content, 0);
+    }
     running = false;
     return rv == 0 ? DYN_OK : mark_broken(lmdb, rv);
 }
@@ -207,63 +335,26 @@ static int lmdb_remove(struct store *store, struct slice key)
     return rv == 0 || rv == MDB_NOTFOUND ? DYN_OK : mark_broken(lmdb, rv);
 }
 
-/* Positions a new cursor at the first key greater than `after`. Returns 0 or an
- * LMDB error. */
-static int seek(MDB_cursor *cursor, struct slice after, MDB_val *name,
-                MDB_val *content)
-{
-    int error;
-
-    if (after.size == 0)
-        return mdb_cursor_get(cursor, name, content, MDB_FIRST);
-    *name = value_of(after);
-    error = mdb_cursor_get(cursor, name, content, MDB_SET_KEY);
-    if (error == 0)
-        return mdb_cursor_get(cursor, name, content, MDB_NEXT);
-    if (error != MDB_NOTFOUND)
-        return error;
-    *name = value_of(after);
-    return mdb_cursor_get(cursor, name, content, MDB_SET_RANGE);
-}
-
-/* Returns false if the result of a seek is evidently from a damaged page. A key
- * that is out of order could make a scan loop forever. */
-static bool is_plausible(struct slice after, MDB_val name, MDB_val content)
-{
-    const size_t common = after.size < name.mv_size ? after.size : name.mv_size;
-    const int order = common > 0 ? memcmp(name.mv_data, after.data, common) : 0;
-
-    return name.mv_size <= STORE_KEY_MAX &&
-           content.mv_size <= STORE_VALUE_MAX &&
-           (order > 0 || (order == 0 && name.mv_size > after.size));
-}
-
 static int lmdb_next(struct store *store, struct slice after, struct slice *key,
                      struct slice *value)
 {
     struct lmdb *lmdb = (struct lmdb *)store;
-    MDB_cursor *cursor;
     MDB_val name, content;
     MDB_txn *txn;
     int rv = begin_read(lmdb, &txn);
 
     if (rv != DYN_OK)
         return rv;
-    rv = mdb_cursor_open(txn, lmdb->dbi, &cursor);
-    if (rv != 0)
-        return fail(lmdb, rv);
     running = true;
-    rv = seek(cursor, after, &name, &content);
-    if (rv == 0 && !is_plausible(after, name, content))
-        rv = MDB_CORRUPTED;
+    rv = find_next(lmdb, txn, after, &name, &content);
+    if (rv == 0)
+        rv = verify_entry(lmdb, name, content, value);
     running = false;
-    mdb_cursor_close(cursor);
     if (rv == MDB_NOTFOUND)
         return DYN_ENOENT;
     if (rv != 0)
         return fail(lmdb, rv);
     *key = slice_of(name);
-    *value = slice_of(content);
     return DYN_OK;
 }
 
@@ -300,6 +391,22 @@ static size_t lmdb_unsynced_pages(struct store *store)
         return lmdb->writes;
     pages = tree.ms_branch_pages + tree.ms_leaf_pages + tree.ms_overflow_pages;
     return lmdb->writes < pages ? lmdb->writes : pages;
+}
+
+bool store_lmdb_has_checksums(const struct store *store)
+{
+    return ((const struct lmdb *)store)->checksums;
+}
+
+size_t store_lmdb_count(struct store *store)
+{
+    struct lmdb *lmdb = (struct lmdb *)store;
+    MDB_stat tree = {0};
+    MDB_txn *txn;
+
+    if (begin_read(lmdb, &txn) == DYN_OK)
+        (void)mdb_stat(txn, lmdb->dbi, &tree);
+    return tree.ms_entries;
 }
 
 static void lmdb_close(struct store *store)
@@ -395,6 +502,36 @@ static int check_length(const struct lmdb *lmdb)
     return error == MDB_NOTFOUND ? 0 : error;
 }
 
+/* Finds out whether the store has checksums. A store without a checkpoint is
+ * new or in format 1, unless damage has hidden the checkpoint. In that case,
+ * the other entries still have valid trailers, which must not be mistaken for
+ * data. Returns 0 or an LMDB error. */
+static int detect_checksums(struct lmdb *lmdb)
+{
+    MDB_val name = value_of(wal_checkpoint_key()), content;
+    MDB_cursor *cursor;
+    bool is_empty = true;
+    int error = mdb_get(lmdb->reader, lmdb->dbi, &name, &content);
+
+    if (error == 0)
+        lmdb->checksums = !wal_checkpoint_is_format_2(slice_of(content));
+    if (error != MDB_NOTFOUND)
+        return error;
+    error = mdb_cursor_open(lmdb->reader, lmdb->dbi, &cursor);
+    if (error != 0)
+        return error;
+    while (!lmdb->checksums &&
+           (error = mdb_cursor_get(cursor, &name, &content, MDB_NEXT)) == 0) {
+        struct slice stored = slice_of(content);
+
+        is_empty = false;
+        lmdb->checksums = entry_decode(slice_of(name), &stored);
+    }
+    mdb_cursor_close(cursor);
+    lmdb->checksums |= is_empty;
+    return error == MDB_NOTFOUND ? 0 : error;
+}
+
 /* Opens the database and verifies its length. Returns 0, an errno value or an
  * LMDB error. */
 static int open_environment(struct lmdb *lmdb, const char *folder,
@@ -423,6 +560,8 @@ static int open_environment(struct lmdb *lmdb, const char *folder,
         error = mdb_dbi_open(lmdb->reader, NULL, 0, &lmdb->dbi);
     if (error == 0)
         error = check_length(lmdb);
+    if (error == 0)
+        error = detect_checksums(lmdb);
     if (error != 0)
         return error;
     mdb_txn_reset(lmdb->reader);

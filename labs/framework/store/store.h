@@ -50,6 +50,9 @@ struct store *store_memory(void);
  * process exits. `size_bytes` limits the size of the database, including LMDB's
  * overhead.
  *
+ * Every entry has a checksum, which each read verifies, so no read returns a
+ * damaged key or value. A store in format 1 or 2 is the exception.
+ *
  * If a write or sync fails, all unsynced writes are lost and every later call
  * except close returns DYN_EIO. The node must then exit.
  *
@@ -60,6 +63,13 @@ struct store *store_memory(void);
  * - DYN_EIO or DYN_ENOMEM otherwise. */
 int store_lmdb(struct store **store, const char *folder, size_t size_bytes,
                int *cause);
+
+/* Returns false if the LMDB store is in format 1 or 2 (see wal_format.h). */
+bool store_lmdb_has_checksums(const struct store *store);
+
+/* Returns the number of entries according to the LMDB store's metadata. A scan
+ * finds a different number if a damaged page has lost entries. */
+size_t store_lmdb_count(struct store *store);
 
 /* Returns true if this process is inside a call to LMDB. LMDB trusts its pages,
  * so a crash during a call means that the data file is damaged. This function

@@ -11,7 +11,7 @@
  *   last checkpoint, and wal_recover replays the log up to a torn record.
  * - The log is missing, belongs to another store or a later run, or is damaged
  *   before its last record. wal_recover fails and changes nothing.
- * - A write or a sync fails. Every later call returns DYN_EIO. A failed
+ * - A read, a write or a sync fails. Every later call returns DYN_EIO. A failed
  *   fdatasync is never retried, because the kernel may have dropped the data.
  * - The disk is full. The log is preallocated, so only a checkpoint can fail,
  *   and the log still holds every write that was synced. */
@@ -42,7 +42,7 @@ struct wal {
     int folder, log; /* file descriptors, or -1 */
     struct wal_checkpoint state;
     bool started;  /* wal_start has succeeded */
-    bool broken;   /* a write or a sync has failed */
+    bool broken;   /* a read, a write or a sync has failed */
     size_t offset; /* position of the next record in the log */
     /* The pending record, in a buffer as large as the log. Once the record has
      * outgrown the log, only its size is updated. */
@@ -59,14 +59,6 @@ static int fail(struct wal *wal, int error)
     return store_error_code(error);
 }
 
-/* Returns the result of a read from the underlying store. */
-static int check_read(struct wal *wal, int rv)
-{
-    if (rv != DYN_OK && rv != DYN_ENOENT)
-        wal->store.error = wal->base->error;
-    return rv;
-}
-
 /* Returns the result of a write to the underlying store, or of its sync. */
 static int check_write(struct wal *wal, int rv)
 {
@@ -75,6 +67,12 @@ static int check_write(struct wal *wal, int rv)
         wal->broken = true;
     }
     return rv;
+}
+
+/* Returns the result of a read from the underlying store. */
+static int check_read(struct wal *wal, int rv)
+{
+    return rv == DYN_ENOENT ? rv : check_write(wal, rv);
 }
 
 /* ---- Reads and writes ---- */

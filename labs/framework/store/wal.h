@@ -24,8 +24,8 @@ int wal_recover(struct store **store, struct store *base, const char *folder,
                 int *cause);
 
 /* Returns the store's ID and owner, and the sequence number of its last sync.
- * Until wal_start is called, all fields are zero for a store that is new or in
- * format 1. */
+ * Until wal_start is called, all fields are zero for a store that is new or was
+ * written in format 1. */
 const struct wal_checkpoint *wal_state(const struct store *store);
 
 /* Records the owner and prepares a log of `log_size` bytes, which must be a

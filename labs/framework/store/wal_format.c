@@ -3,12 +3,13 @@
 #include "dynamo/bytes.h"
 #include "dynamo/env.h"
 #include "dynamo/hash.h"
+#include "store/crc32c.h"
 #include "store/errors.h"
 
 #include <errno.h>
 #include <string.h>
 
-enum { FORMAT = 2, CHECKSUM_SIZE = sizeof(struct digest) };
+enum { FORMAT = 3, CRC_SIZE = 4, CHECKSUM_SIZE = sizeof(struct digest) };
 
 static const uint64_t deleted = UINT32_MAX; /* in place of a value's size */
 
@@ -31,6 +32,42 @@ static struct slice take(struct slice *rest, size_t size)
 static uint64_t take_number(struct slice *rest, size_t size)
 {
     return bytes_read(take(rest, size).data, size);
+}
+
+/* ---- Entries ---- */
+
+static void compute_trailer(uint8_t trailer[ENTRY_TRAILER_SIZE],
+                            struct slice key, struct slice value)
+{
+    const uint32_t key_crc = crc32c(0, key);
+
+    bytes_write(trailer, CRC_SIZE, key_crc);
+    bytes_write(trailer + CRC_SIZE, CRC_SIZE, crc32c(key_crc, value));
+}
+
+void entry_encode(uint8_t *at, struct slice key, struct slice value)
+{
+    if (value.size > 0)
+        memcpy(at, value.data, value.size);
+    compute_trailer(at + value.size, key, value);
+}
+
+bool entry_decode(struct slice key, struct slice *stored)
+{
+    uint8_t trailer[ENTRY_TRAILER_SIZE];
+
+    if (stored->size < sizeof trailer)
+        return false;
+    stored->size -= sizeof trailer;
+    compute_trailer(trailer, key, *stored);
+    return memcmp(trailer, stored->data + stored->size, sizeof trailer) == 0;
+}
+
+bool entry_key_is_intact(struct slice key, struct slice stored)
+{
+    return stored.size >= ENTRY_TRAILER_SIZE &&
+           bytes_read(stored.data + stored.size - ENTRY_TRAILER_SIZE,
+                      CRC_SIZE) == crc32c(0, key);
 }
 
 /* ---- Checkpoints ---- */
@@ -60,12 +97,19 @@ void wal_checkpoint_encode(const struct wal_checkpoint *checkpoint,
     memcpy(at, owner->cluster, strlen(owner->cluster));
 }
 
+bool wal_checkpoint_is_format_2(struct slice stored)
+{
+    return stored.size == WAL_CHECKPOINT_SIZE && take_number(&stored, 2) == 2;
+}
+
 bool wal_checkpoint_decode(struct wal_checkpoint *checkpoint,
                            struct slice bytes)
 {
     struct store_owner *const owner = &checkpoint->owner;
+    const uint64_t format =
+        bytes.size == WAL_CHECKPOINT_SIZE ? take_number(&bytes, 2) : 0;
 
-    if (bytes.size != WAL_CHECKPOINT_SIZE || take_number(&bytes, 2) != FORMAT)
+    if (format != 2 && format != FORMAT)
         return false;
     checkpoint->store_id = take_number(&bytes, 8);
     checkpoint->sequence = take_number(&bytes, 8);
@@ -75,7 +119,7 @@ bool wal_checkpoint_decode(struct wal_checkpoint *checkpoint,
     owner->run_id = take_number(&bytes, 8);
     memcpy(owner->cluster, bytes.data, CLUSTER_NAME_MAX);
     owner->cluster[CLUSTER_NAME_MAX] = '\0';
-    return checkpoint->store_id != 0;
+    return checkpoint->store_id != 0 || format == FORMAT;
 }
 
 /* ---- Records ---- */

@@ -1,5 +1,10 @@
-/* wal_format.h: the on-disk format of the write-ahead log (store format 2).
- * Integers are big-endian.
+/* wal_format.h: the on-disk format of a store and its write-ahead log (format
+ * 3). Integers are big-endian.
+ *
+ * In the database data.mdb, each value is followed by a trailer:
+ *
+ *    4 bytes  CRC-32C of the key
+ *    4 bytes  CRC-32C of the key and the value, concatenated
  *
  * The file wal.log is a series of records. Each record holds the writes of one
  * sync, and starts at a multiple of WAL_ALIGNMENT:
@@ -17,8 +22,11 @@
  * continues a checkpoint of another run.
  *
  * The checkpoint itself is an entry of the underlying store, so it is committed
- * atomically with the data. A store without that entry is either new or in
- * format 1, which had no log. */
+ * atomically with the data. It starts with the number of the format. Later
+ * formats must keep its trailer, or this release would report them as damaged.
+ *
+ * Format 2 had the same log and checkpoint, but no trailers. Format 1 had none
+ * of the three. Both are upgraded when they are opened. */
 #ifndef STORE_WAL_FORMAT_H
 #define STORE_WAL_FORMAT_H
 
@@ -32,6 +40,7 @@
 #define WAL_FILE "wal.log"
 
 enum {
+    ENTRY_TRAILER_SIZE = 8,
     WAL_ALIGNMENT = 512, /* a disk sector */
     WAL_HEADER_SIZE = 36,
     WAL_WRITE_HEADER_SIZE = 6,
@@ -50,11 +59,20 @@ struct store_owner {
 };
 
 struct wal_checkpoint {
-    uint64_t store_id; /* random and nonzero */
+    uint64_t store_id; /* random; 0 until the store has an owner */
     uint64_t sequence; /* sequence number of the last sync included */
     uint32_t log_size; /* 0 if the store was shut down cleanly and has no log */
     struct store_owner owner;
 };
+
+/* Writes the value and its trailer. `at` must have space for both. */
+void entry_encode(uint8_t *at, struct slice key, struct slice value);
+
+/* Removes the trailer from *stored. Returns false if the entry is damaged. */
+bool entry_decode(struct slice key, struct slice *stored);
+
+/* Verifies only the key, which is cheap even if the value is large. */
+bool entry_key_is_intact(struct slice key, struct slice stored);
 
 /* Returns the key of the checkpoint. It is longer than any key that the labs'
  * programs store. */
@@ -63,7 +81,11 @@ struct slice wal_checkpoint_key(void);
 void wal_checkpoint_encode(const struct wal_checkpoint *checkpoint,
                            uint8_t bytes[WAL_CHECKPOINT_SIZE]);
 
-/* Returns false if `bytes` is not a checkpoint in this format. */
+/* Returns true if `stored`, the checkpoint's entry exactly as it is in the
+ * database, belongs to a store in format 2. */
+bool wal_checkpoint_is_format_2(struct slice stored);
+
+/* Returns false if `bytes` is not a checkpoint in format 2 or 3. */
 bool wal_checkpoint_decode(struct wal_checkpoint *checkpoint,
                            struct slice bytes);
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import struct
 from collections.abc import Iterator
@@ -13,6 +14,28 @@ import lmdb
 CHECKPOINT_KEY = b"\xff\xffdynamo-labs checkpoint".ljust(511, b"\0")
 RECORD_HEADER, WRITE_HEADER = struct.Struct(">16sQQI"), struct.Struct(">HI")
 ALIGNMENT, DELETED = 512, 0xFFFFFFFF
+TRAILER = struct.Struct(">II")
+
+
+@functools.cache
+def _crc_of_byte(crc: int) -> int:
+    for _ in range(8):
+        crc = crc >> 1 ^ (0x82F63B78 if crc & 1 else 0)
+    return crc
+
+
+def _crc32c(data: bytes) -> int:
+    crc = 0xFFFFFFFF
+    for byte in data:
+        crc = crc >> 8 ^ _crc_of_byte(crc & 0xFF ^ byte)
+    return crc ^ 0xFFFFFFFF
+
+
+def _value(key: bytes, stored: bytes, verify: bool) -> bytes:
+    value, trailer = stored[: -TRAILER.size], stored[-TRAILER.size :]
+    if verify and trailer != TRAILER.pack(_crc32c(key), _crc32c(key + value)):
+        raise ValueError(f"the entry {key!r} does not match its checksum")
+    return value
 
 
 def _records(log: bytes, sequence: int) -> Iterator[bytes]:
@@ -28,13 +51,18 @@ def _records(log: bytes, sequence: int) -> Iterator[bytes]:
         at = end + -end % ALIGNMENT
 
 
-def read_store(folder: Path) -> dict[bytes, bytes]:
-    """Returns the entries that a restart would find. The node must not be running."""
+def read_store(folder: Path, verify: bool = False) -> dict[bytes, bytes]:
+    """Returns the entries that a restart would find. The node must not be running.
+
+    Checksums are slow in Python, so they are verified only on request.
+    """
     if not (folder / "data.mdb").exists():
         return {}
     with lmdb.open(str(folder), readonly=True, lock=False) as database:
         with database.begin() as transaction:
-            entries = dict(transaction.cursor())
+            entries = {
+                key: _value(key, stored, verify) for key, stored in transaction.cursor()
+            }
     (sequence,) = struct.unpack_from(">Q", entries.pop(CHECKPOINT_KEY), 10)
     log = folder / "wal.log"
     for writes in _records(log.read_bytes() if log.exists() else b"", sequence):

@@ -282,7 +282,7 @@ TEST(WriteAheadLog, RefusesADataFileThatIsOlderThanTheLog)
     ExpectRefused(files, "committed writes are missing");
 }
 
-TEST(WriteAheadLog, MigratesAStoreInFormat1)
+TEST(WriteAheadLog, OpensAStoreWithoutACheckpoint)
 {
     const Folder folder;
     store *s = folder.Open();
