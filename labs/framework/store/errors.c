@@ -10,7 +10,7 @@
     "otherwise, a lab 4 node can rejoin with an empty folder and a higher "    \
     "--disk, which make cluster sets automatically"
 
-/* The MDB_ errors mean that a page is inconsistent with the rest of the tree. */
+/* The MDB_ errors mean that a page is inconsistent with the tree. */
 bool store_error_is_damage(int error)
 {
     return error == STORE_CHECKSUM_MISMATCH || error == MDB_CORRUPTED ||
