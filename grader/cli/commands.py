@@ -61,11 +61,15 @@ def similar(args: argparse.Namespace) -> int:
         if not found:
             print(f"{each.lab.label} has no stored submissions; grade its download.")
             continue
-        for pair in found[0].to_review:
-            names_of_pair = one_line(f"{pair.one.name} / {pair.other.name}")
-            print(f"{round(100 * pair.share):4} %  {names_of_pair}")
+        for position, group in enumerate(found[0].to_review, 1):
+            print(f"Group {position}: {group.size}")
+            for pair in group.pairs:
+                names_of_pair = (
+                    f"{one_line(pair.one.name)} / {one_line(pair.other.name)}"
+                )
+                print(f"{round(100 * pair.share):6} %  {names_of_pair}")
         page = page_link(each.folder / similar_page.NAME)
-        print(f"{counted(len(found[0].to_review), 'pair')} to review: {page}")
+        print(f"{counted(len(found[0].to_review), 'group')} to review: {page}")
     write_pages(course_results, out, stale_warnings(args, course_results))
     return 0
 

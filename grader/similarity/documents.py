@@ -41,6 +41,10 @@ class Document:
     key: str = ""  # a unique file name; empty if it is not from this class
     team: str = ""  # documents of the same team are not compared
 
+    @property
+    def is_reference(self) -> bool:
+        return self.name == REFERENCE and not self.key
+
     @cached_property
     def lines(self) -> list[tuple[str, int, str]]:
         """The file name, line number and text of every line."""

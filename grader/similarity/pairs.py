@@ -2,7 +2,8 @@
 
 Comparing every pair takes minutes for a large class. One pass over the whole class
 therefore finds each submission's best matches, and only those are compared pair by
-pair. Submissions that resemble the same third submission are then compared as well.
+pair. Two documents are not compared if other pairs have already put them in one group,
+so the time is linear in the size of the class even if everybody copied.
 """
 
 from __future__ import annotations
@@ -10,21 +11,21 @@ from __future__ import annotations
 import hashlib
 import json
 import sys
-from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import combinations, islice
 from pathlib import Path
 
 from grader import __version__
 from grader.common.errors import GraderError
 from grader.results.result import read_json, write_shared
-from grader.rosters.identity import components
 from grader.similarity import sim
 from grader.similarity.documents import Document, own_code, starter
 from labs.course.lab import Lab
 
-MAX_CANDIDATES = 200  # the most pairs that each of the two steps compares
+# A pair is always compared if its estimated share reaches LIKELY_SHARE, or if it is a
+# document's best match. Others are compared until MAX_MISSES pairs needed no review.
+LIKELY_SHARE, MAX_MISSES = 0.25, 100
 # Shares are computed as if each submission had at least this many tokens, because the
 # first few functions of honest beginners are often nearly identical.
 MIN_TOKENS = 400
@@ -38,10 +39,12 @@ Ranked = tuple[float, int, int, list[tuple[int, int, int, int, int]]]
 
 @dataclass(frozen=True)
 class Pair:
-    one: Document
+    one: Document  # always from this class
     other: Document
-    share: float  # the fraction of `one`'s own code that also occurs in `other`
-    runs: list[sim.Run]  # in the order of the lines of `one`
+    # The fraction of one document's own code that also occurs in the other. It is
+    # measured in both directions, and the larger value counts.
+    share: float
+    runs: list[sim.Run]
 
     @property
     def tokens(self) -> int:
@@ -51,23 +54,40 @@ class Pair:
     def needs_review(self) -> bool:
         return self.share >= REVIEW_SHARE
 
+    def reversed(self) -> Pair:
+        runs = [
+            sim.Run(r.other_text, r.other_lines, r.text, r.lines, r.tokens)
+            for r in self.runs
+        ]
+        return Pair(self.other, self.one, self.share, runs)
+
 
 def _may_be_copy(one: Document, other: Document) -> bool:
     teammates = one.team and one.team == other.team
     return bool(one.key or other.key) and not teammates
 
 
-def _best_matches(texts: sim.Texts, everything: range) -> list[tuple[int, int]]:
-    """Returns pairs of texts, sorted by estimated similarity."""
-    shares: Counter[tuple[int, int]] = Counter()
-    # sim_c looks for matches only in later texts, so it runs once in each direction.
-    for order in (everything, everything[::-1]):
-        found = texts.within(order)
+def _estimates(*comparisons: sim.Comparison) -> dict[tuple[int, int], float]:
+    """Returns the estimated share of each pair, highest first."""
+    shares: dict[tuple[int, int], float] = defaultdict(float)
+    for found in comparisons:
         for run in found.runs:
             a, b = sorted((run.text, run.other_text))
             size = min(found.sizes[a], found.sizes[b])
-            shares[a, b] += 1_000_000 * run.tokens // max(size, MIN_TOKENS)
-    return [pair for pair, _ in shares.most_common()]
+            shares[a, b] += run.tokens / max(size, MIN_TOKENS)
+    return dict(sorted(shares.items(), key=lambda item: -item[1]))
+
+
+def _reference_matches(
+    texts: sim.Texts, documents: Sequence[Document]
+) -> Iterator[tuple[int, int]]:
+    """Yields the pairs with the reference that could need review. They need a separate
+    pass, because sim_c reports only the longest match, which may be another copy."""
+    own = [number for number, each in enumerate(documents) if each.key]
+    for number, each in enumerate(documents):
+        if each.is_reference and own:
+            shares = _estimates(texts.between(own, [number]))
+            yield from (pair for pair in shares if shares[pair] >= LIKELY_SHARE)
 
 
 def _compare(texts: sim.Texts, a: int, b: int) -> Ranked:
@@ -80,7 +100,7 @@ def _compare(texts: sim.Texts, a: int, b: int) -> Ranked:
     return min(1, tokens / max(found.sizes[a], MIN_TOKENS)), a, b, runs
 
 
-def _rank(lab: Lab, documents: Sequence[Document]) -> tuple[list[Ranked], bool]:
+def _rank(lab: Lab, documents: Sequence[Document]) -> list[Ranked]:
     """Compares each candidate pair in both directions, so that padding a copy does not
     hide it."""
     if len(documents) > PROGRESS_FROM:
@@ -89,37 +109,35 @@ def _rank(lab: Lab, documents: Sequence[Document]) -> tuple[list[Ranked], bool]:
         )
     code = ["\n".join(lines) + "\n" for lines in own_code(lab, documents)]
     compared: dict[tuple[int, int], Ranked] = {}
+    group = list(range(len(documents)))  # members of a group have the same number
     with sim.texts(code) as texts:
 
-        def compare(candidates: Iterable[tuple[int, int]]) -> bool:
-            """Returns whether all candidates were compared."""
-            new = (
-                (a, b)
-                for a, b in candidates
-                if (a, b) not in compared and _may_be_copy(documents[a], documents[b])
-            )
-            for a, b in islice(new, MAX_CANDIDATES):
-                compared[a, b] = max(_compare(texts, a, b), _compare(texts, b, a))
-            return next(new, None) is None
+        def compare(a: int, b: int) -> bool:
+            """Returns whether the pair needs review, and if so, merges its groups."""
+            compared[a, b] = max(_compare(texts, a, b), _compare(texts, b, a))
+            if compared[a, b][0] < REVIEW_SHARE:
+                return False
+            group[:] = [group[a] if each == group[b] else each for each in group]
+            return True
 
-        is_complete = compare(_best_matches(texts, range(len(documents))))
-        # The best matches came first, so the rest are probably harmless if the last
-        # one is.
-        is_complete = is_complete or [*compared.values()][-1][0] < REVIEW_SHARE
-        links: dict[int, set[int]] = {}
-        for share, a, b, _ in compared.values():
-            if share >= REVIEW_SHARE:
-                links.setdefault(a, set()).add(b)
-                links.setdefault(b, set()).add(a)
-        clusters = sorted(components(links), key=len)
-        is_complete &= compare(p for each in clusters for p in combinations(each, 2))
-    ranked = sorted((p for p in compared.values() if p[0]), key=lambda pair: -pair[0])
-    return ranked, is_complete
+        for a, b in _reference_matches(texts, documents):
+            compare(a, b)
+        misses, matched = 0, set[int]()
+        # sim_c looks for matches only in later texts, so it runs in both directions.
+        order = range(len(documents))
+        estimates = _estimates(texts.within(order), texts.within(order[::-1]))
+        for (a, b), estimate in estimates.items():
+            if not _may_be_copy(documents[a], documents[b]):
+                continue
+            is_likely = estimate >= LIKELY_SHARE or not {a, b} <= matched
+            is_wanted = is_likely or misses < MAX_MISSES
+            matched |= {a, b}
+            if is_wanted and group[a] != group[b] and (a, b) not in compared:
+                misses += not compare(a, b)
+    return sorted((p for p in compared.values() if p[0]), key=lambda pair: -pair[0])
 
 
-def _cached_rank(
-    lab: Lab, documents: Sequence[Document], cache: Path
-) -> tuple[list[Ranked], bool]:
+def _cached_rank(lab: Lab, documents: Sequence[Document], cache: Path) -> list[Ranked]:
     digest = hashlib.sha256(__version__.encode())
     for each in (starter(lab), *documents):
         digest.update(ascii((bool(each.key), each.team, each.files)).encode())
@@ -127,20 +145,15 @@ def _cached_rank(
         stored = read_json(cache) or {}
     except GraderError:
         stored = {}
-    if stored.get("input") != digest.hexdigest() or "complete" not in stored:
-        ranked, is_complete = _rank(lab, documents)
-        stored = {"input": digest.hexdigest(), "pairs": ranked, "complete": is_complete}
+    if stored.get("input") != digest.hexdigest():
+        stored = {"input": digest.hexdigest(), "pairs": _rank(lab, documents)}
         write_shared(cache, json.dumps(stored).encode())
-    return list(stored["pairs"]), bool(stored["complete"])
+    return list(stored["pairs"])
 
 
-def rank(
-    lab: Lab, documents: Sequence[Document], cache: Path
-) -> tuple[list[Pair], bool]:
+def rank(lab: Lab, documents: Sequence[Document], cache: Path) -> list[Pair]:
     """Returns the most similar pairs that involve this class, most similar first. The
-    second value is false if MAX_CANDIDATES may have excluded pairs that need review.
-    The ranking is saved in the file `cache`, and reused until the documents change."""
-    ranked, is_complete = _cached_rank(lab, documents, cache)
+    ranking is saved in the file `cache`, and reused until the documents change."""
     pairs = [
         Pair(
             documents[a],
@@ -148,6 +161,6 @@ def rank(
             share,
             [sim.Run(a, range(*r[:2]), b, range(*r[2:4]), r[4]) for r in runs],
         )
-        for share, a, b, runs in ranked
+        for share, a, b, runs in _cached_rank(lab, documents, cache)
     ]
-    return pairs, is_complete
+    return [pair if pair.one.key else pair.reversed() for pair in pairs]

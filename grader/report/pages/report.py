@@ -115,9 +115,9 @@ def write_all(
             problems.append(warning)
             print(f"Warning: {warning}", file=sys.stderr)
         if each.to_review:
-            pairs = counted(len(each.to_review), "pair")
+            groups = counted(len(each.to_review), "group")
             name = page_name(out / each.link)
-            print(f"Similar submissions: {pairs} in {name}", file=sys.stderr)
+            print(f"Similar submissions: {groups} in {name}", file=sys.stderr)
     page = overview_page(
         course_results,
         [*warnings, *problems],

@@ -12,16 +12,18 @@ from grader.report.pages.templating import render
 from grader.results import settings
 from grader.results.result import write_shared
 from grader.scores.entries import LabResults, Row
-from grader.similarity import documents, pairs
+from grader.similarity import documents, groups, pairs
 from grader.similarity.documents import Document
+from grader.similarity.groups import Group
 from grader.similarity.pairs import Pair
 from labs.course.lab import Lab
 
 NAME = "similar.html"
 CACHE = ".similar.json"
-MIN_PAIRS = 10  # shown even if they are not flagged, as a baseline for the others
-MAX_LISTINGS = 40  # later pairs are listed without their code
+BASELINE_PAIRS = 10  # the number of unflagged pairs that are shown for comparison
 MAX_PASSAGES = 25  # for each pair
+# If there are many pairs, each gets fewer passages, so that the page stays small.
+PAGE_PASSAGES, MIN_PASSAGES = 1000, 4
 MAX_LINES = 60  # for each passage
 
 
@@ -31,7 +33,7 @@ class Similar:
 
     lab: Lab
     link: str  # the page's path, relative to the overview
-    to_review: list[Pair]
+    to_review: list[Group]  # the page's anchors are group-1, group-2 and so on
     warnings: list[str]  # what the comparison omitted
 
 
@@ -50,9 +52,9 @@ def _passage(document: Document, lines: range) -> Passage:
     return Passage(f"{name}, from line {first}", "\n".join(code))
 
 
-def _passages(pair: Pair) -> list[tuple[Passage, Passage]]:
+def _passages(pair: Pair, limit: int) -> list[tuple[Passage, Passage]]:
     """Returns the longest passages that a pair has in common."""
-    runs = sorted(pair.runs, key=lambda run: -run.tokens)[:MAX_PASSAGES]
+    runs = sorted(pair.runs, key=lambda run: -run.tokens)[:limit]
     return [
         (_passage(pair.one, run.lines), _passage(pair.other, run.other_lines))
         for run in runs
@@ -73,21 +75,17 @@ def write(
     earlier = [each for term in terms for each in documents.of_earlier_term(lab, term)]
     limited = [documents.within_limit(lab, each) for each in (*own, *earlier)]
     compared = [document for document, _ in limited] + documents.reference(lab)
-    ranked, is_complete = pairs.rank(lab, compared, folder / CACHE)
-    flagged = [pair for pair in ranked if pair.needs_review]
-    shown = ranked[: len(flagged) + MIN_PAIRS]
+    ranked = pairs.rank(lab, compared, folder / CACHE)
+    flagged = groups.of(ranked)
+    baseline = [pair for pair in ranked if not pair.needs_review][:BASELINE_PAIRS]
+    listings = len(baseline) + sum(len(group.pairs) for group in flagged)
+    limit = min(MAX_PASSAGES, max(MIN_PASSAGES, PAGE_PASSAGES // max(1, listings)))
     warnings = [
         f"The similarity check of {lab.id} skipped {format_names(names)} from "
         f"{one_line(document.name)}, whose code exceeds {documents.MAX_KB} KB."
         for document, names in limited
         if names
     ]
-    if not is_complete:
-        warnings.append(
-            f"The similarity check of {lab.id} reached its limit on the number of "
-            "pairs, so there may be more to review. For all of them, run 'export "
-            "similarity' and use JPlag, MOSS or Dolos."
-        )
     page = render(
         NAME,
         lab=lab,
@@ -96,8 +94,9 @@ def write(
         missing=missing,
         review_share=pairs.REVIEW_SHARE,
         warnings=warnings,
-        pairs=shown,
-        listings=[(pair, _passages(pair)) for pair in shown[:MAX_LISTINGS]],
+        groups=flagged,
+        baseline=baseline,
+        passages=lambda pair: _passages(pair, limit),
     )
     write_shared(folder / NAME, page.encode("utf-8"))
     return [Similar(lab, os.path.relpath(folder / NAME, out), flagged, warnings)]

@@ -1,4 +1,4 @@
-"""Tests that disguised copies rank above honest work, and the page and the export."""
+"""Tests the grouping of disguised copies, the page and the export."""
 
 import re
 import shutil
@@ -7,7 +7,7 @@ from typing import Any
 
 import pytest
 
-from grader.similarity import documents, pairs, sim
+from grader.similarity import documents, groups, pairs, sim
 from grader.similarity.documents import Document
 from grader.tests.similarity.disguises import (
     DISGUISES,
@@ -59,42 +59,72 @@ def made_up_class(lab: Lab) -> list[Document]:
 
 @pytest.mark.parametrize("track", ["full", "core"])
 @pytest.mark.parametrize("lab_id", AUTHORS)
-def test_copies_rank_above_honest_pairs(
+def test_copies_are_grouped_with_their_source(
     lab_id: str, track: str, tmp_path: Path
 ) -> None:
     lab = chosen(lab_of(lab_id), Syllabus(track))
     class_ = [*made_up_class(lab), *documents.reference(lab)]
-    ranked, _ = pairs.rank(lab, class_, tmp_path / "cache")
+    ranked = pairs.rank(lab, class_, tmp_path / "cache")
 
     def origin(document: Document) -> str:
         return document.name.partition(":")[0] if document.key else "reference"
 
-    def is_source(document: Document) -> bool:
-        return document.name.endswith("original") or not document.key
+    grouped = [group.members for group in groups.of(ranked)]
+    assert all(len(set(map(origin, members))) == 1 for members in grouped)
+    found = {origin(members[0]): {each.name for each in members} for members in grouped}
+    assert len(found) == len(grouped)
+    assert found.pop("reference") == {"reference: copy", documents.REFERENCE}
+    for author in AUTHORS[lab_id][1:]:
+        copies = {f"{author}: {how}" for how in ("original", *DISGUISES)}
+        assert found.pop(author) >= copies
+    assert not found
 
-    def is_honest(document: Document) -> bool:
-        return is_source(document) or document.name.endswith(("own", "beginner"))
 
-    related = [pair for pair in ranked if origin(pair.one) == origin(pair.other)]
-    copies = [
-        pair
-        for pair in related
-        if {is_honest(pair.one), is_honest(pair.other)} == {True, False}
-        and (is_source(pair.one) or is_source(pair.other))
+def submission(name: str, text: str, team: str = "") -> Document:
+    return Document(name, {"ring.c": text.encode()}, key=name, team=team or name)
+
+
+def grouped(class_: list[Document], folder: Path) -> list[groups.Group]:
+    lab = lab_of("lab1")
+    everything = [*class_, *documents.reference(lab)]
+    return groups.of(pairs.rank(lab, everything, folder / "cache"))
+
+
+def test_every_copy_has_evidence_however_many_there_are(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(pairs, "MAX_MISSES", 0)
+    sources = {"a": whole("ring.c"), "b": alternative("lab1-tree", "ring.c")}
+    changes = [*DISGUISES.values()] * 3
+    class_ = [
+        submission(f"{source}{number}", change(text))
+        for number, change in enumerate(changes)
+        for source, text in sources.items()
     ]
-    honest = [
-        pair
-        for pair in ranked
-        if origin(pair.one) != origin(pair.other)
-        and is_honest(pair.one)
-        and is_honest(pair.other)
+    first, second = sorted(grouped(class_, tmp_path), key=lambda group: group.names)
+    assert {pair.one for pair in first.pairs} == set(class_[0::2])
+    assert all(pair.other.is_reference for pair in first.pairs)
+    assert set(second.members) == set(class_[1::2])
+    assert len({pair.one for pair in second.pairs}) == len(changes) - 1
+
+
+@pytest.mark.parametrize("other", ["earlier term", "teammate", "classmate"])
+def test_no_other_copy_hides_a_copy_of_the_reference(
+    other: str, tmp_path: Path
+) -> None:
+    # The added code makes the copies resemble each other more than the reference.
+    text = whole("ring.c") + alternative("lab1-tree", "ring.c")
+    ada = submission("ada", text, "team")
+    bob = submission("bob", text, "team" if other == "teammate" else "")
+    if other == "earlier term":
+        bob = Document("bob (spring)", bob.files)
+    (group,) = grouped([ada, bob], tmp_path)
+    (pair,) = [pair for pair in group.pairs if pair.other.is_reference][:1]
+    assert bob in group.members and all(pair.one.key for pair in group.pairs)
+    longest = max(pair.runs, key=lambda run: run.tokens)
+    assert [pair.one.code[line] for line in longest.lines[1:-1]] == [
+        pair.other.code[line] for line in longest.other_lines[1:-1]
     ]
-    print(
-        f"copies: {copies[-1].share:.2f} or more; honest: up to {honest[0].share:.2f}"
-    )
-    assert len(copies) == len(DISGUISES) * len(AUTHORS[lab_id][1:]) + 1
-    assert all(pair.needs_review for pair in copies)
-    assert not any(pair.needs_review for pair in honest)
 
 
 def submit(course: Course, **students: str) -> None:
@@ -114,21 +144,23 @@ def test_the_page_and_earlier_terms(course: Course, capsys: Any) -> None:
     script = naive.replace("return", "/* <script> */ return")
     submit(course, ada=script, bob=renamed(naive), cyd=renamed(tree))
     steps = text_of(course.out / "overview.html")
-    assert re.search(r"similar submissions \(1\): (ada and bob|bob and ada) ", steps)
+    assert re.search(r"similar submissions \(1\): (ada, bob|bob, ada) ", steps)
+    assert 'similar.html#group-1"' in (course.out / "overview.html").read_text()
     page = course.out / "similar.html"
     assert "not proof" in text_of(page) and "<script>" in text_of(page)
     assert "<script>" not in page.read_text()
+    assert re.search(r'id="group-1">\s*<h2>.*\s*<details[^>]* open>', page.read_text())
     assert call(course, "similar", f"--earlier={earlier}") == 0
     assert "old (spring)" in capsys.readouterr().out
     # Teammates are not compared, and the earlier term is remembered.
     (course.out / "adjustments.toml").write_text('[bob]\nsubmission = "ada"')
     assert call(course, "similar") == 0
     output = capsys.readouterr().out
-    assert "1 pair to review" in output and "old (spring)" in output
+    assert "1 group to review" in output and "old (spring)" in output
     assert call(course, "similar", f"--earlier={course.submissions}") == 2
     assert "grade that term's download" in capsys.readouterr().err
     assert call(course, "similar", "--no-earlier") == 0
-    assert "0 pairs to review" in capsys.readouterr().out
+    assert "0 groups to review" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize(
@@ -140,11 +172,8 @@ def test_a_table_neither_stalls_the_comparison_nor_hides_a_copy(
     monkeypatch.setattr(sim, "TIMEOUT_S", 5)
     code = alternative("lab1-naive", "ring.c")
     table = "\n".join(map(row.format, range(20_000)))
-    class_ = [
-        Document(name, {"ring.c": text.encode()}, key=name, team=name)
-        for name, text in (("ada", code), ("bob", f"{table}\n{code}"))
-    ]
-    (pair,), _ = pairs.rank(lab_of("lab1"), class_, tmp_path / "cache")
+    class_ = [submission("ada", code), submission("bob", f"{table}\n{code}")]
+    (pair,) = pairs.rank(lab_of("lab1"), class_, tmp_path / "cache")
     assert pair.share > 0.9
 
 
@@ -155,12 +184,11 @@ def test_every_output_says_what_was_not_compared(
     code = alternative("lab1-naive", "ring.c")
     submit(course, ada=code, bob=f"{code} ", cyd=f"{code}  ", dee=code * 3)
     assert "similarity check" not in text_of(course.out / "overview.html")
-    monkeypatch.setattr(pairs, "MAX_CANDIDATES", 1)
     monkeypatch.setattr(documents, "MAX_KB", 2 * len(code) // 1024)
     assert call(course, "similar") == 0
     pages = [text_of(course.out / f"{name}.html") for name in ("similar", "overview")]
     for text in (capsys.readouterr().err, *pages):
-        assert "skipped ring.c from dee" in text and "number of pairs" in text
+        assert "skipped ring.c from dee" in text
 
 
 def test_the_export_for_other_tools(course: Course) -> None:

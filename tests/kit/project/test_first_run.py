@@ -109,7 +109,7 @@ def test_the_example_class_has_a_range_of_scores_and_no_copies(tmp_path):
     assert output.count(" 100/100") == 1 and output.count(" 0/100") == 2, output
     assert "5 graded" in output and "edition" not in output
     (page,) = tmp_path.glob("out/**/similar.html")
-    assert ">review<" not in page.read_text()
+    assert "No submissions need review" in page.read_text()
 
 
 @pytest.mark.parametrize(
