@@ -15,6 +15,7 @@ from grader.common import options
 from grader.common.errors import GraderError
 from grader.common.students import Source, person
 from grader.common.text import one_line
+from grader.common.toolchain import require_recent_compiler
 from grader.legacy.old_submissions import read_submission
 from grader.run.backend import Backend
 from grader.run.job import Job, unpacked
@@ -150,6 +151,8 @@ def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
     name = archive_stem(path.name) if path.is_file() else None
     student = person(args.student or name or path.name)
     problem = None if path.exists() else f"{path.name} does not exist."
+    if lab.has_rule("strict_build"):
+        require_recent_compiler()
     lab_version = args.lab_version or version.lab_version(lab, settings)
     level = (
         backend.detect_sandbox(settings.confine, settings.sandbox)

@@ -29,7 +29,7 @@ from grader.common.paths import IMPLICIT_COURSE, judge_path
 from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
-from grader.common.toolchain import detects_uninitialised_variables
+from grader.common.toolchain import require_recent_compiler
 from grader.legacy import migrate_names, old_scoring
 from grader.legacy.old_submissions import read_submission
 from grader.run import reference_files, written_work
@@ -53,10 +53,6 @@ from labs.course.lab import ROOT, SUITES, Lab
 from labs.course.syllabus import describe_selection
 
 INFRA_TRIES = 2
-OLD_COMPILER = (
-    "this version of gcc may miss uninitialised variables, so grades can differ from "
-    "those on other machines. Put gcc 12 or later first in PATH."
-)
 # pytest's exit codes for success, failed tests, an interrupt and an empty selection.
 NORMAL_PYTEST_EXITS = (0, 1, 2, 5)
 
@@ -501,6 +497,8 @@ def check_tools(lab: Lab, options: Options) -> None:
     if not options.kit.is_dir():
         raise GraderError(f"there is no kit at {options.kit}; build it with 'make kit'")
     reference_files.check(lab, options.reference)
+    if lab.has_rule("strict_build"):
+        require_recent_compiler()
 
 
 def grade(plan: Plan, sources: list[Source]) -> Tally:
@@ -520,8 +518,6 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
         )
         if level.warning:
             report_progress(f"Warning: {level.warning}")
-        if plan.lab.has_rule("strict_build") and not detects_uninitialised_variables():
-            report_progress(f"Warning: {OLD_COMPILER}")
         migrate_names.migrate(plan.out, [source.student for source in sources])
         lab = plan.lab
         secrets = [
