@@ -18,7 +18,9 @@ checkoffs       the checkoffs command
 commands        the other commands
 output          writes the gradebook and the pages, and prints warnings
 examples        assembles example submissions
-autograder      packages the Gradescope autograder and locates its submission
+gradescope      the package-gradescope command
+gradescope_run  the gradescope-run command
+autograder      writes the zip file of the Gradescope autograder
 installed       runs make to build what a command needs
 """
 

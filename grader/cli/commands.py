@@ -138,13 +138,18 @@ def _export_for_gradescope(course_results: Sequence[LabResults], target: Path) -
     from grader.exports import gradescope_results
 
     stored = (settings.load(each.folder).options for each in course_results)
-    chosen = {each.hidden_scores for each in stored if each}
+    default = gradescope_results.DEFAULT_HIDDEN
+    chosen = {(each and each.hidden_scores) or default for each in stored}
     strictest_first = "after_published", "after_due_date"
     hidden = next((each for each in strictest_first if each in chosen), "visible")
     ungraded = []
     for row in class_results.rows(course_results):
         path = target / row.student.file / "results.json"
-        if row.counts:
+        is_cut_short = any(
+            e.result and e.result.out_of_time and e.adjustment.score is None
+            for e in row.entries
+        )
+        if row.counts and not is_cut_short:
             table = gradescope_results.results_json(row, hidden)
             write(path, gradescope_results.dump(table))
         else:

@@ -1,4 +1,4 @@
-"""The commands for packaging and running Gradescope's autograder."""
+"""The package-gradescope command."""
 
 from __future__ import annotations
 
@@ -20,59 +20,22 @@ from grader.cli import (
     stored_options,
 )
 from grader.cli.class_setup import Setup
+from grader.cli.constants import DEFAULT_TIMEOUT
 from grader.common.errors import GraderError
+from grader.common.text import number
 from grader.decisions import waivers
-from grader.exports import gradescope_results
 from grader.results import seeds, settings
 from grader.results.score import Scheme
 from grader.results.seeds import Seeds
 from grader.results.settings import StoredOptions
-from grader.run import reference_files, scheduler
 from grader.scores import class_results
-from grader.scores.entries import Entry, Row
 from labs.course import frozen, prebuilt_judges
 from labs.course.course_file import Course
-from labs.course.lab import Lab
+from labs.course.lab import ROOT, Lab, total
 from labs.course.syllabus import describe_selection
 
-PACKAGED_OPTIONS = "total-s", "with-reference", "hidden-scores"
-
-
-def gradescope_run(args: argparse.Namespace) -> int:
-    labs, options = arguments.labs(args), arguments.options(args)
-    folder = Path(args.folder)
-    reference_files.check_names(labs, options.with_reference)
-    source = autograder.submission(folder)
-    entries, changes = [], waivers.requested(labs, args)
-    for lab in labs:
-        if args.earlier_packages:
-            lab = replace(lab, earlier_packages=args.earlier_packages == "yes")
-        plan = scheduler.Plan(
-            lab=lab,
-            submissions=folder,
-            out=class_results.results_folder(labs, lab, folder / "grading"),
-            options=replace(options, park_after=10_000),
-            skip_absent=len(labs) > 1,
-            is_packaged=True,
-            backend=args.backend,
-        )
-        if packaged := seeds.load(lab.home):
-            seeds.save(plan.out, packaged)
-        tally = scheduler.grade(plan, [source])
-        result = next(iter(tally.results.values()), None)
-        if result is not None and not result.complete:
-            raise GraderError(
-                f"this submission could not be graded: {result.note}; run the "
-                "autograder again. No score was recorded"
-            )
-        # Score a refused submission as 0, so that the student immediately sees why it
-        # was refused.
-        shown = result and replace(result, zero=True)
-        scheme = Scheme(lab, waivers.updated(lab, {}, changes))
-        entries.append(Entry(scheme, shown))
-    row = Row(source.student, tuple(entries))
-    gradescope_results.write_results(row, folder, args.hidden_scores or "visible")
-    return 0
+PACKAGED_OPTIONS = """total-s with-reference hidden-scores autograder-points
+    autograder-timeout""".split()
 
 
 def _without_course(lab: Lab, args: argparse.Namespace) -> Setup:
@@ -153,8 +116,11 @@ def package_gradescope(args: argparse.Namespace) -> int:
     flags = [f"--earlier-packages={'yes' if a else 'no'}" for a in answers - {None}]
     flags += _stored_flags(setups)
     changes = waivers.requested(labs, args)
+    maximums = []
     for lab, setup in zip(labs, setups):
-        flags += waivers.flags(waivers.updated(lab, setup.settings.waivers, changes))
+        waived = waivers.updated(lab, setup.settings.waivers, changes)
+        flags += waivers.flags(waived)
+        maximums.append(Scheme(lab, waived).max)
         print(lab.label + describe_selection(lab), file=sys.stderr)
     name = "-".join(lab.slug for lab in labs)
     target = Path(args.to or args.course.folder / f"gradescope-{name}.zip")
@@ -168,12 +134,19 @@ def package_gradescope(args: argparse.Namespace) -> int:
             file=sys.stderr,
         )
     secrets = {setup.lab.id: _seeds(setup, build / "judge") for setup in setups}
-    count = autograder.package(
-        labs, target, secrets=secrets, build=build, cross=cross, flags=flags
-    )
+    comment = b""
     if not args.course.is_implicit:
-        with zipfile.ZipFile(target, "a") as archive:
-            built = {lab.id: _fingerprint(args.course, lab.id) for lab in labs}
-            archive.comment = json.dumps(built).encode()
+        built = {lab.id: _fingerprint(args.course, lab.id) for lab in labs}
+        comment = json.dumps(built).encode()
+    count = autograder.package(
+        labs, target, ROOT, secrets, build, cross, flags=flags, comment=comment
+    )
+    options = setups[0].options
+    points = options.autograder_points or total(maximums)
+    minutes = options.autograder_timeout or DEFAULT_TIMEOUT
     print(f"{target}: {count} files; upload it under Configure Autograder")
+    print(
+        f"Give the autograder {number(points)} points, at least {minutes} minutes, and "
+        f"at least {autograder.resources(labs)}."
+    )
     return 0

@@ -22,7 +22,7 @@ from grader.cli import (
     init_parser,
     stored_files_parser,
 )
-from grader.cli.constants import FAILED
+from grader.cli.constants import EXIT_ERROR, EXIT_INTERRUPTED, FAILED
 from grader.cli.secret_guard import guard_secret
 from grader.common import disk
 from grader.common.errors import GraderError
@@ -42,7 +42,6 @@ COMMAND_PARSERS = (
     commands_parser,
     gradescope_parser,
 )
-EXIT_ERROR, EXIT_INTERRUPTED = 2, 130
 UNSHARED_DOWNLOADS = (
     "The container cannot see your computer's downloads. Drag the file into your "
     "course folder in the editor, and give its path there."

@@ -129,7 +129,8 @@ def add_hidden_scores(sub: argparse.ArgumentParser) -> None:
     sub.add_argument(
         "--hidden-scores",
         choices=("visible", "after_due_date", "after_published"),
-        help="when students see their scores on hidden tests (default: visible)",
+        help="when students see their scores on hidden tests (default: "
+        "after_due_date)",
     )
 
 

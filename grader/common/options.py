@@ -26,6 +26,9 @@ class Options:
     park_after: float | None = None  # in seconds; None uses the caller's default
     # Files of earlier labs to take from the reference, each as FILE or FILE=REASON.
     with_reference: tuple[str, ...] = ()
+    # The memory that must be available before a killed process counts against the
+    # student. None uses heap_mb from lab.toml. Only the autograder sets it.
+    required_mb: int | None = None
     kit: Path = ROOT / "build/kit"
     judges: Path = ROOT / "build/judge"
     confine: Path = ROOT / "build/confine"

@@ -1,28 +1,39 @@
 """Writes results in Gradescope's results.json format."""
 
+from __future__ import annotations
+
 import json
 from pathlib import Path
 from typing import Any
 
 from grader.common.errors import GraderError
-from grader.common.text import OUTPUT_MAX, cut, one_line, visible
+from grader.common.text import OUTPUT_MAX, cut, number, one_line, visible
 from grader.results.result import write_atomically
+from grader.results.score import scaled
 from grader.results.statuses import BuildStatus
-from grader.scores.causes import causes
+from grader.scores.causes import causes, points_lost
 from grader.scores.entries import Entry, Row
 from grader.scores.visibility import ShownStatus, ShownTest, View, view
 from labs.course.lab import total
 
+PATH = "results/results.json"  # relative to the autograder's folder
+DEFAULT_HIDDEN = "after_due_date"
 
-def results_json(row: Row, hidden: str = "visible") -> dict[str, Any]:
+
+def results_json(
+    row: Row, hidden: str = DEFAULT_HIDDEN, points: float | None = None
+) -> dict[str, Any]:
     """Returns the student-visible results in Gradescope's format. A student who did not
     submit any lab gets 0 points and an explanation. `hidden` is the visibility of
-    everything that depends on the hidden tests."""
+    everything that depends on the hidden tests. Gradescope hides the total for as long
+    as it hides any entry. With `points`, the scores are scaled to that maximum."""
     if not row.counts and not all(result.complete for result in row.results):
         raise GraderError(
             f"{one_line(row.student.name)} has no complete grade; rerun grading "
             "before you export"
         )
+    if not any(entry.lab.of("hidden") for entry in row.entries):
+        hidden = "visible"
     several = len(row.entries) > 1
     tests: list[dict[str, Any]] = []
     output: list[str] = []
@@ -35,13 +46,19 @@ def results_json(row: Row, hidden: str = "visible") -> dict[str, Any]:
             tests += _other_items(entry, suffix, 0)
             continue
         student_view = view(entry)
-        paragraphs = _paragraphs(entry, student_view, hidden)
+        summary = _summary(entry, student_view)
+        is_delayed = hidden != "visible"
+        paragraphs = _paragraphs(entry, student_view, [] if is_delayed else summary)
         if paragraphs:
             output.append(heading + "\n\n".join(paragraphs))
         prefix = f"{entry.lab.id.removeprefix('lab')}." if several else ""
         tests += [_test(entry, test, prefix) for test in student_view.tests]
         earned = total(test.points for test in student_view.tests)
         tests += _other_items(entry, suffix, earned)
+        if is_delayed and summary:
+            text = cut("\n\n".join(summary), OUTPUT_MAX)
+            status = ShownStatus.FAILED if points_lost(entry) else ShownStatus.PASSED
+            tests.append(_item(f"Summary{suffix}", 0, text) | {"status": status})
     for test in tests:
         if "public" not in test.get("tags", ()):
             test["visibility"] = hidden
@@ -54,9 +71,25 @@ def results_json(row: Row, hidden: str = "visible") -> dict[str, Any]:
         "visibility": "visible",
         "stdout_visibility": "hidden",
         "extra_data": _extra(row),
-        "tests": _time_warnings(row) + tests,
+        "tests": tests,
     }
-    measures = row.measures
+    if points and row.max and points != row.max:
+        table["score"] = scaled(row.score, row.max, points)
+        for test in tests:
+            for key in ("score", "max_score"):
+                test[key] = round(test[key] * points / row.max, 4)
+        output.insert(
+            0,
+            f"The scores are scaled to {number(points)} points. The messages use the "
+            f"original scale of {number(row.max)}.",
+        )
+    measures = [
+        measure
+        for result in row.results
+        for test in result.tests
+        if test.suite == "public" or hidden == "visible"
+        for measure in test.measures
+    ]
     if measures:
         table["leaderboard"] = [
             {
@@ -71,39 +104,30 @@ def results_json(row: Row, hidden: str = "visible") -> dict[str, Any]:
     return table
 
 
-def _time_warnings(row: Row) -> list[dict[str, Any]]:
-    """Returns an entry for each lab that ran out of time. Only instructors see entries
-    whose visibility is "hidden", and students still see their total."""
-    advice = (
-        "This submission's tests or reruns were cut short, so its score may be too "
-        "low. Export the submissions, and grade them in your course folder with more "
-        "time than the default of {lab.limits.total_s} seconds:\n"
-        "  dynamo-labs grade submissions.zip --lab {lab.id} --total-s SECONDS\n"
-        "To use that limit here too, run package-gradescope again, upload the new "
-        "file, raise the timeout (see grader/docs/platforms.md), and regrade."
-    )
-    return [
-        _item(f"Staff only: {e.lab.id} ran out of time", 0, advice.format(lab=e.lab))
-        | {"number": "0", "status": ShownStatus.FAILED, "visibility": "hidden"}
-        for e in row.entries
-        if e.result and e.result.out_of_time and e.adjustment.score is None
-    ]
-
-
-def _paragraphs(entry: Entry, seen: View, hidden: str) -> list[str]:
-    """Returns a lab's summary, starting with any build errors that cost points."""
+def _paragraphs(entry: Entry, seen: View, summary: list[str]) -> list[str]:
+    """Returns a lab's output, starting with any build errors that cost points. Apart
+    from `summary`, it does not depend on the hidden tests."""
     assert entry.result is not None
-    notices = [f"{each.message}\n{each.log}".strip() for each in seen.needs]
+    notices = [
+        f"{each.message}\n{each.log}".strip()
+        for each in seen.needs
+        if not each.depends_on_tests
+    ]
     replaced = sum(need.whose == "starter" for need in entry.result.needs)
     first, last = notices[:replaced], notices[replaced:]
     if entry.result.build and seen.build_log:
         is_built = entry.result.build.status == BuildStatus.OK
         (last if is_built else first).append(f"Build log:\n{seen.build_log}")
-    paragraphs = [seen.note, *first] if seen.note else first
-    if hidden == "visible":
-        paragraphs += _cause_list(entry, seen.tests)
-        paragraphs += map(visible, entry.breakdown.reasons)
-    return [*paragraphs, *map(visible, entry.adjustment_notes), *last]
+    return [*filter(None, [seen.note]), *first, *summary, *last]
+
+
+def _summary(entry: Entry, seen: View) -> list[str]:
+    """Returns the paragraphs that can reveal the verdicts of hidden tests."""
+    return [
+        *_cause_list(entry, seen.tests),
+        *map(visible, [*entry.breakdown.reasons, *entry.adjustment_notes]),
+        *(each.message for each in seen.needs if each.depends_on_tests),
+    ]
 
 
 def _cause_list(entry: Entry, tests: list[ShownTest]) -> list[str]:
@@ -192,7 +216,7 @@ def dump(table: dict[str, Any]) -> bytes:
     return (json.dumps(table, indent=1) + "\n").encode("ascii")
 
 
-def write_results(row: Row, folder: Path, hidden: str = "visible") -> None:
-    target = folder / "results"
-    target.mkdir(parents=True, exist_ok=True)
-    write_atomically(target / "results.json", dump(results_json(row, hidden)))
+def write_results(row: Row, folder: Path, hidden: str, points: float | None) -> None:
+    target = folder / PATH
+    target.parent.mkdir(parents=True, exist_ok=True)
+    write_atomically(target, dump(results_json(row, hidden, points)))

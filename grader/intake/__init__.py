@@ -6,6 +6,7 @@ name_patterns        the table of the platforms' file names
 platforms            groups a platform's files into submissions
 repositories         reads folders of git repositories
 gradescope_export    reads Gradescope's export
+gradescope_metadata  reads the metadata that Gradescope gives to the autograder
 read_submission      reads one submission, or explains why it is refused
 submission_contents  searches a submission's files first and then its archives
 folder_reader        reads files from a folder

@@ -28,6 +28,8 @@ class StoredOptions:
     column: list[str] = field(default_factory=list)
     no_scale: bool = False
     hidden_scores: str | None = None
+    autograder_points: float | None = None
+    autograder_timeout: int | None = None  # in minutes
 
     def given(self) -> dict[str, Any]:
         return {name: value for name, value in asdict(self).items() if value}

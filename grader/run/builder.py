@@ -57,6 +57,10 @@ class Builder:
             self.slot, kit, target, names, texts, OUT, incremental=self.has_objects
         )
         self.has_objects = True
+        is_stopped = built.retryable and built.status == BuildStatus.COMPILE_ERROR
+        if is_stopped and self.job.options.required_mb:
+            if problem := self.bench.diagnose_machine():
+                raise InfraError(f"{built.log}\n{problem}", Fault.EXTERNAL)
         if built.status != BuildStatus.INFRA_ERROR:
             return built
         self.check_tools()

@@ -56,7 +56,8 @@ class Bench:
     def diagnose_machine(self) -> str | None:
         """Returns a description of this machine's problem, or None if it is healthy.
         The slot must be idle."""
-        kit, heap_mb = self.job.options.kit, self.job.lab.limits.heap_mb
+        kit = self.job.options.kit
+        heap_mb = self.job.options.required_mb or self.job.lab.limits.heap_mb
         problem = self.known_good.check_build(self.slot)
         return problem or self.job.backend.check_memory(self.slot, kit, heap_mb)
 

@@ -16,7 +16,7 @@ from grader.decisions.marks import Mark
 from grader.decisions.waivers import Waivers
 from grader.results import attempt_log
 from grader.results.reader import with_tests
-from grader.results.result import Measure, Result
+from grader.results.result import Result
 from grader.results.score import Breakdown, Decisions, Scheme
 from grader.results.statuses import Status
 from grader.rosters.roster import TEST_STUDENT, Roster
@@ -255,12 +255,6 @@ class Row:
     @property
     def spent_ms(self) -> int:
         return sum(result.spent_ms for result in self.results)
-
-    @property
-    def measures(self) -> list[Measure]:
-        """Returns the measurements of all passed tests, in test order."""
-        tests = [test for result in self.results for test in result.tests]
-        return [measure for test in tests for measure in test.measures]
 
     @property
     def max(self) -> float:

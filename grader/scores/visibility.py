@@ -80,6 +80,7 @@ class Notice:
 
     message: str
     log: str
+    depends_on_tests: bool = False  # whether a hidden test's verdict can change it
 
 
 def _status(result: TestResult | None) -> ShownStatus:
@@ -213,10 +214,12 @@ def _notices(result: Result, lab: Lab) -> list[Notice]:
     for need in result.needs:
         if need.file not in lab.given and (need.log or need.file not in lab.files):
             message = _need_message(need, lab)
-            notice = Notice(redact(message), redact(cut(visible(need.log))))
+            log = redact(cut(visible(need.log)))
+            # Which version of an earlier lab's file is used depends on the total score.
+            notice = Notice(redact(message), log, not log and need.whose != "starter")
             (starters if need.whose == "starter" else others).append(notice)
     for advice in result.advice if shows_failures else ():
-        others.append(Notice(visible(f"Check your earlier labs: {advice}."), ""))
+        others.append(Notice(visible(f"Check your earlier labs: {advice}."), "", True))
     return starters + others
 
 

@@ -25,6 +25,7 @@ pytestmark = pytest.mark.xdist_group("setup")
 SUCCEEDS = "#!/bin/sh\nexit 0\n"
 FAILS = "#!/bin/sh\necho 'this program cannot run here' >&2\nexit 1\n"
 MAKE = '#!/bin/sh\necho "$@" >>make.log\n'
+GCC_11 = "#!/bin/sh\necho 11\n"
 
 
 def fake_build(folder: Path, program: str) -> Path:
@@ -60,7 +61,7 @@ def set_up(folder: Path, package: Path, **tools: str) -> Path:
         capture_output=True,
         text=True,
     )
-    assert (process.returncode, process.stderr) == (0, ""), process.stdout
+    assert (process.returncode, process.stderr) == (0, ""), process
     return source
 
 
@@ -80,11 +81,17 @@ def test_the_package_has_no_unneeded_secrets(tmp_path: Path, lab: Lab) -> None:
 
 def test_an_image_with_gcc_11_gets_gcc_12(tmp_path: Path) -> None:
     package = packaged(tmp_path, all_labs()[:1], fake_build(tmp_path / "b", SUCCEEDS))
-    tools = {"apt-get": MAKE, "apt-cache": '#!/bin/sh\necho "Package: $2"\n'}
-    source = set_up(tmp_path, package, make=MAKE, gcc="#!/bin/sh\necho 11\n", **tools)
+    source = set_up(tmp_path, package, make=MAKE, gcc=GCC_11, **{"apt-get": MAKE})
     assert " gcc-12\n" in (source / "make.log").read_text()
     assert "python3-toml" not in (source / "make.log").read_text()
     assert (tmp_path / "tools/gcc").readlink() == Path("/usr/bin/gcc-12")
+
+
+def test_an_image_without_gcc_12_is_rejected(tmp_path: Path) -> None:
+    package = packaged(tmp_path, all_labs()[:1], fake_build(tmp_path / "b", SUCCEEDS))
+    apt = '#!/bin/sh\ncase "$*" in *gcc-12*) exit 100 ;; esac\n'
+    with pytest.raises(AssertionError, match="Cannot install gcc 12"):
+        set_up(tmp_path, package, make=MAKE, gcc=GCC_11, **{"apt-get": apt})
 
 
 def test_a_package_from_arm_works_on_x86(
@@ -160,7 +167,7 @@ def test_the_autograder_carries_errors_forward(image: Path) -> None:
     shutil.rmtree(image / "submission")
     results = json.loads((image / "results/results.json").read_text())
     assert results["score"] == 100 - lab.points_of(part="A") - 10
-    assert "because of quorum.c" in results["output"]
+    assert "because of quorum.c" in results["tests"][-1]["output"]
 
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="requires root to switch users")

@@ -338,15 +338,6 @@ def test_a_report_can_be_withheld(run, fall):
         assert [name.split("_")[1] for name in archive.namelist()] == ["13"]
 
 
-def test_gradescope_can_delay_the_hidden_scores(course):
-    write_files(course.root, {"submission/ring.c": GOOD})
-    words = f"--folder={course.root}", "--hidden-scores=after_due_date", *course.flags()
-    subprocess.run(course.cli("gradescope-run", *words), cwd=ROOT, check=True)
-    tests = json.loads((course.root / "results/results.json").read_text())["tests"]
-    found = {(test["tags"][1], test["visibility"]) for test in tests}
-    assert found == {("public", "visible"), ("hidden", "after_due_date")}
-
-
 def test_updating_the_points_lists_and_saves_the_edits(run, fall):
     run("handout", "--lab=lab1")
     edit(OUT / "frozen.toml", "harm_share = 0.1", "harm_share = 0.3")

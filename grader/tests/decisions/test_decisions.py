@@ -51,7 +51,7 @@ def test_adjustments_survive_a_regrade_and_are_shown(course: Course) -> None:
     assert "has no grade" not in page(course, "dan")
     assert call(course, "export", "gradescope") == 0
     table = json.loads((course.out / "gradescope/bob/results.json").read_text())
-    assert table["score"] == 72.5 and "added 12.50 points" in table["output"]
+    assert table["score"] == 72.5 and "added 12.50" in table["tests"][-1]["output"]
 
 
 def test_the_examples_in_the_template_are_valid(course: Course) -> None:

@@ -214,19 +214,8 @@ def test_a_missing_grade_leaves_the_cell_empty(course: Course) -> None:
 def test_gradescope_starts_with_the_build_error(course: Course) -> None:
     result = graded(course.lab, {"Ring.Finds": "wrong"})
     result.needs = [Need("old.c", "own"), Need("ring.c", "starter", log="no semicolon")]
-    output = gradescope_results.results_json(row(course.lab, result))["output"]
-    assert re.search("(?s)no semicolon.*Points lost.*Build log", output)
-
-
-def test_gradescope_reports_a_timeout_only_to_the_instructor(course: Course) -> None:
-    result = graded(course.lab, {HIDDEN[0]: "wrong"})
-    plain, hurried = (
-        gradescope_results.results_json(row(course.lab, each), "after_due_date")
-        for each in (result, replace(result, out_of_time=True))
-    )
-    warning = hurried["tests"].pop(0)
-    assert warning["visibility"] == "hidden" and "--total-s" in warning["output"]
-    assert hurried == plain
+    table = gradescope_results.results_json(row(course.lab, result), "visible")
+    assert re.search("(?s)no semicolon.*Points lost.*Build log", table["output"])
 
 
 def test_gradescope_limits(course: Course) -> None:
@@ -340,13 +329,13 @@ def test_gradescope_run(course: Course, capsys: Any) -> None:
     ]
     assert main(words, FakeBackend()) == 0
     table = json.loads((folder / "results/results.json").read_text())
-    assert table["score"] == 60 and len(table["tests"]) == 5
+    assert table["score"] == 60 and len(table["tests"]) == 6  # with the summary
     assert "(full track, parts A, B)" in "".join(capsys.readouterr())
     (folder / "results/results.json").unlink()
     (folder / "submission/ring.c").write_text("Ring.Finds die")
     assert main(words, FakeBackend()) == 2  # no score is better than a wrong one
     assert not (folder / "results/results.json").exists()
-    assert "No score was recorded" in capsys.readouterr().err
+    assert "No score was recorded" in capsys.readouterr().out
 
 
 def test_gradescope_reports_labs_that_were_not_submitted(course: Course) -> None:

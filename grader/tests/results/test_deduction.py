@@ -149,7 +149,7 @@ def test_all_outputs_agree_and_explain(
     table = json.loads(exported)
     assert table["score"] == sum(test["score"] for test in table["tests"]) == 35
     assert sum(test["max_score"] for test in table["tests"]) == 70
-    assert REASON in table["output"]
+    assert REASON in table["tests"][-1]["output"]
 
     suite = xml.parse(out / "junit.xml").getroot()[0]
     properties = {each.get("name"): each.get("value") for each in suite[0]}

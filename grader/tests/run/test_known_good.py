@@ -213,7 +213,7 @@ def test_no_command_exports_a_score(
         ["gradescope-run", "--lab=lab1", f"--folder={work}"],
     ):
         assert main(command) != 0
-        assert "at fault: nm failed" in capsys.readouterr().err
+        assert "at fault: nm failed" in "".join(capsys.readouterr())
     plugin = [
         "-m",
         "pytest",

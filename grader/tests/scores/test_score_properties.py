@@ -119,7 +119,7 @@ def test_the_displayed_costs_add_up_to_the_points_lost(seed):
     rng = random.Random(seed)
     for lab in LABS:
         row = Row(Student("ada", "ada"), (random_entry(rng, lab),))
-        page, exported = student_page(row), results_json(row)
+        page, exported = student_page(row), results_json(row, "visible")
         shown = re.search(r"(?:<b>|score is )([\d.]+) of ([\d.]+)\b", page)
         assert shown, page
         lost = Decimal(shown[2]) - Decimal(shown[1])
