@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from grader.common.errors import GraderError
 from grader.common.text import format_names, one_line
 from grader.report.pages.templating import render
 from grader.results import settings
@@ -61,6 +62,23 @@ def _passages(pair: Pair, limit: int) -> list[tuple[Passage, Passage]]:
     ]
 
 
+def _earlier_terms(lab: Lab, folder: Path) -> tuple[list[Document], list[str]]:
+    """Returns their documents, and a warning for each term that cannot be read. Such a
+    term must not prevent the other comparisons."""
+    found, warnings = [], []
+    for term in settings.load(folder).earlier_terms:
+        path = (folder / term).resolve()
+        try:
+            found += documents.of_earlier_term(lab, path)
+        except (GraderError, OSError):
+            warnings.append(
+                f"The similarity check of {lab.id} skipped the earlier term {path}, "
+                "which cannot be read. Run 'similar' with --earlier FOLDER or "
+                "--no-earlier."
+            )
+    return found, warnings
+
+
 def write(
     lab_results: LabResults, rows: Sequence[Row], index: int, out: Path
 ) -> list[Similar]:
@@ -71,8 +89,7 @@ def write(
     if not own:
         (folder / NAME).unlink(missing_ok=True)
         return []
-    terms = [(folder / term).resolve() for term in settings.load(folder).earlier_terms]
-    earlier = [each for term in terms for each in documents.of_earlier_term(lab, term)]
+    earlier, warnings = _earlier_terms(lab, folder)
     limited = [documents.within_limit(lab, each) for each in (*own, *earlier)]
     compared = [document for document, _ in limited] + documents.reference(lab)
     ranked = pairs.rank(lab, compared, folder / CACHE)
@@ -80,7 +97,7 @@ def write(
     baseline = [pair for pair in ranked if not pair.needs_review][:BASELINE_PAIRS]
     listings = len(baseline) + sum(len(group.pairs) for group in flagged)
     limit = min(MAX_PASSAGES, max(MIN_PASSAGES, PAGE_PASSAGES // max(1, listings)))
-    warnings = [
+    warnings += [
         f"The similarity check of {lab.id} skipped {format_names(names)} from "
         f"{one_line(document.name)}, whose code exceeds {documents.MAX_KB} KB."
         for document, names in limited

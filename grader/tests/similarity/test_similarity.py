@@ -163,6 +163,19 @@ def test_the_page_and_earlier_terms(course: Course, capsys: Any) -> None:
     assert "0 groups to review" in capsys.readouterr().out
 
 
+def test_a_missing_term_does_not_stop_the_comparison(course: Course) -> None:
+    course.lab.path.write_text(course.lab.path.read_text().replace("kb = 8", "kb = 99"))
+    submit(course, old="int a;")
+    earlier = course.out.rename(course.root / "spring")
+    submit(course, ada="int b;")
+    assert call(course, "similar", f"--earlier={earlier}") == 0
+    shutil.rmtree(earlier)
+    submit(course, bob=whole("ring.c"))
+    overview = text_of(course.out / "overview.html")
+    assert "bob; similar to the reference solution" in overview
+    assert "skipped the earlier term" in overview
+
+
 @pytest.mark.parametrize(
     "row", ["{0}, {0},", "-{0}, 1.{0},", "#define A{0} 1", "f(a{0});", "a.", "@ {0};;"]
 )
