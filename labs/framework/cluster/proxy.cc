@@ -148,6 +148,7 @@ uint16_t Proxy::Open(node_id to)
         listener->to = to;
         listener_setup setup = {};
         setup.loop = &state_->context.loop;
+        setup.self = to;
         setup.owner = listener.get();
         setup.connected = [](void *owner, int socket) {
             const auto *from = static_cast<State::Listener *>(owner);

@@ -12,35 +12,30 @@
  *   and the connection stays open.
  * - The input violates the protocol. The client gets the outstanding responses
  *   and then an error, and the connection is closed.
- * - A client sends faster than it reads. We stop reading from the connection
- *   until its backlog is below the limits defined below. If all backlogs
- *   together exceed TOTAL_BYTES_MAX, we close the connection with the largest.
+ * - A client sends faster than it reads. See client.c.
  * - The node's budget is exhausted. Connections queue up, and take turns.
  * - A client disconnects. Its requests keep running, but their replies are
  *   discarded.
  * - The program never replies. Later responses on that connection stay queued,
  *   because there is no timeout at this level.
  * - Memory runs out. The command fails, or the connection is closed.
- * - More than CLIENTS_MAX clients connect. The excess clients get an error and
- *   are disconnected.
+ * - More clients connect than connection_limits.h allows. The excess clients
+ *   get an error and are disconnected.
  * - A client does not send the node's password. Its commands are rejected, and
  *   it is disconnected after GUEST_BYTES_MAX bytes or by guests.h. */
 #define _GNU_SOURCE
 #include "runtime/clients.h"
 
 #include "dynamo/err.h"
-#include "runtime/guests.h"
+#include "runtime/client.h"
 #include "runtime/keepalive.h"
 #include "runtime/listener.h"
 #include "runtime/log.h"
-#include "runtime/pipeline.h"
 #include "runtime/redis_local.h"
 #include "runtime/redis_reply.h"
 #include "runtime/redis_session.h"
 #include "runtime/replica_audit.h"
 #include "runtime/sets.h"
-#include "runtime/uploads.h"
-#include "runtime/write_out.h"
 
 #include <assert.h>
 #include <stdlib.h>
@@ -52,7 +47,6 @@
 enum {
     NS_IN_US = 1000,
     READ_SIZE = 64 << 10,
-    CLIENTS_MAX = 1024,     /* guests are counted separately */
     GUEST_BYTES_MAX = 2048, /* input before a successful AUTH */
     IN_FLIGHT_MAX = 128,    /* maximum commands in flight per connection */
     /* Maximum commands per connection that are waiting for the program's reply.
@@ -60,37 +54,10 @@ enum {
     REQUESTS_MAX = 32,
     PUT_WEIGHT = 3, /* the cost of writing a byte, relative to reading it */
     LONG_WAIT_MS = 500,
-    UNSENT_MAX = 4 << 20, /* unsent or expected bytes at which reading pauses */
-    TOTAL_BYTES_MAX = 128 << 20, /* unsent bytes of all connections */
-    WRITING_KEPT_MAX = 1 << 20   /* largest write buffer kept for reuse */
 };
 
-struct client {
-    uv_tcp_t tcp; /* must be first: the handle is cast to the client */
-    uv_write_t write;
-    struct clients *clients;
-    uint16_t port;
-    struct redis_session session;
-    struct guest guest;
-    size_t guest_bytes; /* received while unauthenticated */
-    struct command_reader *reader;
-    /* The blocked command, or NULL. It is waiting for an earlier command on the
-     * same key, for budget to become available, or for `query`. */
-    struct command *blocked;
-    uint64_t query; /* the audit's query for a blocked INFO, or 0 */
-    struct pipeline pipeline;
-    uint64_t commands;
-    struct buffer queue;   /* output not yet passed to libuv */
-    struct buffer writing; /* data of the write in progress */
-    bool reading;          /* uv_read_start is in effect */
-    bool has_input;        /* the reader may hold another command */
-    bool quitting;         /* close once all output is written */
-    bool waiting;          /* queued for the budget */
-    uint64_t waiting_since_ms;
-    struct upload upload;
-    struct client *prev, *next;
-    struct client *waiting_prev, *waiting_next;
-};
+#define TOO_MANY_CLIENTS                                                       \
+    "ERR too many clients; close some connections and try again"
 
 struct clients {
     struct listener *listener;
@@ -105,11 +72,13 @@ struct clients {
     struct client *waiting; /* the queue for the budget, oldest first */
     struct uploads uploads;
     struct guests guests;
-    struct log_limit wrong_passwords;
+    struct client_buffers buffers;
+    struct log_limit wrong_passwords, refusals;
     char read_buf[READ_SIZE]; /* shared by all connections */
 };
 
 static void process_commands(struct client *client, size_t quantum);
+static void set_reading(struct client *client);
 
 /* ---- The budget ---- */
 
@@ -218,22 +187,39 @@ static bool is_guest(const struct client *client)
     return client->guest.connection != NULL;
 }
 
-/* Counts a connection as a guest or as a client. This is called when it opens,
- * and whenever AUTH, HELLO or RESET changes whether it is authenticated. */
-static void admit(struct client *client)
+static void log_refusal(struct clients *clients, const char *host)
+{
+    const size_t limit = clients->setup.limits->clients;
+
+    clients->setup.counts->clients_refused++;
+    if (log_is_due(&clients->refusals, now_ms(clients)))
+        log_line(clients->setup.info->node,
+                 "refused a client at %s: %zu clients are already connected%s",
+                 host, limit,
+                 limit < CLIENTS_MAX ? "; to allow more, raise the limit on "
+                                       "open files (ulimit -n)"
+                                     : "");
+}
+
+static bool has_client_slot(const struct clients *clients)
+{
+    return clients->count - clients->guests.count <
+           clients->setup.limits->clients;
+}
+
+/* Turns a guest into a client or back, after AUTH, HELLO or RESET. */
+static void change_role(struct client *client)
 {
     struct clients *clients = client->clients;
 
     client->guest_bytes = 0;
-    if (session_needs_auth(&client->session, clients->setup.info)) {
+    if (!is_guest(client)) {
         guests_add(&clients->guests, &client->guest, client, now_ms(clients));
-        return;
-    }
-    guests_remove(&clients->guests, &client->guest);
-    if (clients->count - clients->guests.count > CLIENTS_MAX) {
-        resp_error(
-            &client->queue,
-            "ERR too many clients; close some connections and try again");
+    } else if (has_client_slot(clients)) {
+        guests_remove(&clients->guests, &client->guest);
+    } else {
+        log_refusal(clients, client->guest.host);
+        resp_error(&client->queue, TOO_MANY_CLIENTS);
         client->quitting = true;
     }
 }
@@ -252,7 +238,7 @@ static void update_authentication(struct client *client)
     }
     if (is_open(client) &&
         is_guest(client) != session_needs_auth(&client->session, info))
-        admit(client);
+        change_role(client);
 }
 
 /* ---- Commands ---- */
@@ -263,11 +249,10 @@ static bool can_start_command(const struct client *client)
     const struct pipeline *const pipeline = &client->pipeline;
 
     return !client->quitting && !client->waiting &&
+           !*client->clients->setup.is_paused &&
            pipeline->in_flight < IN_FLIGHT_MAX &&
            pipeline->in_flight - pipeline->done_count < REQUESTS_MAX &&
-           pipeline_expected_bytes(pipeline) + client->queue.size +
-                   client->writing.size <
-               UNSENT_MAX &&
+           !client_output_is_full(client) &&
            (client->blocked == NULL ||
             !pipeline_blocks(pipeline, client->blocked)) &&
            (client->query == 0 ||
@@ -449,7 +434,11 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
 {
     struct client *client = (struct client *)stream;
 
-    if (size < 0) {
+    if (size == UV_EOF && client->writing.size > 0 && !client->quitting) {
+        /* We may have read ahead of commands that have yet to run. */
+        client->input_ended = client->has_input = true;
+        set_reading(client);
+    } else if (size < 0) {
         drop(client);
     } else if (size > 0 && !client->quitting) {
         struct slice bytes = {(const uint8_t *)buf->base, (size_t)size};
@@ -470,9 +459,10 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
  * is quitting keeps reading and discards the input. */
 static void set_reading(struct client *client)
 {
-    bool wanted = (can_start_command(client) && !client->has_input &&
-                   client->upload.state != UPLOAD_PAUSED) ||
-                  client->quitting;
+    const bool wanted = !client->input_ended &&
+                        ((can_start_command(client) && !client->has_input &&
+                          client->upload.state != UPLOAD_PAUSED) ||
+                         client->quitting || client_needs_read_ahead(client));
 
     if (wanted == client->reading)
         return;
@@ -501,7 +491,9 @@ static void process_commands(struct client *client, size_t quantum)
             reject_malformed(client, "ERR", why);
         } else if (command == NULL) {
             client->has_input = false;
-            if (client->guest_bytes == GUEST_BYTES_MAX)
+            if (client->input_ended)
+                client->quitting = true;
+            else if (client->guest_bytes == GUEST_BYTES_MAX)
                 reject_malformed(client, NOAUTH_ERROR, "Send AUTH first.");
             else if (command_reader_buffered(client->reader) >= READ_SIZE)
                 upload_begin(&clients->uploads, &client->upload,
@@ -564,6 +556,7 @@ void clients_expire(struct clients *clients)
     struct client *client, *next;
 
     guests_expire(&clients->guests, now_ms(clients));
+    client_buffers_check_stalls(&clients->buffers, clients->list);
     DL_FOREACH_SAFE(clients->list, client, next)
     {
         if (!client->waiting)
@@ -637,90 +630,50 @@ bool clients_reply(struct clients *clients, request_id id,
     return response != NULL || set != NULL;
 }
 
-static void on_written(uv_write_t *write, int status)
-{
-    struct client *client = (struct client *)write->handle;
-
-    client->writing.size = 0;
-    if (client->writing.capacity > WRITING_KEPT_MAX)
-        buffer_free(&client->writing);
-    if (status != 0)
-        drop(client);
-}
-
-static bool is_idle(const struct client *client)
-{
-    return client->writing.size == 0 && client->queue.size == 0;
-}
-
-static void flush(struct client *client)
-{
-    bool ok;
-
-    do {
-        ok = pipeline_drain(&client->pipeline, &client->queue, UNSENT_MAX);
-        if (ok && client->writing.size == 0 && client->queue.size > 0)
-            ok = write_out(&client->queue, &client->writing,
-                           (uv_stream_t *)&client->tcp, &client->write,
-                           on_written) == 0;
-    } while (ok && is_idle(client) && pipeline_ready(&client->pipeline));
-    if (!ok || (is_idle(client) && client->quitting &&
-                client->pipeline.responses == NULL))
-        drop(client);
-}
-
-static size_t unsent_bytes(const struct client *client)
-{
-    return client->pipeline.done_bytes + client->queue.size +
-           client->writing.size;
-}
-
-/* Disconnects the client with the most unsent data, and returns the size of
- * that data. There must be at least one client. */
-static size_t evict_largest(struct clients *clients)
-{
-    struct client *client, *largest = clients->list;
-    size_t size;
-
-    assert(largest != NULL);
-    DL_FOREACH(clients->list, client)
-    if (unsent_bytes(client) > unsent_bytes(largest))
-        largest = client;
-    size = unsent_bytes(largest);
-    clients->setup.counts->clients_evicted++;
-    drop(largest);
-    return size;
-}
-
 void clients_flush(struct clients *clients)
 {
     struct client *client, *next;
-    size_t total = 0;
 
     DL_FOREACH_SAFE(clients->list, client, next)
-    {
-        flush(client);
-        if (is_open(client))
-            set_reading(client);
-        if (is_open(client))
-            total += unsent_bytes(client);
-    }
-    while (total > TOTAL_BYTES_MAX)
-        total -= evict_largest(clients);
+    client_flush(client);
+    while ((client = client_buffers_measure(&clients->buffers,
+                                            clients->list)) != NULL)
+        client_evict(client);
+    DL_FOREACH_SAFE(clients->list, client, next)
+    set_reading(client);
 }
 
 /* ---- Accepting connections ---- */
 
+/* Closes the socket at once, because there is no descriptor to spare for it. */
+static void refuse_connection(struct clients *clients, int socket)
+{
+    static const char error[] = "-" TOO_MANY_CLIENTS "\r\n";
+    char host[INET6_ADDRSTRLEN];
+
+    address_of_remote(socket, host);
+    log_refusal(clients, host);
+    (void)send(socket, error, sizeof error - 1, MSG_NOSIGNAL);
+    close(socket);
+}
+
 static void on_connection(void *owner, int socket)
 {
     struct clients *clients = owner;
-    struct client *client = calloc(1, sizeof *client);
+    const bool has_password = clients->setup.info->secret != NULL;
+    struct client *client;
 
+    if (!has_password && !has_client_slot(clients)) {
+        refuse_connection(clients, socket);
+        return;
+    }
+    client = calloc(1, sizeof *client);
     if (client == NULL) {
         close(socket);
         return;
     }
     client->clients = clients;
+    client->buffers = &clients->buffers;
     client->reader = command_reader_open();
     uv_tcp_init(clients->setup.loop, &client->tcp);
     DL_APPEND(clients->list, client);
@@ -736,11 +689,12 @@ static void on_connection(void *owner, int socket)
         return;
     }
     uv_tcp_nodelay(&client->tcp, 1);
-    if (clients->setup.info->secret != NULL)
-        keepalive_start(&client->tcp, CLIENT_TIMEOUT_MS);
     client->port = address_of_remote(socket, client->guest.host);
     client->session.number = ++clients->connections;
-    admit(client);
+    if (has_password) {
+        keepalive_start(&client->tcp, CLIENT_TIMEOUT_MS);
+        guests_add(&clients->guests, &client->guest, client, now_ms(clients));
+    }
     set_reading(client);
 }
 
@@ -760,6 +714,7 @@ int clients_open(struct clients **clients, const struct clients_setup *setup,
     struct clients *created = calloc(1, sizeof *created);
     const struct listener_setup listener = {.loop = setup->loop,
                                             .host = setup->host,
+                                            .self = setup->info->node,
                                             .connected = on_connection,
                                             .closed = free_clients,
                                             .owner = created};
@@ -768,8 +723,11 @@ int clients_open(struct clients **clients, const struct clients_setup *setup,
     if (created == NULL)
         return UV_ENOMEM;
     created->setup = *setup;
+    created->buffers = (struct client_buffers){
+        .self = setup->info->node, .counts = setup->counts, .drop = drop};
     sets_open(&created->sets);
-    guests_init(&created->guests, CLIENTS_MAX, drop);
+    guests_init(&created->guests, setup->info->node, "client",
+                setup->limits->client_guests, drop);
     /* Initialize the counter from the clock, so that a restarted node does not
      * reuse request IDs that its program may have sent to other nodes. */
     created->next_id = uv_hrtime();

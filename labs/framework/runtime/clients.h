@@ -2,15 +2,16 @@
  *
  * Commands may be pipelined. Responses are sent in command order, even if the
  * program replies out of order. Each connection has a limit on commands in
- * flight and on unsent bytes. When it reaches either limit, the node stops
- * reading from it. Gets and puts also count against the node's budget
- * (budget.h), which is shared among the connections in round-robin order. */
+ * flight and on unsent bytes. When it reaches either limit, its further
+ * commands wait. Gets and puts also count against the node's budget (budget.h),
+ * which is shared among the connections in round-robin order. */
 #ifndef RUNTIME_CLIENTS_H
 #define RUNTIME_CLIENTS_H
 
 #include "dynamo/env.h"
 #include "runtime/budget.h"
 #include "runtime/call.h"
+#include "runtime/connection_limits.h"
 #include "runtime/counts.h"
 #include "runtime/redis.h"
 
@@ -36,6 +37,8 @@ struct clients_setup {
     uv_loop_t *loop;
     const char *host; /* the address to listen on */
     const struct node_info *info;
+    const struct connection_limits *limits;
+    const bool *is_paused; /* no command starts while this is true */
     struct counts *counts;
     struct budget *budget;
     struct latency *gets, *puts; /* histograms that record request latency */
@@ -66,7 +69,8 @@ void clients_process(struct clients *clients, bool gets_only);
 bool clients_have_work(const struct clients *clients);
 
 /* Expires stalled uploads, and drops clients that have disconnected during a
- * long wait or have not authenticated in time. Call this periodically. */
+ * long wait, have not authenticated in time, or fill the buffers without
+ * reading. Call this every SCAN_STEP_MS. */
 void clients_expire(struct clients *clients);
 
 /* Closes the port and all connections. The caller must keep running the loop

@@ -19,6 +19,7 @@
     X(frames_malformed, "peer connections closed on protocol errors")          \
     X(peers_refused, "peer connections that were refused")                     \
     X(passwords_refused, "wrong passwords received from clients")              \
+    X(clients_refused, "clients refused because too many were connected")      \
     X(commands_malformed, "client connections closed on protocol errors")      \
     X(clients_evicted, "clients disconnected for buffering too much data")     \
     X(syncs, "number of times the store was synced")                           \

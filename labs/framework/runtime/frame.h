@@ -19,7 +19,11 @@
  *
  *   4 bytes   length of the rest of the frame
  *   8 bytes   message number, unique per sender even across restarts
- *   the rest  the encoded message (wire.h) */
+ *   the rest  the encoded message (wire.h)
+ *
+ * If both nodes have offered it in the handshake, a frame with the number 0
+ * holds no message, but the sender's list of positions (positions.h). It
+ * precedes the messages that depend on those positions. */
 #ifndef RUNTIME_FRAME_H
 #define RUNTIME_FRAME_H
 
@@ -36,6 +40,7 @@
 enum {
     GREETING_SIZE_MAX = 20 + CLUSTER_NAME_MAX,
     FRAME_HEADER_SIZE = 12,
+    FRAME_POSITIONS = 0,         /* a frame number */
     FRAME_MESSAGE_MAX = 8 << 20, /* bytes */
 };
 

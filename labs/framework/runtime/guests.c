@@ -1,41 +1,39 @@
 #include "runtime/guests.h"
 
 #include <string.h>
-#include <sys/resource.h>
 #include <utlist.h>
 
-enum {
-    GUEST_TIMEOUT_MS = 10000,
-    FILES_PER_GUEST = 4, /* a port's guests get a quarter of the descriptors */
-};
+enum { GUEST_TIMEOUT_MS = 10000 };
 
-void guests_init(struct guests *guests, size_t limit,
-                 void (*drop)(void *connection))
+void guests_init(struct guests *guests, node_id self, const char *port_name,
+                 size_t limit, void (*drop)(void *connection))
 {
-    struct rlimit files;
-
-    if (getrlimit(RLIMIT_NOFILE, &files) == 0 &&
-        files.rlim_cur / FILES_PER_GUEST < limit)
-        limit = files.rlim_cur / FILES_PER_GUEST;
-    *guests = (struct guests){.limit = limit, .drop = drop};
+    *guests = (struct guests){
+        .limit = limit, .self = self, .port_name = port_name, .drop = drop};
 }
 
-static void evict(struct guests *guests)
+static void evict(struct guests *guests, uint64_t now_ms)
 {
     const struct guest *victim = guests->list;
 
     for (const struct guest *at = victim; at != NULL; at = at->next)
         if (at->same_host > victim->same_host)
             victim = at;
-    if (victim != NULL)
-        guests->drop(victim->connection);
+    if (victim == NULL)
+        return;
+    if (log_is_due(&guests->evictions, now_ms))
+        log_line(guests->self,
+                 "closed an idle connection from %s: the %s port has reached "
+                 "its limit of %zu unauthenticated connections",
+                 victim->host, guests->port_name, guests->limit);
+    guests->drop(victim->connection);
 }
 
 void guests_add(struct guests *guests, struct guest *guest, void *connection,
                 uint64_t now_ms)
 {
     if (guests->count >= guests->limit)
-        evict(guests);
+        evict(guests, now_ms);
     guest->connection = connection;
     guest->deadline_ms = now_ms + GUEST_TIMEOUT_MS;
     guest->same_host = 0;

@@ -8,6 +8,7 @@
 #define RUNTIME_GUESTS_H
 
 #include "runtime/address.h"
+#include "runtime/log.h"
 
 #include <stddef.h>
 #include <stdint.h>
@@ -23,12 +24,15 @@ struct guest {
 struct guests {
     struct guest *list; /* oldest first */
     size_t count, limit;
+    node_id self;
+    const char *port_name;
+    struct log_limit evictions;
     void (*drop)(void *connection); /* must call guests_remove */
 };
 
-/* Lowers `limit` if the guests could exhaust the file descriptors. */
-void guests_init(struct guests *guests, size_t limit,
-                 void (*drop)(void *connection));
+/* `self` and `port_name`, which is "client" or "peer", appear in the log. */
+void guests_init(struct guests *guests, node_id self, const char *port_name,
+                 size_t limit, void (*drop)(void *connection));
 
 /* Adds a guest, and drops another one if the list is full. */
 void guests_add(struct guests *guests, struct guest *guest, void *connection,

@@ -3,14 +3,11 @@
 
 #include "base/programs.h"
 #include "dynamo/bytes.h"
-#include "runtime/log.h"
 
 #include <openssl/crypto.h>
 #include <stdarg.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
-#include <sysexits.h>
 #include <unistd.h>
 
 /* Records the reason for a failure, and returns false. */
@@ -79,6 +76,19 @@ static bool sign(struct handshake *handshake, enum handshake_role signer,
            refuse(handshake, "HMAC-SHA256 is not available");
 }
 
+/* Returns true if the peer is a release without positions, on a disk that has
+ * announced one. Such a release cannot open that disk's latest store, so it
+ * must be running on a copy from before the upgrade. */
+static bool is_rolled_back(const struct handshake *handshake)
+{
+    const struct known_positions *const known =
+        &handshake->folder->positions.positions.of[peer_of(handshake)];
+
+    return !handshake->uses_positions &&
+           position_disk(&known->direct) >=
+               decode_disk(handshake->input.own_disk).number;
+}
+
 static bool send_proof(struct handshake *handshake)
 {
     const struct node_folder *const folder = handshake->folder;
@@ -89,10 +99,18 @@ static bool send_proof(struct handshake *handshake)
     bytes_write(proof.node, sizeof proof.node, self);
     encode_disk(proof.own_disk, folder->disks[self]);
     if (peer_of(handshake) <= CLUSTER_NODES_MAX) {
-        encode_disk(proof.peer_disk, folder->disks[peer_of(handshake)]);
+        struct disk_id disk = folder->disks[peer_of(handshake)];
+
+        /* A rolled-back peer stops only if we report a different store. */
+        if (!is_sender(handshake) && is_rolled_back(handshake))
+            disk.store_id = ~disk.store_id;
+        encode_disk(proof.peer_disk, disk);
+        proof.peer_positions =
+            folder->positions.positions.of[peer_of(handshake)];
         proof.is_peer_connected =
             folder->links[peer_of(handshake)].outbound != 0;
     }
+    proof.uses_positions = true;
     proof.code = folder->links[self].code;
     settings_format(folder->options, SETTINGS_SHARED, proof.settings);
     return sign(handshake, handshake->role, handshake->input.nonce, &proof,
@@ -110,8 +128,10 @@ static bool check_mac(struct handshake *handshake)
               is_sender(handshake) ? HANDSHAKE_RECEIVER : HANDSHAKE_SENDER,
               handshake->nonce, &handshake->input, expected))
         return false;
-    if (CRYPTO_memcmp(expected, handshake->input.mac, MAC_SIZE) == 0)
+    if (CRYPTO_memcmp(expected, handshake->input.mac, MAC_SIZE) == 0) {
+        handshake->uses_positions = handshake->input.uses_positions;
         return true;
+    }
     if (!is_sender(handshake))
         (void)send_bytes(handshake, &(struct proof){0}, sizeof(struct proof));
     return refuse(handshake, "it has a different secret; copy the same secret "
@@ -207,8 +227,7 @@ static bool check_own_disk(struct handshake *handshake)
      * old node is gone. */
     if (disk.number > known.number)
         return false;
-    log_line(self, "stopping: %s", handshake->why);
-    _Exit(EX_SOFTWARE);
+    node_folder_stop(handshake->folder, handshake->why);
 }
 
 static bool check_disks(struct handshake *handshake)
@@ -221,6 +240,11 @@ static bool check_disks(struct handshake *handshake)
                     folder->links[peer].outbound != 0) ||
         !check_own_disk(handshake))
         return false;
+    if (is_rolled_back(handshake))
+        return refuse(handshake,
+                      "it runs an earlier release on an old copy of its data "
+                      "folder, so it would lose writes; upgrade it again");
+    node_folder_check_positions(folder, peer, &handshake->input.peer_positions);
     folder->links[peer].code = handshake->input.code;
     return node_folder_save_disk(folder, peer, disk) ||
            refuse(handshake, "this node cannot write to its data folder");

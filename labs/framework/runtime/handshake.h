@@ -16,7 +16,7 @@
  * secret offline. The frames that follow are neither encrypted nor signed.
  *
  * A cluster without a secret uses an empty key, so that its nodes still compare
- * their settings, rings and disks. */
+ * their settings, rings, disks and positions. */
 #ifndef RUNTIME_HANDSHAKE_H
 #define RUNTIME_HANDSHAKE_H
 
@@ -35,7 +35,10 @@ struct proof {
     uint8_t own_disk[DISK_ID_SIZE];
     uint8_t peer_disk[DISK_ID_SIZE]; /* as last seen by the signer */
     char settings[SETTINGS_SIZE];    /* padded with zeros */
-    /* Before version 2.2, the next two fields were part of that padding. */
+    /* Before version 2.8, the next two fields were part of that padding. */
+    uint8_t uses_positions;
+    struct known_positions peer_positions;
+    /* Before version 2.2, so were the next two. */
     uint8_t is_peer_connected; /* the signer is connected to `peer_disk` */
     struct fingerprints code;
     uint8_t mac[MAC_SIZE];
@@ -56,7 +59,8 @@ struct handshake {
     struct greeting greeting;
     uint8_t nonce[NONCE_SIZE];
     bool awaits_nonce;
-    struct proof input; /* the peer's nonce, and later its proof */
+    bool uses_positions; /* the peer does; valid once the MAC is verified */
+    struct proof input;  /* the peer's nonce, and later its proof */
     size_t input_size;
     char why[512]; /* the reason for a failure */
 };

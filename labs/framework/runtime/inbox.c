@@ -20,10 +20,6 @@ enum {
     /* libuv reads a connection up to 32 times per event loop iteration, so this
      * also limits how long a burst from one peer can delay everything else. */
     READ_SIZE = 8 << 10,
-    /* Limit on accepted connections. Each peer needs one, but a few stale
-     * connections may linger after reconnects. */
-    SENDERS_MAX = 128,
-    GUESTS_MAX = 128, /* limit on all other connections */
 };
 
 enum sender_state { SENDER_GREETING, SENDER_HANDSHAKE, SENDER_ACCEPTED };
@@ -115,7 +111,7 @@ static void accept_sender(struct sender *sender)
 {
     struct inbox *inbox = sender->inbox;
 
-    if (inbox->count - inbox->guests.count == SENDERS_MAX) {
+    if (inbox->count - inbox->guests.count == inbox->setup.limits->senders) {
         struct sender *oldest = inbox->senders;
 
         while (oldest->state != SENDER_ACCEPTED)
@@ -199,7 +195,10 @@ static int consume(struct sender *sender, struct slice bytes, size_t *used)
         if (rv != DYN_OK || size == 0)
             return rv;
         *used += size;
-        rv = setup->received(setup->owner, sender->id, &frame);
+        rv = sender->handshake.uses_positions && frame.number == FRAME_POSITIONS
+                 ? node_folder_merge_positions(setup->folder, sender->id,
+                                               frame.message)
+                 : setup->received(setup->owner, sender->id, &frame);
         if (rv != DYN_OK)
             return rv;
     }
@@ -281,6 +280,7 @@ int inbox_open(struct inbox **inbox, const struct inbox_setup *setup,
     struct inbox *created = calloc(1, sizeof *created);
     const struct listener_setup listener = {.loop = setup->loop,
                                             .host = setup->host,
+                                            .self = setup->self,
                                             .connected = on_connection,
                                             .closed = free_inbox,
                                             .owner = created};
@@ -289,7 +289,8 @@ int inbox_open(struct inbox **inbox, const struct inbox_setup *setup,
     if (created == NULL)
         return UV_ENOMEM;
     created->setup = *setup;
-    guests_init(&created->guests, GUESTS_MAX, drop);
+    guests_init(&created->guests, setup->self, "peer",
+                setup->limits->peer_guests, drop);
     rv = listener_open(&created->listener, &listener, port);
     if (rv != 0) {
         free(created);

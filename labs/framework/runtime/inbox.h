@@ -3,6 +3,7 @@
 #define RUNTIME_INBOX_H
 
 #include "dynamo/node.h"
+#include "runtime/connection_limits.h"
 #include "runtime/counts.h"
 #include "runtime/frame.h"
 #include "runtime/node_folder.h"
@@ -29,6 +30,7 @@ struct inbox_setup {
     node_id self;
     const node_id *members;
     size_t member_count;
+    const struct connection_limits *limits;
     struct counts *counts;
     inbox_received received;
     void *owner;

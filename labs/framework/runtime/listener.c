@@ -7,6 +7,7 @@
 #include "runtime/listener.h"
 
 #include "runtime/address.h"
+#include "runtime/log.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -27,6 +28,7 @@ struct listener {
     int socket;
     int handles; /* how many of `poll` and `pause` are still open */
     struct listener_setup setup;
+    struct log_limit failures;
 };
 
 static void on_ready(uv_poll_t *poll, int status, int events);
@@ -53,6 +55,12 @@ static void on_ready(uv_poll_t *poll, int status, int events)
         } else if (errno == EAGAIN) {
             return;
         } else if (errno != EINTR && errno != ECONNABORTED) {
+            const int error = uv_translate_sys_error(errno);
+
+            if (log_is_due(&listener->failures, uv_now(poll->loop)))
+                log_line(listener->setup.self,
+                         "cannot accept connections: %s; retrying",
+                         uv_strerror(error));
             uv_poll_stop(poll);
             uv_timer_start(&listener->pause, on_pause_over, PAUSE_MS, 0);
             return;

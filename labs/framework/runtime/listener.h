@@ -2,6 +2,8 @@
 #ifndef RUNTIME_LISTENER_H
 #define RUNTIME_LISTENER_H
 
+#include "dynamo/node.h"
+
 #include <stdint.h>
 #include <uv.h>
 
@@ -10,6 +12,7 @@ struct listener;
 struct listener_setup {
     uv_loop_t *loop;
     const char *host; /* a numeric address, or NULL for 127.0.0.1 */
+    node_id self;     /* the node whose port this is, for the log */
     /* Called for each new connection. The callee takes ownership of the socket,
      * which is suitable for uv_tcp_open. */
     void (*connected)(void *owner, int socket);

@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "runtime/node_folder.h"
 
+#include "base/programs.h"
 #include "runtime/log.h"
 #include "runtime/settings.h"
 
@@ -11,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sysexits.h>
 #include <unistd.h>
 
 enum {
@@ -172,17 +174,106 @@ bool node_folder_save_disk(struct node_folder *folder, node_id node,
     return false;
 }
 
-bool node_folder_open(struct node_folder *folder, struct node_options *options)
+/* ---- Old copies ---- */
+
+void node_folder_stop(struct node_folder *folder, const char *why)
+{
+    log_line(folder->options->config.self, "stopping: %s", why);
+    new_files_remove(folder->new_files);
+    _Exit(EX_SOFTWARE);
+}
+
+/* The verdict is saved, so that it also holds if the node is restarted while
+ * that peer is down. */
+static void stop_if_old_copy(struct node_folder *folder, const char *peer)
+{
+    const struct node_options *const options = folder->options;
+    const struct positions *const positions = &folder->positions.positions;
+    struct store *const store = &folder->positions.store;
+    char fix[128] = "put this node's latest folder back, or else restore all "
+                    "nodes from the same backup";
+    char why[PATH_SIZE + 512];
+
+    if (!positions_show_old_copy(positions))
+        return;
+    (void)store->engine->sync(store);
+    if (program_named(options->program)->protocol == PROTOCOL_DYNAMO &&
+        options->config.n > 1)
+        snprintf(
+            fix, sizeof fix,
+            "move that folder away, and start this node with --disk=%" PRIu32
+            " to refill it from its peers",
+            position_disk(&positions->of[positions->self].relayed) + 1);
+    snprintf(why, sizeof why,
+             "%s is out of date: %s has seen a later state of this node, so "
+             "new writes would be lost; %s",
+             options->data, peer, fix);
+    node_folder_stop(folder, why);
+}
+
+void node_folder_check_positions(struct node_folder *folder, node_id peer,
+                                 const struct known_positions *known)
+{
+    positions_check_own(&folder->positions.positions, &known->direct);
+    positions_check_own(&folder->positions.positions, &known->relayed);
+    stop_if_old_copy(folder, folder->options->file.nodes[peer - 1].name);
+}
+
+int node_folder_merge_positions(struct node_folder *folder, node_id peer,
+                                struct slice list)
+{
+    if (list.size !=
+        folder->options->file.node_count * sizeof(struct sync_position))
+        return DYN_ECORRUPT;
+    positions_merge(&folder->positions.positions, peer,
+                    (const struct sync_position *)list.data);
+    stop_if_old_copy(folder, folder->options->file.nodes[peer - 1].name);
+    return DYN_OK;
+}
+
+int node_folder_begin_run(struct node_folder *folder, struct store *store)
+{
+    const struct config *const config = &folder->options->config;
+    const int rv = position_store_open(&folder->positions, store, config->self,
+                                       config->member_count);
+
+    if (rv != DYN_OK)
+        return rv;
+    /* Deleting `disks` is how an operator makes a node forget its peers. */
+    if (folder->disks[config->self].number == 0)
+        positions_forget_reports(&folder->positions.positions);
+    stop_if_old_copy(folder, "a peer");
+    return position_store_begin_run(&folder->positions, config->disk);
+}
+
+/* ---- Opening ---- */
+
+static void list_new_files(const struct node_folder *folder)
+{
+    static const char *const names[] = {"store", "settings", "disks",
+                                        "temporary"};
+    char path[PATH_SIZE];
+
+    new_files_add(folder->new_files, folder->options->data);
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        path_of(folder, names[i], path);
+        new_files_add(folder->new_files, path);
+    }
+}
+
+bool node_folder_open(struct node_folder *folder, struct node_options *options,
+                      struct new_files *new_files)
 {
     struct config *const config = &options->config;
 
-    *folder = (struct node_folder){.options = options};
+    *folder = (struct node_folder){.options = options, .new_files = new_files};
     path_of(folder, "store", folder->store);
     path_of(folder, "witness", folder->witness);
     options->store_folder = folder->store;
     options->witness = folder->witness;
-    if (!create_folders(folder) || !check_settings(folder) ||
-        !read_disks(folder))
+    list_new_files(folder);
+    if (!check_settings(folder) || !read_disks(folder) ||
+        !create_folders(folder))
         return false;
     if (config->disk < folder->disks[config->self].number)
         config->disk = folder->disks[config->self].number;

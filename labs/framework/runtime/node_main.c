@@ -83,6 +83,7 @@ static bool has_host_names(const struct cluster_file *file)
 /* Prepares a node that has no parent. Returns false on failure. */
 static bool prepare_standalone(struct node_options *options,
                                struct node_folder *folder,
+                               struct new_files *new_files,
                                program_lookup *lookup)
 {
     char threads[32];
@@ -97,7 +98,13 @@ static bool prepare_standalone(struct node_options *options,
     snprintf(threads, sizeof threads, "%zu", 2 * options->file.node_count);
     setenv("UV_THREADPOOL_SIZE", threads, 0);
     setvbuf(stdout, NULL, _IOLBF, 0); /* the program's output may go to a log */
-    return node_folder_open(folder, options);
+    return node_folder_open(folder, options, new_files);
+}
+
+static int refuse_start(struct new_files *new_files)
+{
+    new_files_remove(new_files);
+    return EX_SOFTWARE;
 }
 
 int node_main(int argc, char **argv, program_lookup *lookup)
@@ -110,6 +117,7 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
 {
     static struct node_options options;
     static struct node_folder folder;
+    static struct new_files new_files;
     uv_signal_t terminate, interrupt;
     struct rlimit files;
     uv_loop_t loop;
@@ -124,12 +132,14 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
      * stopped and cannot read the control channel. */
     if (options.name == NULL)
         prctl(PR_SET_PDEATHSIG, SIGKILL);
-    else if (!prepare_standalone(&options, &folder, lookup))
+    else if (!prepare_standalone(&options, &folder, &new_files, lookup))
+        return refuse_start(&new_files);
+    if (options.store_folder != NULL &&
+        !new_files_add_store(&new_files, &options))
         return EX_SOFTWARE;
     if (options.store_folder != NULL)
         report_damage_on_crash(&options);
-    /* Raise the file descriptor limit so that clients do not use up the
-     * descriptors needed for peers. */
+    /* The number of clients depends on this limit (connection_limits.h). */
     if (getrlimit(RLIMIT_NOFILE, &files) == 0) {
         files.rlim_cur = files.rlim_max;
         setrlimit(RLIMIT_NOFILE, &files);
@@ -138,7 +148,7 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
     if (rv != 0) {
         fprintf(stderr, "dynamo-node: cannot create the event loop: %s\n",
                 uv_strerror(rv));
-        return EX_SOFTWARE;
+        return refuse_start(&new_files);
     }
     uv_signal_init(&loop, &terminate);
     uv_signal_init(&loop, &interrupt);
@@ -149,8 +159,10 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
     else
         uv_signal_start(&interrupt, on_signal, SIGINT);
     rv = runtime_open(&runtime, &options, options.name != NULL ? &folder : NULL,
-                      lookup(options.program), &loop);
-    if (rv == DYN_OK) {
+                      &new_files, lookup(options.program), &loop);
+    if (rv != DYN_OK) {
+        new_files_remove(&new_files);
+    } else {
         uv_run(&loop, UV_RUN_DEFAULT);
         rv = runtime_close(runtime);
         if (rv == DYN_OK && options.name != NULL)

@@ -47,6 +47,10 @@ enum {
     LOOKUP_BACKOFF_MAX_MS = 1280, /* limits the load on the name server */
     ONE_WAY_MS = 3000,            /* time for a peer to connect back */
     STABLE_MS = 1000,             /* uptime after which the backoff is reset */
+    /* At startup, a peer counts as down if it has not accepted the connection
+     * by the first time, or has not completed the handshake by the second. */
+    START_CONNECT_MS = 300,
+    START_HANDSHAKE_MS = 1500,
 };
 
 enum peer_state {
@@ -65,6 +69,8 @@ struct connection {
     struct peer *peer;     /* NULL once the connection has been dropped */
     struct retry_filter retries;
     struct handshake handshake;
+    bool is_established;
+    uint64_t positions_sent; /* positions.changes when they were last sent */
     char input[256]; /* read buffer; peers send only during the handshake */
 };
 
@@ -77,6 +83,7 @@ struct peer {
     uv_getaddrinfo_t *lookup; /* the lookup in progress, or NULL */
     /* The result of the last lookup, and its first untried entry. */
     struct addrinfo *addresses, *next_address;
+    bool has_failed; /* an attempt has failed at all of the peer's addresses */
     bool outage_logged, one_way_logged;
     /* When the peer was last connected to this node. */
     uint64_t inbound_seen_ms;
@@ -149,6 +156,7 @@ static void reconnect_later(struct peer *peer)
         uv_timer_start(&peer->timer, retry, BACKOFF_FIRST_MS, 0);
         return;
     }
+    peer->has_failed = true;
     uv_timer_start(&peer->timer, retry, peer->backoff_ms, 0);
     if (peer->backoff_ms <
         (peer->has_host_name ? LOOKUP_BACKOFF_MAX_MS : BACKOFF_MAX_MS))
@@ -272,6 +280,7 @@ static void on_connect(uv_connect_t *request, int status)
         fail(peer, status);
         return;
     }
+    connection->is_established = true;
     uv_tcp_nodelay(&connection->tcp, 1);
     if (peer->node != NULL)
         start_handshake(peer);
@@ -444,6 +453,23 @@ void peers_connect_all(struct peers *peers, struct node_folder *folder)
     }
 }
 
+bool peers_have_responded(const struct peers *peers, uint64_t waited_ms)
+{
+    for (size_t i = 0; i < peers->count; i++) {
+        const struct peer *const peer = &peers->list[i];
+        const bool is_reached =
+            peer->connection != NULL && peer->connection->is_established;
+
+        if (peer->state == PEER_UP ||
+            peers->folder->links[peer->id].inbound > 0)
+            continue;
+        if (is_reached ? waited_ms < START_HANDSHAKE_MS
+                       : !peer->has_failed && waited_ms < START_CONNECT_MS)
+            return false;
+    }
+    return true;
+}
+
 void peers_check_inbound(struct peers *peers)
 {
     const struct cluster_node *const self =
@@ -520,6 +546,28 @@ static void on_written(uv_write_t *write, int status)
         fail(connection->peer, status);
 }
 
+/* Inserts the positions in front of the queued messages, if they have changed.
+ * Returns false if out of memory. */
+static bool prepend_positions(struct peer *peer)
+{
+    const struct positions *const positions =
+        &peer->peers->folder->positions.positions;
+    const size_t size = positions->node_count * sizeof(struct sync_position);
+    struct buffer *const queue = &peer->queue;
+
+    if (peer->connection->positions_sent == positions->changes)
+        return true;
+    if (buffer_reserve(queue, FRAME_HEADER_SIZE + size) == NULL)
+        return false;
+    memmove(queue->data + FRAME_HEADER_SIZE + size, queue->data, queue->size);
+    frame_write_header(queue->data, FRAME_POSITIONS, size);
+    positions_list(positions,
+                   (struct sync_position *)(queue->data + FRAME_HEADER_SIZE));
+    queue->size += FRAME_HEADER_SIZE + size;
+    peer->connection->positions_sent = positions->changes;
+    return true;
+}
+
 /* Writes the peer's queue, unless a write is already in progress. */
 static void flush(struct peer *peer)
 {
@@ -531,6 +579,12 @@ static void flush(struct peer *peer)
     if (peer->state != PEER_UP || peer->queue.size == 0 ||
         connection->writing.size > 0)
         return;
+    if (peer->node != NULL)
+        new_files_keep(peer->peers->folder->new_files);
+    if (connection->handshake.uses_positions && !prepend_positions(peer)) {
+        fail(peer, UV_ENOMEM);
+        return;
+    }
     rv = write_out(&peer->queue, &connection->writing,
                    (uv_stream_t *)&connection->tcp, &connection->write,
                    on_written);

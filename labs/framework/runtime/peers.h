@@ -35,6 +35,10 @@ int peers_address(struct peers *peers, node_id peer,
  * must stay valid until the loop has finished. */
 void peers_connect_all(struct peers *peers, struct node_folder *folder);
 
+/* Returns true once every peer of a standalone node has completed a handshake
+ * or counts as down. `waited_ms` is the time since peers_connect_all. */
+bool peers_have_responded(const struct peers *peers, uint64_t waited_ms);
+
 /* Logs the peers that a standalone node can reach, but that cannot reach it.
  * Call this periodically. */
 void peers_check_inbound(struct peers *peers);
@@ -52,7 +56,8 @@ enum send_result {
 enum send_result peers_send(struct peers *peers, node_id to, uint64_t number,
                             struct slice message);
 
-/* Starts writing the queued messages on every connection that is ready. */
+/* Starts writing the queued messages on every connection that is ready. The
+ * store must be synced. */
 void peers_flush(struct peers *peers);
 
 /* Closes all connections. The caller must keep running the loop until the

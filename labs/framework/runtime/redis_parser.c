@@ -73,11 +73,19 @@ void command_reader_close(struct command_reader *reader)
     free(reader);
 }
 
+/* Discards the parsed input once it is a quarter of the buffer. Doing so every
+ * time would take quadratic time for a long pipeline. */
+static void compact(struct command_reader *reader)
+{
+    if (reader->consumed == 0 || reader->consumed < reader->input.size / 4)
+        return;
+    buffer_consume(&reader->input, reader->consumed);
+    reader->consumed = 0;
+}
+
 int command_reader_feed(struct command_reader *reader, struct slice bytes)
 {
-    if (reader->consumed > 0)
-        buffer_consume(&reader->input, reader->consumed);
-    reader->consumed = 0;
+    compact(reader);
     return buffer_add(&reader->input, bytes.data, bytes.size) ? DYN_OK
                                                               : DYN_ENOMEM;
 }
@@ -102,6 +110,8 @@ void command_reader_reuse(struct command_reader *reader,
 static struct slice rest(const struct command_reader *reader)
 {
     assert(reader->consumed <= reader->input.size);
+    if (reader->input.data == NULL)
+        return (struct slice){0};
     return (struct slice){reader->input.data + reader->consumed,
                           reader->input.size - reader->consumed};
 }
@@ -357,6 +367,8 @@ int command_reader_next(struct command_reader *reader, struct command **command,
         *why = "out of memory while reading the command";
         return DYN_ENOMEM;
     }
+    if (progress == PARSE_NEED_INPUT)
+        compact(reader);
     if (progress == PARSE_DONE) {
         *command = reader->command;
         reader->command = NULL;

@@ -19,10 +19,11 @@ struct runtime;
  * the parent. `options` must stay valid until runtime_close. Pass NULL for
  * `program` if --program is unknown. On failure, prints a message to stderr and
  * returns an error code.
- * `folder` is NULL unless the node is standalone. */
+ * `folder` is NULL unless the node is standalone. The runtime empties
+ * `new_files` before anything depends on them. */
 int runtime_open(struct runtime **runtime, const struct node_options *options,
-                 struct node_folder *folder, const struct program *program,
-                 uv_loop_t *loop);
+                 struct node_folder *folder, struct new_files *new_files,
+                 const struct program *program, uv_loop_t *loop);
 
 /* Shuts down cleanly: syncs the store, then closes the program and all
  * connections. The caller must keep running the loop until all handles are

@@ -6,7 +6,7 @@
 
 #include <stdbool.h>
 
-enum { SETTINGS_SIZE = 991, SETTING_SIZE = 128 };
+enum { SETTINGS_SIZE = 950, SETTING_SIZE = 128 };
 
 enum settings_kind {
     SETTINGS_PERMANENT, /* those that determine where and how keys are stored */

@@ -50,6 +50,7 @@ class Node:
         name: str,
         *flags: str,
         command: Sequence[str | Path] = (NODE,),
+        wait: bool = True,
     ) -> None:
         self.log_file = file.with_name(f"{name}.log")
         with self.log_file.open("w") as log:
@@ -59,7 +60,8 @@ class Node:
                 stderr=log,
             )
         stack.callback(self.kill)
-        self.wait_for_log(f"{name} is ready")
+        if wait:
+            self.wait_for_log(f"{name} is ready")
 
     def log(self) -> str:
         return self.log_file.read_text()
@@ -67,6 +69,11 @@ class Node:
     def wait_for_log(self, text: str) -> None:
         wait_until(lambda: text in self.log() or self.process.poll() is not None)
         assert text in self.log()
+
+    def refusal(self) -> str:
+        """Waits for the node to exit with an error, and returns its log."""
+        assert self.process.wait(TIMEOUT_S) == 70
+        return self.log()
 
     def stop(self) -> None:
         self.process.terminate()
@@ -99,8 +106,9 @@ def proof(
     node: int,
     settings: bytes,
     secret: bytes = SECRET,
+    disk: tuple[int, int] = (1, 99),
 ) -> bytes:
     """An independent implementation of struct proof in handshake.h."""
-    body = os.urandom(NONCE_SIZE) + struct.pack(">IIQIQ", node, 1, 99, 0, 0)
+    body = os.urandom(NONCE_SIZE) + struct.pack(">IIQIQ", node, *disk, 0, 0)
     body += settings.ljust(SETTINGS_SIZE, b"\0")
     return body + hmac.digest(secret, role + greeted + challenge + body, "sha256")

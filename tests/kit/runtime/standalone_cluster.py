@@ -23,6 +23,12 @@ from tests.kit.runtime.standalone import (
 )
 from tests.support import TIMEOUT_S
 
+SETTINGS = (
+    b"cluster test\nprogram register\nnodes a b c\nn 3\nfirst 0\ngossip-ms 0\n"
+    b"strategy 1\ntokens 8\npartitions 64\nring-seed 0\nweights 1,1,1\n"
+    b"r 2\nw 2\nf 0\nsloppy 1\n"
+)
+
 
 class Cluster:
     """The nodes a, b and c. Each has its own copy of the cluster file."""

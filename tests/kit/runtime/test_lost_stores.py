@@ -108,6 +108,7 @@ def test_a_failed_first_start_does_not_claim_the_folder(tmp_path):
         assert "not available" in launch(tmp_path, f"--port={taken.getsockname()[1]}")
     # These quorums cannot mask a Byzantine node, so the program refuses to start.
     assert "did not start" in launch(tmp_path, "--program=masking", "--f=1")
+    assert not list((tmp_path / "stores").iterdir())
     Store(tmp_path, "--program=register", nodes=3).stop()
 
 

@@ -27,14 +27,9 @@ from tests.kit.runtime.standalone import (
     receive,
     write_cluster,
 )
-from tests.kit.runtime.standalone_cluster import Cluster
+from tests.kit.runtime.standalone_cluster import SETTINGS, Cluster
 from tests.support import TIMEOUT_S, wait_until
 
-SETTINGS = (
-    b"cluster test\nprogram register\nnodes a b c\nn 3\nfirst 0\ngossip-ms 0\n"
-    b"strategy 1\ntokens 8\npartitions 64\nring-seed 0\nweights 1,1,1\n"
-    b"r 2\nw 2\nf 0\nsloppy 1\n"
-)
 AUTH = f"AUTH {PASSWORD}\r\n".encode()
 NOAUTH = b"-NOAUTH Authentication required.\r\n"
 cluster = standalone_cluster.cluster  # a fixture
@@ -105,11 +100,10 @@ def test_a_node_that_lost_its_folder_needs_a_new_disk(cluster: Cluster) -> None:
     a.kill()
     b.kill()
     shutil.rmtree(cluster.folder / "b")
-    for node in (cluster.start("a"), b := cluster.start("b")):
+    for node in (cluster.start("a"), b := cluster.start("b", wait=False)):
         node.wait_for_log("an empty folder and --disk=2")
         assert "connected to" not in node.log()
-    assert b.process.wait(TIMEOUT_S) == 70
-    shutil.rmtree(cluster.folder / "b")
+    assert "is ready" not in b.refusal()
     cluster.start("b", "--disk=2").stop()
     cluster.start("b").wait_for_log("connected to a")
 
@@ -120,7 +114,8 @@ def test_a_duplicate_name_does_not_lock_out_the_running_node(cluster: Cluster) -
     b.wait_for_log("connected to a")
     for disk in (1, 2):
         file = write_cluster(cluster.folder / f"twin{disk}", cluster.text)
-        twin = Node(cluster.stack, file, "a", f"--disk={disk}", "--listen=127.0.0.2")
+        flags = f"--disk={disk}", "--listen=127.0.0.2"
+        twin = Node(cluster.stack, file, "a", *flags, wait=False)
         twin.wait_for_log("named a is already connected; check --name")
         twin.kill()
     a.stop()
@@ -265,15 +260,17 @@ def test_only_unauthenticated_input_is_limited(cluster: Cluster) -> None:
 
 
 def test_a_flood_displaces_only_itself_and_expires(cluster: Cluster) -> None:
-    # With 128 file descriptors, each port keeps 32 unauthenticated connections.
-    cluster.start("a", command=["prlimit", "--nofile=128", NODE])
+    node = cluster.start("a", command=["prlimit", "--nofile=128", NODE])
     client = cluster.connect(cluster.ports["a"])
     peer, nonce = cluster.greet()
     remaining = []
-    for port in (cluster.ports["a"], cluster.peer_ports["a"]):
-        flood = [cluster.connect(port, "127.0.0.2") for _ in range(100)]
-        assert not any(map(receive, flood[:-31]))
-        remaining += flood[-31:]
+    for name, port in {"client": cluster.ports, "peer": cluster.peer_ports}.items():
+        flood = [cluster.connect(port["a"], "127.0.0.2") for _ in range(100)]
+        message = f"127.0.0.2: the {name} port has reached its limit of "
+        node.wait_for_log(message)
+        kept = int(node.log().partition(message)[2].split()[0]) - 1
+        assert 10 < kept < 32 and not any(map(receive, flood[:-kept]))
+        remaining += flood[-kept:]
     assert not select.select(remaining, [], [], 0)[0]
     client.sendall(AUTH)
     peer.sendall(proof(b"S", greeting(2, 1), nonce, 2, SETTINGS))

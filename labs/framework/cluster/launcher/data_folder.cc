@@ -149,6 +149,9 @@ DataFolder::~DataFolder()
             fs::remove_all(StoreOf(node), ignored);
             fs::remove(WitnessFile(setup_.data, node), ignored);
         }
+    if (!started_ && was_empty_ && IsInPlace())
+        for (const fs::path &path : new_files_)
+            fs::remove(path, ignored);
     if (opened_)
         std::ignore = ftruncate(lock_, 0);
     close(lock_);
@@ -156,6 +159,12 @@ DataFolder::~DataFolder()
 
 void DataFolder::Lock()
 {
+    std::error_code ignored;
+
+    for (const char *name :
+         {"cluster.name", "cluster.name.new", "cluster.json.new", "lock"})
+        if (!fs::exists(setup_.data / name, ignored))
+            new_files_.push_back(setup_.data / name);
     CreateFolderDurably(setup_.data);
     lock_ = open((setup_.data / "lock").c_str(), O_WRONLY | O_CREAT | O_CLOEXEC,
                  0644);
@@ -168,13 +177,18 @@ void DataFolder::Lock()
     CannotUse(setup_.data, std::strerror(errno));
 }
 
-void DataFolder::CheckInPlace() const
+bool DataFolder::IsInPlace() const
 {
     struct stat held = {}, named = {};
 
-    if (fstat(lock_, &held) != 0 ||
-        stat((setup_.data / "lock").c_str(), &named) != 0 ||
-        held.st_ino != named.st_ino || held.st_dev != named.st_dev)
+    return fstat(lock_, &held) == 0 &&
+           stat((setup_.data / "lock").c_str(), &named) == 0 &&
+           held.st_ino == named.st_ino && held.st_dev == named.st_dev;
+}
+
+void DataFolder::CheckInPlace() const
+{
+    if (!IsInPlace())
         throw UsageError(setup_.data.string() +
                          " was deleted, moved or replaced while the cluster "
                          "was running. Start the cluster again");

@@ -23,8 +23,8 @@ class DataFolder
   public:
     // Creates setup.data if necessary, and locks it.
     explicit DataFolder(const RealSetup &setup);
-    // If a new cluster failed to start, removes the stores that were created in
-    // the attempt.
+    // If a new cluster failed to start, removes the stores and other files
+    // that were created in the attempt.
     ~DataFolder();
     DataFolder(const DataFolder &) = delete;
     DataFolder &operator=(const DataFolder &) = delete;
@@ -69,6 +69,7 @@ class DataFolder
   private:
     std::filesystem::path StoreOf(node_id node) const;
     bool HasStore(node_id node) const;
+    bool IsInPlace() const;
     void Lock();
     void CheckNotALiveCopy();
     void RemoveWitnesses();
@@ -84,6 +85,7 @@ class DataFolder
     bool was_empty_ = true, opened_ = false, started_ = false;
     std::map<node_id, uint32_t> disks_;
     std::set<node_id> wiped_, created_;
+    std::vector<std::filesystem::path> new_files_; // other than stores
 };
 
 } // namespace judge
