@@ -13,6 +13,8 @@
 # Submissions that already have a grade are skipped.
 set -eu
 cd "$SLURM_SUBMIT_DIR"
+# Slurm creates the job's log with the user's umask, and the log lists names and scores.
+[ ! -f /dev/stdout ] || chmod go= /dev/stdout || true
 # If only some tasks were submitted, the highest task ID is not the number of shards.
 if [ "${SLURM_ARRAY_TASK_COUNT:-}" != "$SLURM_ARRAY_TASK_MAX" ]; then
     set -- --resume-shards "$@"

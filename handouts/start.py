@@ -55,7 +55,7 @@ def claim(folder: Path) -> None:
                 f"{folder} already exists, and was not created by make start; choose "
                 "another folder with DIR=path"
             )
-        folder.mkdir(parents=True, exist_ok=True)
+        folder.mkdir(0o700, parents=True, exist_ok=True)  # it will hold solutions
         (folder / MARKER).write_text("make start may update this folder.\n", "utf-8")
 
 

@@ -29,7 +29,7 @@ def _files(version: str) -> dict[str, tuple[bytes, int]]:
     """Returns the content and mode of each file, keyed by its path in the wheel."""
     found = {}
     with tempfile.TemporaryDirectory() as prefix:
-        command = ["sh", str(KIT / "grader/packaging/install.sh"), prefix]
+        command = ["sh", str(KIT / "grader/packaging/install.sh"), "--staged", prefix]
         subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
         for path in sorted(Path(prefix).rglob("*")):
             if path.is_file():

@@ -51,6 +51,30 @@ def prefix(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Path]:
     subprocess.run(["chmod", "-R", "u+w", stage], check=True)
 
 
+def is_private(folder: Path) -> bool:
+    return folder.stat().st_mode & 0o077 == 0
+
+
+def test_only_a_users_own_installation_is_private(tmp_path: Path) -> None:
+    home, files = str(tmp_path), "share/dynamo-labs"
+    install = "umask $0 && make install $1"
+    for umask, where in (("0", "PREFIX=~/.local"), ("077", f"DESTDIR={home}")):
+        done = run("sh", "-c", install, umask, where, cwd=ROOT, HOME=home)
+        assert done.returncode == 0, done.stderr
+    assert is_private(tmp_path / ".local" / files)
+    assert not is_private(tmp_path / ".local/share")
+    system = tmp_path / "usr/local" / files
+    assert all(path.stat().st_mode & 0o004 for path in (system, *system.rglob("*")))
+
+    (tmp_path / ".local" / files).chmod(0o755)  # as after pip install
+    program = tmp_path / ".local/bin/dynamo-labs"
+    run("sh", "-c", 'umask 0 && "$0" --version', program, cwd=tmp_path, HOME=home)
+    (copy,) = (tmp_path / ".cache/dynamo-labs").iterdir()
+    assert is_private(tmp_path / ".local" / files) and is_private(copy)
+    check = "sh", "grader/packaging/is-own-prefix.sh", "/usr/local"
+    assert run(*check, cwd=ROOT, HOME=home).returncode == 1
+
+
 def test_the_links_of_the_installed_manual_work(prefix: Path) -> None:
     kit = prefix / "share/dynamo-labs"
     assert (kit / "grader/docs/grading.md").is_file()
