@@ -7,6 +7,8 @@ constants       values that the parser shares with the commands
 arguments       turns shared options into labs, folders and stored results
 class_setup     decides which parts, points and questions apply to a class
 init            the init command
+handout         the handout command
+folder_guard    protects what a command stores from other users and from git clean
 secret_guard    protects and replaces the course's secret, and detects its reuse
 download_check  checks which lab and track a download is for
 survey          infers which lab and track one submission is for

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import os
 import sys
+from contextlib import nullcontext
 from dataclasses import replace
 from pathlib import Path
 from typing import Sequence
@@ -18,6 +19,7 @@ from grader.cli.output import (
     write,
     write_pages,
 )
+from grader.common import privacy
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, number, one_line
 from grader.exports.freshness import LEADERBOARD, Freshness
@@ -100,13 +102,9 @@ def leaderboard(args: argparse.Namespace) -> int:
     for line in boards.text(found):
         print(line)
     target = Path(args.to) if args.to else out / LEADERBOARD
-    write(
-        target,
-        boards.page(
-            found,
-            class_results.label([lab_results.lab for lab_results in course_results]),
-        ).encode("utf-8"),
-    )
+    title = class_results.label([lab_results.lab for lab_results in course_results])
+    with privacy.public() if args.codes and args.to else nullcontext():
+        write(target, boards.page(found, title).encode("utf-8"))
     if not args.to:
         fresh.record(target)
     print(f"\nHTML page: {relative(target.resolve())}")

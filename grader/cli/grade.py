@@ -20,7 +20,7 @@ from grader.cli.class_setup import Setup
 from grader.cli.constants import FAILED, POINTS, QUESTIONS
 from grader.cli.download_check import Download
 from grader.common.errors import GraderError
-from grader.common.paths import COMMAND, INSTALLED, example_course
+from grader.common.paths import COMMAND
 from grader.common.students import Source
 from grader.common.text import format_names
 from grader.decisions import adjustments
@@ -114,12 +114,6 @@ def grade(args: argparse.Namespace) -> int:
             f"No grade for {format_names(names)}: no files were submitted for any lab"
         )
     output.finish_grading(args, targets, out, warnings)
-    if args.course.is_implicit and not (args.out or INSTALLED):
-        folder = example_course("my-course")
-        print(
-            "Deleting build/, as git clean does, also deletes these grades. To keep "
-            f"them safe, run: {' '.join(COMMAND)} init {folder} --adopt"
-        )
     return status
 
 

@@ -7,10 +7,11 @@ import os
 import secrets
 import shlex
 import shutil
-import subprocess
 from dataclasses import replace
 from pathlib import Path
 
+from grader.cli.folder_guard import protect_course
+from grader.common import git_clean, privacy
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED, enclosing_course
 from grader.legacy import migrate_points
@@ -89,6 +90,7 @@ def _copy_course(old: Course, new: Course) -> None:
     shutil.copytree(
         old.folder, new.folder, symlinks=True, ignore=ignore, dirs_exist_ok=True
     )
+    protect_course(new.folder)  # the original's permissions were copied too
     for lab in old.labs:
         if (stored := settings.load(old.results(lab))).earlier_terms:
             _save_settings(stored, old.results(lab), new.results(lab))
@@ -104,7 +106,8 @@ def _adopt(lab: Lab, source: Path, target: Path) -> frozen.Frozen | None:
     if source != target:
         # An interrupted copy must not be mistaken for the class's results.
         partial = target.with_name(f".{target.name}.new")
-        shutil.copytree(source, partial, dirs_exist_ok=True)
+        ignore = shutil.ignore_patterns(".git")
+        shutil.copytree(source, partial, ignore=ignore, dirs_exist_ok=True)
         partial.rename(target)
     back_up_legacy_pages(target)  # git ignores the originals
     _save_settings(stored, source, target)
@@ -114,6 +117,7 @@ def _adopt(lab: Lab, source: Path, target: Path) -> frozen.Frozen | None:
     return record
 
 
+@privacy.public()
 def _add_lines(path: Path, text: str) -> None:
     old = path.read_bytes() + b"\n" if path.is_file() else b""
     write_shared(path, old + text.encode())
@@ -125,8 +129,8 @@ def _check_location(folder: Path) -> None:
     shared = workspace() / COURSES / folder.name if in_container() else None
     if folder.is_relative_to(ROOT) and not (shared and folder.parent == ROOT / COURSES):
         raise GraderError(
-            f"{folder} is inside the kit, where git clean would delete it; choose a "
-            f"folder such as {shared or '~/cs244b-fall'}"
+            f"{folder} is inside the kit; choose a folder such as "
+            f"{shared or '~/cs244b-fall'}"
         )
     if os.environ.get("CODESPACES") and folder.is_relative_to(Path.home()):
         raise GraderError(
@@ -136,11 +140,10 @@ def _check_location(folder: Path) -> None:
 
 
 def _protect(folder: Path) -> None:
-    """In the container, runs git init on a course that is inside the kit or will be
-    moved there, so that running git clean in the kit does not delete it."""
-    is_shared = folder.is_relative_to(workspace())
-    if in_container() and (folder.is_relative_to(ROOT) or not is_shared):
-        subprocess.run(["git", "init", "--quiet", folder], check=False)
+    # In the container, the warning below asks the user to move the course into the kit.
+    if in_container() and not folder.is_relative_to(workspace()):
+        git_clean.make_repository(folder)
+    protect_course(folder)
     warn_if_unshared(folder, workspace() / COURSES)
 
 
@@ -171,6 +174,8 @@ def init(args: argparse.Namespace) -> int:
         _copy_course(old, course)
         _protect(folder)
         return 0
+    with privacy.public():  # a web server may have to reach handout/
+        folder.mkdir(parents=True, exist_ok=True)
     labs, puzzle_points = dict(course.labs), dict(course.puzzle_points)
     for lab, path in adopted.items():
         if record := _adopt(lab, path, course.results(lab.id)):
@@ -187,9 +192,11 @@ def init(args: argparse.Namespace) -> int:
         known = [path.with_name(secret.name) for path in adopted.values()]
         kept = next((path.read_bytes() for path in known if path.is_file()), b"")
         write_shared(secret, kept or secrets.token_hex(32).encode(), course_secret.MODE)
-    if (agents := template.agents_file()) is not None and course.agents_file() is None:
-        write_shared(folder / course_file.AGENTS, agents)
-    write_shared(course.path, course_file.to_toml(course).encode())
+    agents = template.agents_file()
+    with privacy.public():
+        if agents is not None and course.agents_file() is None:
+            write_shared(folder / course_file.AGENTS, agents)
+        write_shared(course.path, course_file.to_toml(course).encode())
     print(f"Created {course.path}:")
     print(*(f"  {lab}  {each}" for lab, each in course.labs.items()), sep="\n")
     if not args.template and not adopted:

@@ -23,6 +23,7 @@ from grader.cli import (
     stored_files_parser,
 )
 from grader.cli.constants import EXIT_ERROR, EXIT_INTERRUPTED, FAILED
+from grader.cli.folder_guard import guard_folders
 from grader.cli.secret_guard import guard_secret
 from grader.common import disk
 from grader.common.errors import GraderError
@@ -147,10 +148,11 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
         command = pkgutil.resolve_name(f"grader.cli.{options.function}")
         if "course_folder" in options:
             options.course = find_course(options.course_folder, options.out)
-            if options.command != "init" and not options.course.is_implicit:
-                with guard_secret(options.course, options.command):
-                    return int(command(options))
-        return int(command(options))
+        with guard_folders(options):
+            if options.command == "init" or options.course.is_implicit:
+                return int(command(options))
+            with guard_secret(options.course, options.command):
+                return int(command(options))
     except BrokenPipeError:  # for example, when the output is piped to head
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return FAILED

@@ -3,8 +3,10 @@
 cleanup      removes folders with untrusted contents
 disk         detects and reports a full disk or a read-only folder
 errors       exceptions whose messages are shown to the user
+git_clean    keeps git clean from deleting grades
 options      the grading options of the command line and the pytest plugin
 paths        the output folder and the paths of built programs
+privacy      keeps the grader's files away from other users
 string_enum  the base class of string-valued enums
 students     students and the locations of their submissions
 submission   the files of one submission

@@ -13,7 +13,6 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from labs.course import course_file
 from labs.course.course_file import Course
-from labs.course.file_url import COURSES, in_container, workspace
 from labs.course.lab import ROOT, Lab
 
 FOLDER = os.environ.get("DYNAMO_LABS_CALLER")  # set by grader/packaging/dynamo-labs
@@ -24,11 +23,6 @@ IMPLICIT_COURSE = Course(
     labs={},
     is_implicit=True,
 )
-
-
-def example_course(name: str) -> str:
-    """Returns a path to suggest for a new course folder."""
-    return str(workspace() / COURSES / name) if in_container() else f"~/{name}"
 
 
 def enclosing_course(path: Path) -> Path | None:
