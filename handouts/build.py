@@ -10,16 +10,19 @@ lab's student package, such as dynamo-lab1.tar.gz; tools/package.py defines its
 contents. Each --compiled option names an architecture and the directory in which
 `make handout` built its binaries.
 
-On failure, the script prints an error and exits with status 1.
+The output folder changes only if everything was built. On failure, the script prints an
+error and exits with status 1.
 """
 
 from __future__ import annotations
 
 import argparse
 import base64
+import errno
 import os
 import re
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -30,6 +33,8 @@ from html import escape
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1]))  # when run as a script
+if __name__ == "__main__":  # Ctrl-C during the slow imports must not print a traceback
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
 
 from handouts.diagrams import catalog
 from handouts.tools import (
@@ -49,14 +54,17 @@ from handouts.tools import (
 )
 from handouts.tools.directives import expand, expand_common_guide, expand_guide, text_of
 from handouts.tools.errors import HandoutError
-from labs.course import course_file, frozen, short_path, syllabus
+from labs.course import course_file, frozen, short_path, site_files, syllabus
+from labs.course.course_file import Course
 from labs.course.errors import UserError
 from labs.course.lab import EDITION, Lab, all_labs, find_lab, load_lab
 from labs.course.merged_source import EDITION_COMMENT
+from labs.course.site_draft import Draft, drafting
 
 HANDOUTS = Path(__file__).resolve().parent
 ROOT = HANDOUTS.parent
 GUIDE = "guide.html"
+DISK_FULL = errno.ENOSPC, errno.EDQUOT
 TAGGED_PDF = "--pdf-variant=pdf/ua-1"
 DEFAULT_NOTE = """\
 Without a course folder, the default is the full track with all parts. To set up the
@@ -88,6 +96,9 @@ def run(argv: list[str], stdin: str | None = None) -> None:
         argv, input=stdin, text=True, capture_output=True, check=False, env=environment
     )
     if result.returncode != 0:
+        for code in DISK_FULL:
+            if os.strerror(code) in result.stderr:
+                raise OSError(code, os.strerror(code))
         raise HandoutError(f"{argv[0]} failed:\n{result.stderr.strip()}")
 
 
@@ -102,18 +113,18 @@ def reference_of(lab: Lab | None) -> reference.Reference:
     return reference.Reference(headers.find(lab.root, labs))
 
 
-def build_website(built: Sequence[Lab], out: Path, folder: Path | None) -> None:
-    """Updates the pages that the released labs share. `folder` is the course folder."""
-    course = course_file.load(folder / course_file.NAME) if folder else None
-    released = website.released_labs(out, course)
-    labs = [
-        replace(lab, edition=website.as_assigned(lab, out, course).edition)
-        for lab in released
-    ]
-    guide = to_html(expand_common_guide(ROOT, labs), out / GUIDE)
+def build_website(built: Sequence[Lab], draft: Draft, course: Course | None) -> None:
+    """Updates the pages that the released labs share."""
+    released = website.released_labs(draft)
+    editions = {lab.id: lab.edition for lab in built}
+    for lab in released:
+        if lab.id not in editions:
+            editions[lab.id] = website.as_assigned(lab, draft.site, course).edition
+    labs = [replace(lab, edition=editions[lab.id]) for lab in released]
+    guide = to_html(expand_common_guide(ROOT, labs), draft.new / GUIDE)
     for lab in built:
-        check_links(lab, out / f"{lab.id}.html", guide)
-    website.write(out, released, built, course)
+        check_links(lab, draft.new / f"{lab.id}.html", guide)
+    website.write(draft, released, built, course)
 
 
 @cache
@@ -342,6 +353,11 @@ def parse(argv: list[str] | None) -> argparse.Namespace:
         "architecture, as named by uname -m",
     )
     parser.add_argument("--out", type=Path, required=True, help="output directory")
+    parser.add_argument(
+        "--draft",
+        type=Path,
+        help="leave the changes or the error in this draft, which the caller publishes",
+    )
     return parser.parse_args(argv)
 
 
@@ -375,13 +391,13 @@ def build(
     metadata: Sequence[str] = (),
     staging: Path | None = None,
 ) -> None:
-    """Writes a lab's pages and package. The package goes to `staging`, if set."""
+    """Writes a lab's pages and package to `staging`, or else to the output folder."""
+    out = staging or options.out
     if options.what == "html":
-        print(build_html(lab, options.out, metadata))
+        build_html(lab, out, metadata)
         return
-    pdf = build_pdf(lab, options.out, metadata)
+    pdf = build_pdf(lab, out, metadata)
     page = pdf.with_suffix(".html")
-    print(page, pdf, sep="\n")
     if options.what == "tarball":
         generated = package_documents(lab, page)
         generated[f"handouts/{pdf.name}"] = pdf.read_bytes()
@@ -395,7 +411,7 @@ def build(
         for pair in options.compiled:
             machine, _, folder = pair.partition("=")
             generated |= package.compiled(lab, Path(folder), machine)
-        package.write(lab, generated, staging or options.out)
+        package.write(lab, generated, out)
 
 
 def build_labs(options: argparse.Namespace, staging: Path) -> list[Lab]:
@@ -412,23 +428,70 @@ def build_labs(options: argparse.Namespace, staging: Path) -> list[Lab]:
     return built
 
 
+def build_draft(options: argparse.Namespace, draft: Draft) -> None:
+    course = None
+    if options.course:
+        course = course_file.load(options.course / course_file.NAME)
+        site_files.check_assigned(draft.site, course)
+    built = build_labs(options, draft.new)
+    for name in (name for lab in built for name in site_files.names(lab.id)):
+        if (draft.new / name).exists():
+            draft.report(str(draft.site / name), "stdout")
+    if options.what == "tarball":
+        release.report(built, draft)
+    build_website(built, draft, course)
+
+
+def describe(error: UserError | OSError) -> str:
+    if not isinstance(error, OSError):
+        return str(error)
+    path = error.filename or f"temporary files in {tempfile.gettempdir()}"
+    if error.errno in DISK_FULL:
+        return (
+            f"cannot write {path}: {error.strerror}. Nothing was published; free some "
+            "disk space, and run the same command again"
+        )
+    return (
+        f"cannot use {path}: {error.strerror or error}. Nothing was published; check "
+        "its permissions, and run the same command again"
+    )
+
+
+def build_for_caller(options: argparse.Namespace) -> None:
+    """Stores any error in the draft, so that make adds no message of its own."""
+    draft = Draft(options.out, options.draft)
+    try:
+        build_draft(options, draft)
+    except (UserError, OSError) as error:
+        draft.fail(describe(error))
+
+
+def build_and_publish(options: argparse.Namespace) -> None:
+    with tempfile.TemporaryDirectory(prefix="dynamo-handout-") as temporary:
+        with drafting(options.out, Path(temporary)) as draft:
+            build_draft(options, draft)
+            draft.publish()
+
+
 def main(argv: list[str] | None = None) -> int:
     options = parse(argv)
     if not (options.course or options.track or options.parts):
         print(DEFAULT_NOTE, file=sys.stderr)
-    options.out.mkdir(parents=True, exist_ok=True)
     try:
-        # If one package fails to build, the website keeps all of its old packages.
-        with tempfile.TemporaryDirectory(dir=options.out, prefix=".") as staging:
-            built = build_labs(options, Path(staging))
-            if options.what == "tarball":
-                release.publish(built, Path(staging), options.out)
-        build_website(built, options.out, options.course)
-    except UserError as error:
-        print(f"handouts: {error}.", file=sys.stderr)
+        if options.draft:
+            build_for_caller(options)
+        else:
+            build_and_publish(options)
+    except (UserError, OSError) as error:
+        print(f"handouts: {describe(error)}.", file=sys.stderr)
         return 1
+    except KeyboardInterrupt:
+        print("\nhandouts: interrupted; run the same command again.", file=sys.stderr)
+        return 130
     return 0
 
 
 if __name__ == "__main__":
+    for number in (signal.SIGINT, signal.SIGTERM):  # remove the temporary files
+        signal.signal(number, signal.default_int_handler)
     sys.exit(main())

@@ -6,22 +6,30 @@ import argparse
 import json
 import os
 import shlex
+import shutil
 import sys
+from contextlib import suppress
+from dataclasses import replace
 from hashlib import sha256
 from pathlib import Path
 
 from grader.cli import arguments, class_setup, installed
 from grader.cli.class_setup import Setup
+from grader.common import privacy
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.decisions import adjustments
+from grader.results import settings
+from grader.results.folders import work_folder
 from grader.results.result import read_json, write_shared
 from grader.scores import class_results
-from labs.course import frozen
+from labs.course import course_file, frozen, site_files
 from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab, lab_of
+from labs.course.site_draft import Draft, drafting
 
 FOLDER = "handout"
+ALL = "all"  # the value of --lab that selects every lab
 # The website's file that stores a fingerprint of each lab's settings and sources.
 FINGERPRINTS = ".fingerprints.json"
 HOME = "index"  # the key of the home page in that file
@@ -41,13 +49,17 @@ def warn_without_course(args: argparse.Namespace) -> None:
         )
 
 
+def _setups(args: argparse.Namespace) -> list[Setup]:
+    course, labs = args.course, arguments.labs(args)
+    return [class_setup.resolve(lab, course.results(lab.id), args) for lab in labs]
+
+
 def freeze(args: argparse.Namespace) -> list[Setup]:
     """Freezes the selected labs of a course, unless they are frozen already."""
-    course, labs = args.course, arguments.labs(args)
-    setups = [class_setup.resolve(lab, course.results(lab.id), args) for lab in labs]
+    setups = _setups(args)
     arguments.remember(args, setups)
     for setup in setups:
-        adjustments.create(course, setup.out)
+        adjustments.create(args.course, setup.out)
     return setups
 
 
@@ -71,18 +83,17 @@ def sources(lab: Lab) -> list[Path]:
     return sorted(path for path in paths if path.is_file() and path.suffix != ".pyc")
 
 
-def _package_fingerprint(lab: Lab, out: Path) -> str:
-    """Returns a hash of a lab's package on the website and of its current sources."""
-    digest = sha256()
-    for path in (*sources(lab), *out.glob(f"dynamo-{lab.id}.tar.gz")):
+def _package_fingerprint(lab: Lab, draft: Draft) -> str:
+    """Returns a hash of a lab's package and of its current sources."""
+    digest, package = sha256(), draft.path(site_files.names(lab.id)[-1])
+    for path in filter(Path.exists, (*sources(lab), package)):
         digest.update(os.fsencode(path.name) + sha256(path.read_bytes()).digest())
     return digest.hexdigest()[:16]
 
 
 def _released(course: Course, out: Path) -> dict[str, str]:
     """Returns the current fingerprint of each lab that is on the website."""
-    ids = (each for each in course.labs if (out / f"{each}.html").is_file())
-    return {each: _fingerprint(course, each) for each in ids}
+    return {lab: _fingerprint(course, lab) for lab in site_files.released(out, course)}
 
 
 def _home_fingerprint(course: Course) -> str:
@@ -119,36 +130,128 @@ def warnings(course: Course) -> list[str]:
     ]
 
 
-def _release(labs: list[Lab], course: Course, out: Path) -> None:
-    """Adds labs to the website, and rebuilds released labs that are out of date, so
-    that all packages come from the same sources."""
-    built, outdated = _built(out), _outdated(course, out)
-    for lab_id in sorted(_released(course, out).keys() - {lab.id for lab in labs}):
+def _select(args: argparse.Namespace, released: list[str]) -> None:
+    """Sets --lab to the labs that this run builds and freezes."""
+    course = args.course
+    if not (args.lab or released):
+        first = [lab_of(lab) for lab in sorted(course.labs)[:1]]
+        out = ["--out", args.out] if args.out else []
+        flags = class_results.flags(course, first, course.results(first[0].id))
+        raise GraderError(
+            "no lab is released yet, so there is nothing to rebuild; to release the "
+            f"first one, run: {shlex.join([*COMMAND, 'handout', *flags, *out])}"
+        )
+    args.lab = args.lab or released
+    named = {lab.id for lab in arguments.labs(args)}
+    # A run that was killed right after publishing has not frozen its labs.
+    unfrozen = (lab for lab in released if not frozen.load(course.results(lab)))
+    args.lab = [*args.lab, *(lab for lab in unfrozen if lab not in named)]
+
+
+def _withdraw(ids: set[str], draft: Draft) -> None:
+    """Removes the remaining files of labs whose page or package is missing."""
+    built = _built(draft.site)
+    for lab_id in sorted(ids):
+        names = site_files.names(lab_id)
+        present = [name for name in names if (draft.site / name).exists()]
+        page = draft.site / names[0]
+        if present and (
+            site_files.is_handout(page) if page.exists() else lab_id in built
+        ):
+            for name in present:
+                draft.remove(name)
+            draft.report(
+                f"Removed {', '.join(present)}, because the other files of {lab_id} "
+                f"are missing. To release that lab, add --lab {lab_id}."
+            )
+
+
+def _stale(ids: set[str], course: Course, draft: Draft) -> list[Lab]:
+    """Returns those released labs that must be rebuilt, so that all packages come from
+    the same sources and settings."""
+    built, outdated, labs = _built(draft.site), _outdated(course, draft.site), []
+    for lab_id in sorted(ids):
         lab = lab_of(lab_id)
         if lab_id in outdated:
             print(f"Rebuilding {lab_id} too, with the current settings.", flush=True)
-        elif built.get(f"{lab_id}-package") != _package_fingerprint(lab, out):
+        elif built.get(f"{lab_id}-package") != _package_fingerprint(lab, draft):
             print(f"Rebuilding {lab_id} too, from the current kit.", flush=True)
         else:
             continue
         labs.append(class_setup.stored_lab(lab, course.results(lab_id)))
-    installed.packages(labs, out, f"COURSE={course.folder}")
+    return labs
+
+
+def _planned_course(course: Course, setups: list[Setup], folder: Path) -> Course:
+    """Writes a copy of the course's settings in which `setups` are already frozen."""
+    planned = replace(course, path=folder / course_file.NAME)
+    write_shared(planned.path, course.path.read_bytes())
+    if (agents := course.agents_file()) is not None:
+        write_shared(folder / course_file.AGENTS, agents)
+    for lab_id in course.labs:
+        if (path := course.results(lab_id) / frozen.NAME).is_file():
+            write_shared(planned.results(lab_id) / frozen.NAME, path.read_bytes())
+    for setup in setups:
+        text = frozen.to_toml(setup.record)
+        write_shared(planned.results(setup.lab.id) / frozen.NAME, text.encode())
+    return planned
+
+
+@privacy.private()
+def _freeze_all_or_none(args: argparse.Namespace) -> None:
+    folders = [args.course.results(lab.id) for lab in arguments.labs(args)]
+    created = [folder for folder in folders if not os.path.lexists(folder)]
+    paths = [each / name for each in folders for name in (frozen.NAME, settings.NAME)]
+    before = {path: path.read_bytes() for path in paths if path.is_file()}
+    try:
+        freeze(args)
+    except BaseException:
+        for folder in created:
+            shutil.rmtree(folder, ignore_errors=True)
+        for path in paths:
+            with suppress(OSError, GraderError):
+                if path in before:
+                    write_shared(path, before[path])
+                else:
+                    path.unlink()
+        raise
+
+
+def _release(args: argparse.Namespace, draft: Draft) -> None:
+    """Builds and publishes the selected labs. Nothing is frozen unless that works."""
+    course = args.course
+    site_files.check_assigned(draft.site, course)
+    released = site_files.released(draft.site, course)
+    _select(args, released)
+    setups = _setups(args)
+    labs = [setup.lab for setup in setups]
+    selected = {lab.id for lab in labs}
+    _withdraw(course.labs.keys() - {*released, *selected}, draft)
+    labs += _stale(set(released) - selected, course, draft)
+    planned = _planned_course(course, setups, draft.folder / "course")
+    installed.packages(labs, draft, f"COURSE={planned.folder}")
+    draft.check()
     built = {HOME: _home_fingerprint(course)}
-    for lab_id, settings in _released(course, out).items():
-        built[lab_id] = settings
-        built[f"{lab_id}-package"] = _package_fingerprint(lab_of(lab_id), out)
-    write_shared(out / FINGERPRINTS, json.dumps(built).encode())
+    for lab_id in (each for each in course.labs if each in {*released, *selected}):
+        built[lab_id] = _fingerprint(planned, lab_id)
+        built[f"{lab_id}-package"] = _package_fingerprint(lab_of(lab_id), draft)
+    write_shared(draft.new / FINGERPRINTS, json.dumps(built).encode())
+    draft.publish(then=lambda: _freeze_all_or_none(args))
 
 
 def handout(args: argparse.Namespace) -> int:
     course = args.course
-    out = Path(args.out or course.folder / FOLDER)
-    if not course.is_implicit:
-        _release([setup.lab for setup in freeze(args)], course, out)
-    elif args.update:
+    if course.is_implicit and args.update:
         raise GraderError("without a course, handout freezes nothing; omit --update")
-    else:
-        warn_without_course(args)
-        selection = f"TRACK={args.track or ''}", f"PARTS={args.parts or ''}"
-        installed.packages(arguments.labs(args), out, *selection)
+    if any(ALL in word.split(",") for word in args.lab or ()):
+        args.lab = list(course.labs)
+    out = Path(args.out or course.folder / FOLDER)
+    with work_folder() as work, privacy.public(), drafting(out, work) as draft:
+        if course.is_implicit:
+            warn_without_course(args)
+            selection = f"TRACK={args.track or ''}", f"PARTS={args.parts or ''}"
+            installed.packages(arguments.labs(args), draft, *selection)
+            draft.publish()
+        else:
+            _release(args, draft)
     return 0

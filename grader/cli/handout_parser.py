@@ -12,6 +12,8 @@ def add_commands(commands: Commands) -> None:
         "handout:handout",
         "build the student packages and the website",
         "In a course, this also freezes each lab's points and written questions.",
+        default_labs="in a course, the labs that are already released; --lab all "
+        "releases all of them",
     )
     sub.add_argument(
         "--out", metavar="DIR", help="the output folder (default: handout)"

@@ -7,30 +7,53 @@ grader/packaging/dynamo-labs creates.
 
 from __future__ import annotations
 
+import errno
 import fcntl
 import os
 import subprocess
 import sys
+from contextlib import suppress
 from pathlib import Path
 from typing import NoReturn, Sequence
 
+from grader.common import disk, privacy
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import INSTALLED, reference_object
 from labs.course import prebuilt_judges, puzzles
 from labs.course.course_file import Course
 from labs.course.lab import ROOT, SUITES, Lab
+from labs.course.site_draft import Draft
 
 _INHERITED_VARIABLES = """PATH PY PYTHONPYCACHEPREFIX HOME TMPDIR LANG LC_ALL
     DYNAMO_CONTAINER DYNAMO_WORKSPACE DYNAMO_HOST_WORKSPACE""".split()
+BUILD_BYTES = 64 * disk.MB  # with less free space, a build is likely to fail
 
 
+def _forward(process: subprocess.Popen[str]) -> None:
+    """Prints make's output. After an interrupt, discards it until make has deleted its
+    unfinished files."""
+    try:
+        for line in process.stdout or []:
+            print(line, end="", file=sys.stderr, flush=True)
+    except KeyboardInterrupt:
+        try:
+            process.communicate(timeout=1)
+        except subprocess.TimeoutExpired:  # make may not have received the signal
+            process.terminate()
+            with suppress(subprocess.TimeoutExpired):
+                process.communicate(timeout=10)
+        raise
+
+
+@privacy.public()  # other users of a shared clone need its build products too
 def _make(*arguments: str) -> None:
     """Runs make with a minimal environment, under a lock that serializes builds."""
     build = ROOT / "build"
     if not build.exists():
         print("Building the kit. This takes a few minutes.", file=sys.stderr)
         build.mkdir(exist_ok=True)
+    environment = {k: v for k, v in os.environ.items() if k in _INHERITED_VARIABLES}
     with open(build / "lock", "w", encoding="ascii") as lock:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -40,19 +63,16 @@ def _make(*arguments: str) -> None:
         with subprocess.Popen(
             ["make", "-s", "--no-print-directory", *arguments],
             cwd=ROOT,
-            env={
-                name: os.environ[name]
-                for name in _INHERITED_VARIABLES
-                if name in os.environ
-            },
+            env=environment,
             stdout=subprocess.PIPE,
-            text=True,
+            stderr=subprocess.STDOUT,
+            errors="replace",
         ) as process:
-            for line in process.stdout or []:
-                is_product = line.startswith("/")  # the rest is progress
-                stream = sys.stdout if is_product else sys.stderr
-                print(line, end="", file=stream, flush=True)
+            _forward(process)
     if process.returncode != 0:
+        for folder in (build, Path(environment.get("TMPDIR", "/tmp"))):
+            if disk.is_almost_full(folder, BUILD_BYTES):
+                raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC), str(folder))
         raise GraderError("failed to build the kit; see the errors above")
 
 
@@ -113,9 +133,10 @@ def cross_judges(labs: Sequence[Lab], machine: str) -> Path:
     return ROOT / "build/cross" / machine
 
 
-def packages(labs: Sequence[Lab], out: Path, *variables: str) -> None:
-    """Builds the student packages in `out`."""
-    _make("packages", _lab_variable(labs), f"HANDOUT={out.resolve()}", *variables)
+def packages(labs: Sequence[Lab], draft: Draft, *variables: str) -> None:
+    """Builds the student packages and the pages in a draft of the website."""
+    folders = f"HANDOUT={draft.site}", f"DRAFT={draft.folder}"
+    _make("packages", _lab_variable(labs), *folders, *variables)
 
 
 def cluster(options: Sequence[str]) -> NoReturn:

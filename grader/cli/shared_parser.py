@@ -23,6 +23,7 @@ def add_command(
     text: str,
     details: str = "",
     out: bool = False,
+    default_labs: str = "all labs",
 ) -> argparse.ArgumentParser:
     """`function` is MODULE:NAME in this package. It is imported only if it runs."""
     sub = commands.add_parser(
@@ -34,7 +35,7 @@ def add_command(
         action="append",
         metavar="LAB",
         help="the lab, such as lab1, or the path of a lab.toml; separate several "
-        "labs with commas (default: all labs)",
+        f"labs with commas (default: {default_labs})",
     )
     if out:
         sub.add_argument(

@@ -153,8 +153,9 @@ class Adjustments:
 
 def create(course: Course, out: Path) -> None:
     """Writes the template unless the file exists. A course also gets marks/."""
-    if not (course.is_implicit or (out / decision_files.FOLDER).exists()):
-        write_shared(out / decision_files.FOLDER / ".gitkeep", b"")
+    marks = out / decision_files.FOLDER
+    if not (course.is_implicit or any(marks.glob("[!.]*"))):
+        write_shared(marks / ".gitkeep", b"")
     if not (out / NAME).exists():
         write_shared(out / NAME, TEMPLATE.encode())
 

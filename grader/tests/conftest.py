@@ -15,6 +15,7 @@ from grader.run import scheduler
 from grader.run.fork_server import ForkServer
 from grader.tests.support.course import Course, write_lab
 from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.fake_packages import fake_packages
 from grader.tests.support.folders import is_traversable, traversable_folder
 from grader.tests.support.in_process_server import InProcessServer
 from grader.tests.support.scripted_tools import tool_flags, write_tools
@@ -83,7 +84,7 @@ def run(course, confine, capsys, monkeypatch):
     """Runs commands in a temporary folder, and returns their output."""
     write_tools(course.root / "tools", confine, ROOT)
     monkeypatch.chdir(course.root)
-    monkeypatch.setattr(installed, "packages", lambda *_: None)
+    monkeypatch.setattr(installed, "packages", fake_packages)
 
     def command(*words, status=0):
         flags = tool_flags(course.root / "tools", words[0])

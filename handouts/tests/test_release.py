@@ -10,6 +10,7 @@ import re
 import shutil
 from functools import cache
 from pathlib import Path
+from tempfile import TemporaryDirectory
 from unittest import mock
 
 import pytest
@@ -19,6 +20,7 @@ from handouts import build
 from handouts.tests.course_packages import CORE_LABS, shortcuts
 from handouts.tools import compatibility, package, release
 from labs.course.lab import Lab
+from labs.course.site_draft import drafting
 from tests.support import ROOT, make, run
 
 pytestmark = pytest.mark.xdist_group("release")
@@ -37,17 +39,18 @@ def files_of(lab: Lab) -> dict[str, bytes]:
 
 def hand_out(site: Path, labs: list[str], appended: dict[str, bytes]) -> Path:
     """Publishes the labs as if text had been appended to files of the kit."""
-    staging = site / "staging"
-    for lab in (CORE_LABS[name] for name in labs):
-        files = files_of(lab)
-        edited = {
-            name: files.get(name, b"") + text
-            for name, text in appended.items()
-            if name in files or name.startswith(HEADERS)
-        }
-        with shortcuts(), mock.patch.object(package, "check_nothing_leaks"):
-            package.write(lab, edited, staging)
-    release.publish([CORE_LABS[name] for name in labs], staging, site)
+    with TemporaryDirectory() as folder, drafting(site, Path(folder)) as draft:
+        for lab in (CORE_LABS[name] for name in labs):
+            files = files_of(lab)
+            edited = {
+                name: files.get(name, b"") + text
+                for name, text in appended.items()
+                if name in files or name.startswith(HEADERS)
+            }
+            with shortcuts(), mock.patch.object(package, "check_nothing_leaks"):
+                package.write(lab, edited, draft.new)
+        release.report([CORE_LABS[name] for name in labs], draft)
+        draft.publish()
     return site
 
 
@@ -123,9 +126,10 @@ def test_a_damaged_package_is_replaced(site, capsys):
     assert capsys.readouterr().err.endswith("make add-lab: lab1.\n")
 
 
-def test_a_failed_build_replaces_no_package(site, original):
+def test_a_failed_build_publishes_nothing(site, original):
     with shortcuts():
         assert build.main(["tarball", "--lab=lab1,lab0", f"--out={site}"]) == 1
+    assert {p.name for p in site.iterdir()} == {p.name for p in original.iterdir()}
     run("cmp", site / "dynamo-lab1.tar.gz", original / "dynamo-lab1.tar.gz")
 
 

@@ -19,6 +19,7 @@ from handouts.tools import (
     sample_scorecard,
 )
 from handouts.tools.policy import to_html as policy_html
+from labs.course import site_files
 from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab, Part
 from labs.course.short_path import side_trips
@@ -41,11 +42,7 @@ def files_of(lab: Lab) -> dict[str, str]:
     """Returns the files that the home page may link to, by label."""
     if lab.self_study:
         return {"Handout": f"{lab.id}.html", "Model answers": f"{lab.id}-answers.html"}
-    return {
-        "Handout": f"{lab.id}.html",
-        "PDF": f"{lab.id}.pdf",
-        "Package": f"dynamo-{lab.id}.tar.gz",
-    }
+    return dict(zip(("Handout", "PDF", "Package"), site_files.names(lab.id)))
 
 
 def question_of(lab: Lab) -> str:

@@ -1,9 +1,8 @@
-"""Publishes packages on the website, and reports which ones students must update."""
+"""Reports which of a website's packages students must update."""
 
 from __future__ import annotations
 
 import re
-import sys
 import tarfile
 import zlib
 from collections.abc import Sequence
@@ -13,6 +12,7 @@ from pathlib import Path
 
 from handouts.tools import compatibility
 from labs.course.lab import Lab, all_labs
+from labs.course.site_draft import Draft
 
 # Besides the sources, these files affect a student's task or results: the points, the
 # puzzles, the written questions, the build rules and the reference objects.
@@ -105,12 +105,14 @@ def _report_conflicts(site: dict[str, Summary], built: dict[str, Summary]) -> li
     ]
 
 
-def publish(labs: Sequence[Lab], staging: Path, out: Path) -> None:
-    """Moves the labs' packages from `staging` to the website in `out`."""
-    released = [lab for lab in all_labs() if archive_of(lab, out).exists()]
-    before = {lab.id: summarize(lab, out) for lab in released}
-    built = {lab.id: summarize(lab, staging) for lab in labs}
-    for archive in sorted(staging.iterdir()):
-        print(archive.replace(out / archive.name), flush=True)
-    lines = _report_updates(before, built) + _report_conflicts(before | built, built)
-    print(*lines, sep="\n", file=sys.stderr)
+def report(labs: Sequence[Lab], draft: Draft) -> None:
+    """Compares the labs' packages in the draft with those on the website."""
+    names = {lab: archive_of(lab, draft.site).name for lab in all_labs()}
+    released = [lab for lab, name in names.items() if (draft.site / name).exists()]
+    kept = [lab for lab in released if draft.path(names[lab]).exists()]
+    before = {lab.id: summarize(lab, draft.site) for lab in kept}
+    built = {lab.id: summarize(lab, draft.new) for lab in labs}
+    for line in _report_updates(before, built):
+        draft.report(line)
+    for line in _report_conflicts(before | built, built):
+        draft.report(line)

@@ -66,7 +66,7 @@ def test_the_container_keeps_courses_in_its_workspace(run, monkeypatch):
 )
 def test_mistakes_in_the_course_file_are_explained(run, fall, old, new, words):
     edit(fall / "course.toml", old, new)
-    assert words in run("handout", status=2)
+    assert words in run("handout", "--lab=all", status=2)
     assert not list(fall.glob("grades/lab*"))
 
 

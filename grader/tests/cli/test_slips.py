@@ -13,7 +13,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.cli import handout, installed
+from grader.cli import handout
 from grader.tests.support.course import call
 from grader.tests.support.course_folder import (
     BROKEN,
@@ -273,21 +273,19 @@ def test_extensions_on_canvas_and_before_submitting(run, fall):
     assert "no roster: tbello." in output
 
 
-def test_a_moved_due_date_rebuilds_the_released_handout(run, fall, monkeypatch):
-    built = []
-    monkeypatch.setattr(installed, "packages", lambda labs, *_: built.append(len(labs)))
+def test_a_moved_due_date_rebuilds_the_released_handout(run, fall):
     edit(fall / "course.toml", "# due", "due")
-    write_files(fall, {"handout/lab1.html": b""})
     run("handout", "--lab=lab1")
+    rebuilt = []
     for old, new in (("09-30", "09-30"), ("09-30", "10-07"), ("\ndue", "\n# due")):
         edit(fall / "course.toml", old, new)
-        run("handout", "--lab=lab2")
-    assert built == [1, 1, 2, 2]
+        rebuilt.append("Rebuilding lab1" in run("handout", "--lab=lab2"))
+    assert rebuilt == [False, True, True]
 
 
 def test_a_changed_kit_rebuilds_the_released_labs(run, fall, monkeypatch):
     monkeypatch.setattr(handout, "sources", lambda _: [fall / "ring.h"])
-    write_files(fall, {"handout/lab1.html": b"", "ring.h": b""})
+    write_files(fall, {"ring.h": b""})
     run("handout", "--lab=lab1")
     for name in ("ring.h", "handout/dynamo-lab1.tar.gz"):
         write_files(fall, {name: b"changed"})
@@ -296,7 +294,7 @@ def test_a_changed_kit_rebuilds_the_released_labs(run, fall, monkeypatch):
 
 
 def test_misplaced_marks_are_named(run, fall):
-    run("handout")
+    run("handout", "--lab=all")
     assert "were not read" not in grade(run, {MIA: GOOD})
     names = ["a.toml", "Marks/b.toml", "../marks/c.toml", "../../d.txt", "marks.csv"]
     names.append("check-offs.xlsx")

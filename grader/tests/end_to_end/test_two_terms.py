@@ -142,7 +142,7 @@ def test_two_terms_with_two_assistants_and_a_kit_update(tmp_path, confine):
 
     # Ana hands out the labs and grades. Both mark in their own clone of the course.
     ana.run("init", ana.course, "--course=six-weeks")
-    ana.run("handout")
+    ana.run("handout", "--lab=all")
     assert (ana.course / "grades/lab5/frozen.toml").is_file()
     ana.grade(abara=[renamed, "New.Name"], hale=[retired, reweighted, "New.Test"])
     git(ana.course, "init", "-q")
@@ -168,7 +168,7 @@ def test_two_terms_with_two_assistants_and_a_kit_update(tmp_path, confine):
         git(each.kit, "clean", "-qfdx")
     git(ben.course, "clean", "-qfdx")
     ben.course = ben.course.rename(tmp_path / "moved")
-    ben.run("handout")
+    ben.run("handout", "--lab=all")
     assert "2 of 3 grades" in ben.grade(brandt=["New.Name", "New.Test", reweighted])
     ben.run("regrade")
     ben.mark('"brandt" = 2\n"5103" = 0.5\n["5103"]\nbonus = 2')
