@@ -27,7 +27,7 @@ from grader.results.reader import results_in
 from grader.results.result import write_shared
 from grader.results.settings import Settings, StoredOptions
 from grader.scores import class_results
-from labs.course import frozen, puzzles, questions, syllabus
+from labs.course import frozen, puzzles, questions, site_files, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen
 from labs.course.history import as_of
@@ -121,11 +121,16 @@ def _in_course(
 
 
 def _how_to_confirm(course: Course, kit: Lab) -> str:
-    command = "regrade" if _has_grades(course.results(kit.id)) else "handout"
-    return (
-        "undo that edit, or confirm it with: "
-        f"{' '.join(COMMAND)} {command} --lab {kit.id} --update {POINTS}"
-    )
+    out = course.results(kit.id)
+    command = "regrade" if _has_grades(out) else "handout"
+    how = "undo that edit, or confirm it with"
+    site = course.folder / site_files.FOLDER
+    if command == "handout" and kit.id not in site_files.released(site, course):
+        how = (
+            f"if students do not have the lab yet, delete {out / frozen.NAME}. "
+            "Otherwise, undo that edit, or release the lab again with"
+        )
+    return f"{how}: " f"{' '.join(COMMAND)} {command} --lab {kit.id} --update {POINTS}"
 
 
 def _has_grades(out: Path) -> bool:
@@ -234,7 +239,7 @@ def _selection(
         return requested(kit, args, old.syllabus)
     default = course.labs.get(kit.id)
     if course.is_implicit and not args.out:  # follow the last package that was built
-        default = syllabus.of_package(kit, course.folder / "handout")
+        default = syllabus.of_package(kit, course.folder / site_files.FOLDER)
     return requested(kit, args, default or Syllabus())
 
 

@@ -28,7 +28,6 @@ from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab, lab_of
 from labs.course.site_draft import Draft, drafting
 
-FOLDER = "handout"
 ALL = "all"  # the value of --lab that selects every lab
 # The website's file that stores a fingerprint of each lab's settings and sources.
 FINGERPRINTS = ".fingerprints.json"
@@ -116,7 +115,7 @@ def _outdated(course: Course, out: Path) -> list[str]:
 
 def warnings(course: Course) -> list[str]:
     """Returns a warning if the course's settings have changed since `handout` ran."""
-    out = course.folder / FOLDER
+    out = course.folder / site_files.FOLDER
     if not (out / FINGERPRINTS).is_file() or not (released := _released(course, out)):
         return []
     ids = _outdated(course, out)
@@ -245,7 +244,7 @@ def handout(args: argparse.Namespace) -> int:
         raise GraderError("without a course, handout freezes nothing; omit --update")
     if any(ALL in word.split(",") for word in args.lab or ()):
         args.lab = list(course.labs)
-    out = Path(args.out or course.folder / FOLDER)
+    out = Path(args.out or course.folder / site_files.FOLDER)
     with work_folder() as work, privacy.public(), drafting(out, work) as draft:
         if course.is_implicit:
             warn_without_course(args)

@@ -617,9 +617,9 @@ class Attempt:
     def save(self) -> None:
         data = (json.dumps(self.result.json(), indent=1) + "\n").encode("ascii")
         if self.keeps_grade and not self.result.counts:
-            write_atomically(next_path(self.path), data, last=False)
+            write_atomically(next_path(self.path), data, last=False, mode=0o600)
             return
-        write_atomically(self.path, data, last=self.result.complete)
+        write_atomically(self.path, data, last=self.result.complete, mode=0o600)
         if self.keeps_grade:
             next_path(self.path).unlink(missing_ok=True)
             self.keeps_grade = False

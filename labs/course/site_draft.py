@@ -24,7 +24,7 @@ from pathlib import Path
 from labs.course.errors import UserError
 
 PENDING = ".publishing"  # exists in the website only while a draft is being published
-_JOURNAL = "journal.json"
+_JOURNAL, _COMMITTED, _REPORT = "journal.json", "journal.json.done", "report"
 _ADDED, _REPLACED, _REMOVED = "added", "replaced", "removed"
 
 
@@ -130,6 +130,8 @@ def _prepare(draft: Draft, changes: dict[str, str]) -> None:
     pending = draft.site / PENDING
     pending.mkdir(mode=0o700)
     (pending / ".gitignore").write_text("*\n", "ascii")
+    if (draft.folder / "stderr").exists():
+        shutil.copyfile(draft.folder / "stderr", pending / _REPORT)
     for number, (name, change) in enumerate(changes.items()):
         current, new = draft.site / name, pending / f"{number}.new"
         if change != _REMOVED:
@@ -161,7 +163,7 @@ def _apply(site: Path, changes: dict[str, str]) -> None:
             (pending / f"{number}.new").replace(site / name)
     for folder in {(site / name).parent for name in changes}:
         _sync(folder)
-    (pending / _JOURNAL).rename(pending / f"{_JOURNAL}.done")
+    (pending / _JOURNAL).rename(pending / _COMMITTED)
     _sync(pending)
 
 
@@ -169,7 +171,7 @@ def _roll_back(site: Path, changes: dict[str, str]) -> None:
     """Undoes those changes that were applied. It is safe to repeat after a kill."""
     pending = site / PENDING
     with suppress(FileNotFoundError):
-        (pending / f"{_JOURNAL}.done").rename(pending / _JOURNAL)
+        (pending / _COMMITTED).rename(pending / _JOURNAL)
     if (pending / _JOURNAL).exists():
         for number, (name, change) in enumerate(changes.items()):
             current, backup = site / name, pending / f"{number}.old"
@@ -189,11 +191,15 @@ def _roll_back(site: Path, changes: dict[str, str]) -> None:
 
 def _recover(site: Path) -> None:
     """Cleans up after a run that was killed while it was publishing."""
-    journal = site / PENDING / _JOURNAL
-    if journal.exists():
-        _roll_back(site, json.loads(journal.read_text("ascii")))
-    elif journal.parent.exists():
-        shutil.rmtree(journal.parent)
+    pending = site / PENDING
+    if (pending / _JOURNAL).exists():
+        _roll_back(site, json.loads((pending / _JOURNAL).read_text("ascii")))
+    elif pending.exists():
+        if (pending / _COMMITTED).exists() and (pending / _REPORT).exists():
+            # The report lists the packages that students must download again.
+            report = os.fsdecode((pending / _REPORT).read_bytes())
+            print(f"The previous run was published:\n{report}", end="", file=sys.stderr)
+        shutil.rmtree(pending)
 
 
 def _is_busy(fd: int) -> bool:

@@ -8,6 +8,7 @@ from labs.course.course_file import Course
 from labs.course.errors import UserError
 from labs.course.lab import all_labs
 
+FOLDER = "handout"  # the default website, in the course folder
 # Every handout has this slot (see handouts/tools/navigation.py).
 _HANDOUT_MARKER = b'<span class="home-link">'
 

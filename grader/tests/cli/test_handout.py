@@ -96,6 +96,13 @@ def test_the_site_may_be_a_link_and_follows_the_umask(run, fall):
     assert modes == [0o750, 0o640, 0o600]
 
 
+def test_an_unreleased_lab_can_change_without_being_released(run, fall):
+    run("handout", "--lab=lab1", "--out=../preview")
+    edit(fall / "course.toml", '= "tokens,metrics"', '= "all"')
+    advice = run("package-gradescope", "--lab=lab1", status=2)
+    assert f"delete {fall}/grades/lab1/frozen.toml" in advice
+
+
 def test_a_second_run_does_not_disturb_the_first(run, fall, tmp_path):
     with site_draft.drafting(write_files(SITE, OWN_FILES), tmp_path):
         assert "another command" in run("handout", "--lab=lab1", status=2)
@@ -175,6 +182,8 @@ def test_a_release_is_atomic(run, fall, tmp_path, monkeypatch, fault, stride):
             visible = {k: v for k, v in left.items() if site_draft.PENDING not in k}
             assert all(v in (before.get(k), complete[k]) for k, v in visible.items())
             assert after(folder, "--lab=lab1") == before
+        else:  # the kill came after the commit, but before the report
+            assert "Built lab1 lab2." in run("handout", "--lab=lab1", "--update=points")
         assert after(folder, *words) == complete
     assert step > 20
 
@@ -199,7 +208,7 @@ diff -r handout ../before && ls grades
 
 def test_a_full_or_read_only_mount_point(fall):
     output = with_mounts(ON_A_MOUNT_POINT, sys.executable, COMMAND, cwd=fall)
-    first, full, second, read_only, third, *grades = output.splitlines()
+    _, first, full, second, read_only, third, *grades = output.splitlines()
     assert (first, second, third) == ("status 0", "status 2", "status 2")
     assert f"{fall}/handout: No space left on device" in full
     assert f"{fall}/handout is read-only" in read_only and grades == ["lab1"]

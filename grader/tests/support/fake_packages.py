@@ -11,6 +11,7 @@ def fake_packages(labs, draft, *_):
     for lab in labs:
         names = *site_files.names(lab.id), f"reference/{lab.id}.html"
         files |= dict.fromkeys(names, f"{PAGE} {lab.points}")
+    draft.report(f"Built {files['index.html']}.")
     (draft.new / "reference").mkdir()
     for name, text in files.items():
         (draft.new / name).write_text(text)
