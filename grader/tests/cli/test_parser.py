@@ -11,5 +11,11 @@ def test_parsing_imports_no_command():
     modules = run(PYTHON, "-c", PROGRAM).split()
     loaded = {m.split(".")[2] for m in modules if m.startswith("grader.cli.")}
     light = {name for name in loaded if not name.endswith("_parser")}
-    assert light == {"constants", "parser", "secret_guard", "stored_options"}
+    assert light == {
+        "constants",
+        "folder_guard",
+        "parser",
+        "secret_guard",
+        "stored_options",
+    }
     assert "grader.run.scheduler" not in modules
