@@ -16,6 +16,7 @@ grade           the grade command
 one_student     turns an emailed archive or file into a student's attempt
 stored_files    the regrade, test and extract commands
 collect         the collect command
+import_files    the part of collect that fills in a platform's export
 checkoffs       the checkoffs command
 commands        the other commands
 output          writes the gradebook and the pages, and prints warnings

@@ -15,11 +15,19 @@ from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
 from grader.common.students import Platform, Student
 from grader.decisions import waivers
-from grader.exports import checkoff_column, own_files
+from grader.exports import checkoff_column, export_log, own_files
 from grader.legacy import lab_copies
 from grader.results import seeds
 from grader.results.statuses import Waiver
-from grader.rosters import columns, roster, roster_check, sections, stored_roster, teams
+from grader.rosters import (
+    columns,
+    departures,
+    roster,
+    roster_check,
+    sections,
+    stored_roster,
+    teams,
+)
 from grader.run import reference_files
 from grader.scores import class_results, grade_changes, stale_marks
 from grader.scores.entries import LabResults
@@ -90,6 +98,10 @@ def _update_settings(
     """Applies the waivers and stored options on the command line. Saves nothing."""
     if vars(args).get("column") and len(setups) > 1:
         raise GraderError("--column requires a single lab; select one with --lab")
+    if vars(args).get("individual_grades") and len(setups) > 1:
+        raise GraderError(
+            "--individual-grades requires a single lab; select one with --lab"
+        )
     selected = [setup.lab for setup in setups]
     if files := options(args).with_reference:
         reference_files.check_names(selected + labs(args), files)
@@ -144,6 +156,9 @@ def remember(
             )
     if given is not None and not args.same_class:
         roster_check.check(given, [(each.lab, each.out) for each in setups], submitters)
+    if given is not None and args.command == "collect":
+        for setup in setups:
+            export_log.check(Path(args.roster), given, setup.lab, setup.out)
     if submitters and not args.same_class:
         for setup in setups:
             roster_check.check_download(setup.lab, setup.out, submitters, given)
@@ -163,6 +178,8 @@ def remember(
             setup.notices += stored_roster.save(
                 setup.lab, setup.out, given, args.new_teams, args.same_class
             )
+            export_log.record(Path(args.roster), given, setup.lab, setup.out)
+            departures.forget_returned(setup.lab, setup.out, given)
         if args.new_teams:
             teams.replace_recorded(setup.lab, setup.out)
         setup.save()

@@ -48,6 +48,28 @@ def add_commands(commands: Commands) -> None:
         "write it; can be repeated, and 'all' selects every student",
     )
     sub.add_argument(
+        "--individual-grades",
+        action="store_true",
+        help="confirm that the Canvas assignment grades each member of a group "
+        "individually; later commands remember this",
+    )
+    sub.add_argument(
+        "--confirm-score",
+        action="append",
+        default=[],
+        metavar="STUDENT",
+        help="export this student's score although the tests ran out of time; can be "
+        "repeated",
+    )
+    sub.add_argument(
+        "--left",
+        action="append",
+        default=[],
+        metavar="STUDENT",
+        help="confirm that a student who is missing from Moodle's worksheet has left "
+        "the course; can be repeated",
+    )
+    sub.add_argument(
         "--no-scale",
         action="store_true",
         help="with --roster, write the lab's own points, whatever the column is worth",
@@ -62,5 +84,6 @@ def add_commands(commands: Commands) -> None:
         "--to",
         metavar="FILE",
         help="the output file, or - for standard output (default: gradebook.csv in "
-        "the results folder, or import.csv with --roster)",
+        "the results folder, or import.csv with --roster). If each lab needs its own "
+        "import file, the lab's ID is added to the name",
     )

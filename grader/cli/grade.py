@@ -24,6 +24,7 @@ from grader.common.paths import COMMAND
 from grader.common.students import Source
 from grader.common.text import format_names
 from grader.decisions import adjustments
+from grader.exports import moodle_progress
 from grader.intake.find_submissions import FoundSubmissions, find_submissions
 from grader.intake.platforms import without_other_labs
 from grader.intake.repositories import with_known_authors
@@ -112,6 +113,11 @@ def grade(args: argparse.Namespace) -> int:
     if names := sorted(set.intersection(*(set(tally.absent) for tally in tallies))):
         warnings.append(
             f"No grade for {format_names(names)}: no files were submitted for any lab"
+        )
+    for _, path in () if named else targets:
+        location = Path(args.submissions)
+        warnings += moodle_progress.record_download(
+            path, location, found.sources, args.again
         )
     output.finish_grading(args, targets, out, warnings)
     return status

@@ -42,6 +42,20 @@ def write(path: Path, data: bytes) -> None:
     write_atomically(path, data)
 
 
+def write_table(
+    target: Path, folder: Path, fresh: Freshness, text: str, count: str
+) -> None:
+    """Writes a gradebook or an import file, whose default place is `folder`. The path
+    "-" means standard output."""
+    if target == Path("-"):
+        sys.stdout.write(text.removeprefix("\ufeff"))
+        return
+    write(target, text.encode("utf-8"))
+    if target.parent.resolve() == folder.resolve():
+        fresh.record(folder / target.name)
+    print(f"{target}: {count}")
+
+
 def relative(path: Path) -> str:
     here = Path.cwd()
     return str(path.relative_to(here)) if path.is_relative_to(here) else str(path)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 import shlex
 from collections.abc import Collection, Iterator
-from dataclasses import fields
+from dataclasses import fields, replace
 from pathlib import Path
 from typing import Any
 
@@ -46,6 +46,12 @@ def updated(old: StoredOptions, lab: Lab, args: argparse.Namespace) -> StoredOpt
 def in_effect(lab: Lab, out: Path, args: argparse.Namespace) -> StoredOptions:
     """Returns the options for this command, even if it cannot or does not save them."""
     return updated(migrate_options.load(out), lab, args)
+
+
+def for_export(lab: Lab, out: Path, args: argparse.Namespace) -> StoredOptions:
+    """Like in_effect(), but a typed --column does not fall back to a stored title."""
+    options = in_effect(lab, out, args)
+    return replace(options, column=[args.column]) if args.column else options
 
 
 def flags(options: StoredOptions, names: Collection[str] = FIELDS) -> list[str]:

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 
 from grader.common.text import counted, format_names
-from grader.exports import moodle_rows
+from grader.exports import holds, moodle_rows
 from grader.results.statuses import Status
 from grader.rosters.roster import Roster
 from grader.rosters.roster_formats import MOODLE_SUBMITTED
@@ -46,6 +46,14 @@ def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
         return Reason("unfinished", "Grade the download again.", detail)
     if row.is_test_student:
         return Reason("test student")
+    if teams := [roster.new_teams[i] for i in entry.lines if roster.new_teams.get(i)]:
+        if not any(roster.students[line].group for line in entry.lines):
+            return Reason(
+                "in a team that was graded without them",
+                "If they worked on its submission, add --new-teams to this command, "
+                "which gives this lab the teams on the roster.",
+                teams[0],
+            )
     if row.candidates or any(
         roster.status(line) == MOODLE_SUBMITTED
         or moodle_rows.has_submission_date(roster, line)
@@ -74,7 +82,7 @@ def summary(
             entry = row.entries[index]
             for line in lines.intersection(entry.lines):
                 reason = skipped.get((each.lab.id, line))
-                reason = reason or moodle_rows.omission(entry, each.roster)
+                reason = reason or holds.reason(entry, each)
                 if reason is None and entry.score is not None and entry.is_zeroed:
                     reason = ZEROED
                 if reason is None and entry.score is not None:

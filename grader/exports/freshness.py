@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import hashlib
 import json
-import zipfile
 from collections.abc import Sequence
 from functools import cached_property
 from pathlib import Path
@@ -16,6 +15,7 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.results.result import read_json, write_shared
+from grader.rosters import roster as rosters
 from grader.rosters.roster import Roster
 from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults
@@ -24,7 +24,6 @@ NAME = ".generated.json"
 GRADEBOOK, IMPORT_FILE = "gradebook.csv", "import.csv"
 REPORTS, FEEDBACK_ZIP = "students", "feedback.zip"
 LEADERBOARD = "leaderboard.html"
-ANNOUNCED = "announced reports"  # a key in NAME, beside the names of the files
 
 
 def _state(entry: Entry, roster: Roster | None) -> str:
@@ -36,7 +35,7 @@ def _state(entry: Entry, roster: Roster | None) -> str:
     who = [roster.students[line].key for line in entry.lines if roster], entry.team
     marks, notes = [mark.value for mark in entry.marks], entry.adjustment_notes
     notes += ["withheld"] * entry.adjustment.withhold + ["late"] * bool(entry.late)
-    notes += ["chosen"] * entry.is_chosen
+    notes += ["chosen"] * entry.is_chosen + ["cut short"] * entry.is_cut_short
     notes += [mark.answer for mark in entry.marks if mark.answer]
     if not (work or notes or entry.has_marks):
         return ""
@@ -46,11 +45,11 @@ def _state(entry: Entry, roster: Roster | None) -> str:
 
 def recorded(path: Path) -> dict[str, str]:
     """Returns the fingerprint of each lab that a file was generated from, if known."""
-    found = _load(path.parent).get(path.name)
+    found = load(path.parent).get(path.name)
     return found if isinstance(found, dict) else {}
 
 
-def _load(folder: Path) -> dict[str, Any]:
+def load(folder: Path) -> dict[str, Any]:
     try:
         return read_json(folder / NAME) or {}
     except GraderError:
@@ -58,25 +57,27 @@ def _load(folder: Path) -> dict[str, Any]:
 
 
 def _store(folder: Path, key: str, value: object) -> None:
-    write_shared(folder / NAME, json.dumps(_load(folder) | {key: value}).encode())
+    write_shared(folder / NAME, json.dumps(load(folder) | {key: value}).encode())
 
 
-def announce_reports(path: Path) -> bool:
-    """Records the reports in a zip file that collect offers for upload. Returns whether
-    any of them is new or has changed since the previous call."""
-    try:
-        with zipfile.ZipFile(path) as archive:
-            reports = [f"{each.CRC} {each.filename}" for each in archive.infolist()]
-    except (OSError, zipfile.BadZipFile):
-        reports = []
-    previous = _load(path.parent).get(ANNOUNCED, [])
-    _store(path.parent, ANNOUNCED, reports)
-    return not set(reports) <= set(previous)
+def is_news(folder: Path, topic: str, text: str) -> bool:
+    """Returns whether `text` differs from that of the previous call for this topic. It
+    keeps unchanged advice from being printed on every run."""
+    key = f"advice on {topic}"
+    if load(folder).get(key, "") == text:
+        return False
+    _store(folder, key, text)
+    return bool(text)
 
 
 def _has_no_rows(path: Path) -> bool:
-    """Moodle's import file is only a header once all grades have arrived."""
-    return path.name == IMPORT_FILE and path.read_bytes().count(b"\n") == 1
+    """An import file has no students once all grades have been imported."""
+    if path.name != IMPORT_FILE:
+        return False
+    try:
+        return not rosters.read(path).students
+    except GraderError:
+        return False
 
 
 class Freshness:
@@ -88,7 +89,8 @@ class Freshness:
         rows, found = class_results.everybody(self.course_results), {}
         for index, each in enumerate(self.course_results):
             states = sorted(_state(row.entries[index], each.roster) for row in rows)
-            data = "".join([each.course.title, *states, *each.waivers]).encode()
+            choices = [*each.waivers, *sorted(each.confirmed)]
+            data = "".join([each.course.title, *states, *choices]).encode()
             sections = [each.roster, *each.roster.sections] if each.roster else []
             roster = b"".join(sorted(section.without_grades for section in sections))
             found[each.lab.id] = hashlib.sha256(data + roster).hexdigest()

@@ -6,8 +6,9 @@ the total. A lab with marks then has a column for its code and one for each mark
 score includes a deduction or an adjustment, one more column explains it. The header is
 followed by a "Points Possible" row and one row per student.
 
-A student who has no grade or did not submit a lab gets an empty cell, never a zero.
-import_file.py writes the file that is imported into a platform.
+A student gets an empty cell, never a zero, if they have no grade or did not submit a
+lab, or if the time limit cut their tests short. import_file.py writes the file that is
+imported into a platform.
 """
 
 from __future__ import annotations
@@ -30,7 +31,7 @@ NOTES_COLUMN = "Final Points Notes"  # Canvas ignores titles that contain "Final
 def score_cell(entry: Entry) -> str:
     if entry.adjustment.excused:
         return "EX"
-    return "" if entry.score is None else number(entry.score)
+    return "" if entry.score is None or entry.is_cut_short else number(entry.score)
 
 
 def scores(row: Row) -> list[str]:
@@ -38,7 +39,7 @@ def scores(row: Row) -> list[str]:
     labs."""
     cells = list(map(score_cell, row.entries))
     if len(cells) > 1:
-        cells.append(number(row.score) if row.counts else "")
+        cells.append(number(row.score) if row.is_final else "")
     return cells
 
 
@@ -49,6 +50,8 @@ def _mark_cells(entry: Entry) -> list[str]:
     values = [entry.code_score, *(None if m.upcoming else m.value for m in entry.marks)]
     if entry.adjustment.excused:
         return ["EX"] * len(values)
+    if entry.is_cut_short:
+        values[0] = None
     empty = ["", *(mark.text for mark in entry.marks)]
     return [text if v is None else number(v) for v, text in zip(values, empty)]
 
@@ -58,6 +61,8 @@ def notes(row: Row) -> str:
     found = []
     for entry in row.entries:
         text = " ".join((*entry.breakdown.reasons, *entry.adjustment_notes))
+        if entry.is_cut_short:
+            text = f"Held back, because the tests ran out of time. {text}".strip()
         if text:
             found.append(f"{entry.lab.id}: {text}" if len(row.entries) > 1 else text)
     return " ".join(found)

@@ -12,14 +12,17 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import ROUND_HALF_UP, Decimal
 from functools import partial
+from typing import NamedTuple
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform
 from grader.common.text import format_names, number, parse_number
 from grader.exports import (
+    canvas_groups,
     cell_basis,
     checkoff_advice,
     checkoff_column,
+    holds,
     import_format,
     moodle_rescale,
     moodle_rows,
@@ -32,7 +35,7 @@ from grader.results.score import scaled
 from grader.results.settings import StoredOptions
 from grader.rosters import columns, participants, roster_formats
 from grader.rosters.directory import Directory
-from grader.rosters.roster import Roster
+from grader.rosters.roster import SUBMITTED, Roster
 from grader.rosters.roster_formats import (
     MOODLE_GRADE,
     MOODLE_MAX,
@@ -67,15 +70,23 @@ class Choices:
     keep_scores: bool = False  # fill in only empty cells
     overwrite: Sequence[str] = ()  # students whose cells may always be overwritten
     tabs: bool = False  # separate cells with tabs, for a file named .xls
+    export: str = ""  # the path that was passed to --roster
+
+
+class ImportFile(NamedTuple):
+    text: str
+    grades: int
+    students: int
+    lab: str = ""  # the ID of its lab, if each lab has its own file
 
 
 @dataclass
 class Filled:
     """A roster with the grades filled in."""
 
-    text: str = ""
-    written: int = 0  # the number of current grades in the file
-    changed: set[int] = field(default_factory=set)  # the rows that the import changes
+    files: list[ImportFile] = field(default_factory=list)
+    # The rows that the import changes, by the index of the column.
+    changed: dict[int, set[int]] = field(default_factory=dict)
     # The reason why each cell is not updated, by lab ID and stored roster row.
     skipped: dict[tuple[str, int], Reason] = field(default_factory=dict)
     check: ImportCheck = field(default_factory=ImportCheck)
@@ -163,6 +174,7 @@ class _Writer:
         self.lacking: dict[str, list[str]] = {}  # the missing files of each student
         self.forced = self.forced_lines()
         self.filled_columns: dict[int, Lab] = {}
+        self.current = 0  # the number of cells that have their current grade
 
     def forced_lines(self) -> set[int]:
         students = self.roster.students
@@ -357,7 +369,7 @@ class _Writer:
         has_status = cells[index] != without_status(cells[index])
         if not current or has_status or (line in self.forced and old != new):
             cells[index] = self.roster.number(new)
-            self.filled.changed.add(line)
+            self.filled.changed.setdefault(index, set()).add(line)
         return None
 
     def skip(
@@ -375,27 +387,72 @@ class _Writer:
         return reason
 
     def check_import(
-        self, line: int, index: int, name: str, history: list[str], new: str | None
+        self, line: int, index: int, name: str, history: list[str], new: Basis | None
     ) -> None:
         """Records whether a cell shows the last value in `history`, which was exported
         for it. `new` is the cell's current grade, or None if the cell was skipped."""
         check, shown = self.filled.check, _canonical(self.export.rows[line][index])
         if moodle_rows.is_resubmitted(self.export, line):
-            check.resubmitted.append(name)
-        if not history:
-            return
-        is_missing = history[-1] == new or self.as_exported(history[-1]) != shown
+            key, time = self.export.students[line].key, self.export.cell(
+                line, SUBMITTED
+            )
+            check.resubmitted[f"{key} {time}"] = name
         if new is None:
-            check.skipped += 1
-        elif is_missing and line in self.filled.changed:
+            check.skipped += bool(history)
+        elif not history:
+            return
+        elif line in self.filled.changed.get(index, ()) and (
+            history[-1] == new.value or self.as_exported(history[-1]) != shown
+        ):
             check.rewritten.append(name)
             has_record = self.export.cell(line, MOODLE_MODIFIED).strip("-")
-            if new == "0" and has_record and shown in self.format.ungraded:
+            if new.value == "0" and has_record and shown in self.format.ungraded:
                 check.zeros.append(name)
         else:
-            check.arrived += 1
+            check.matching += 1
+            if new.grade.author.startswith("moodle-"):
+                check.files.append(new.grade.author)
             if moodle_rows.is_unreleased(self.export, line):
                 check.unreleased.append(name)
+
+    def imported_value(
+        self, line: int, index: int, new: str, written: WrittenCells
+    ) -> str:
+        """Returns the value that a cell would have after the import."""
+        shown = _canonical(self.roster.rows[line][index])
+        is_ours = bool(self.previous(line, index, written) or line in self.forced)
+        may_change = not shown or (is_ours and not self.choices.keep_scores)
+        return new if new and may_change else shown
+
+    def held_in_groups(
+        self,
+        lab_results: LabResults,
+        entries: list[tuple[Row, Entry]],
+        exported: Mapping[int, int],
+        index: int,
+        written: WrittenCells,
+    ) -> set[int]:
+        """Returns the rows whose new grades Canvas could also apply to teammates who
+        should have other ones. `exported` maps stored rows to those of the export."""
+        lab, maximum, held = lab_results.lab, self.roster.maximum(index), set()
+        if self.roster.platform != Platform.CANVAS or not lab_results.roster:
+            return set()
+        if self.options(lab).individual_grades:
+            return set()
+        for group in canvas_groups.groups(lab_results, lab_results.roster, entries):
+            values, changing = set(), set()
+            for row, entry in group.members:
+                is_held = holds.reason(entry, lab_results)
+                value = "" if is_held else self.new_value(entry, row.name, maximum)
+                for line in filter(exported.__contains__, entry.lines):
+                    own = exported[line]
+                    value = self.imported_value(own, index, value, written)
+                    if value != _canonical(self.roster.rows[own][index]):
+                        changing.add(own)
+                values.add(value)
+            if len(values) > 1 or group.hides_personal_grade:
+                held |= changing
+        return held
 
     def follow_moodle(
         self, stored: Roster, index: int, scale: bool, written: WrittenCells
@@ -429,16 +486,15 @@ class _Writer:
         maximum = self.roster.maximum(index)
         if not maximum and scale and len(self.roster.header) == width:
             self.cannot_scale(self.roster.header[index])
+        notes = []  # these matter only if there are grades to import
         if maximum and number(maximum) != number(points):
-            self.filled.notes.append(
+            notes.append(
                 f"{lab.label} is worth {number(points)} points, and its column is "
                 f"worth {number(maximum)}. The scores were "
                 + ("scaled." if scale else "not scaled.")
             )
         title = self.roster.header[index]
-        self.filled.notes += checkoff_advice.export_notes(
-            lab_results, self.roster, index
-        )
+        notes += checkoff_advice.export_notes(lab_results, self.roster, index)
         self.filled.warnings += checkoff_advice.export_warnings(
             lab_results, self.roster, index
         )
@@ -449,9 +505,14 @@ class _Writer:
         if self.moodle:
             self.follow_moodle(stored, index, scale, written)
         inputs = Inputs(lab_results, title, maximum, scale)
+        held = self.held_in_groups(lab_results, entries, exported, index, written)
         for row, entry in entries:
             lines = [line for line in entry.lines if line in exported]
-            omission = moodle_rows.omission(entry, stored)
+            omission = holds.reason(entry, lab_results)
+            if not held.isdisjoint(exported[line] for line in lines):
+                omission = canvas_groups.reason(lab_results, self.choices.export)
+                detail = self.new_value(entry, row.name, maximum)
+                omission = omission._replace(detail=detail)
             is_wanted = lines and not omission
             new = self.new_value(entry, row.name, maximum) if is_wanted else ""
             for line in lines:
@@ -468,12 +529,36 @@ class _Writer:
                     cell = self.roster.rows[own][index]
                     reason = self.skip(row, entry, stored, cell, history)
                 if self.moodle:
-                    grade = None if reason else new
+                    grade = None if reason else basis
                     self.check_import(own, index, row.name, history, grade)
                 if reason is not None:
                     self.filled.skipped[lab.id, line] = reason
-                elif not self.moodle or own in self.filled.changed:
-                    self.filled.written += 1  # Moodle's file omits unchanged rows
+                else:
+                    self.current += 1
+        self.filled.notes += notes if index in self.filled.changed else []
+
+    def files(self) -> list[ImportFile]:
+        """Returns one file for all labs if the same rows change in each. Otherwise some
+        cells would be empty or stale, so each lab gets its own file."""
+        changed, tabs = self.filled.changed, self.choices.tabs
+        is_uniform = len({frozenset(rows) for rows in changed.values()}) <= 1
+        if not (is_uniform or self.roster.is_hand_made):
+            return [
+                ImportFile(
+                    import_format.text(self.roster, [index], rows, tabs),
+                    len(rows),
+                    len(rows),
+                    self.filled_columns[index].id,
+                )
+                for index, rows in changed.items()
+            ]
+        rows = set().union(*changed.values())
+        text = import_format.text(
+            self.roster, changed or self.filled_columns, rows, tabs
+        )
+        if self.roster.is_hand_made:
+            return [ImportFile(text, self.current, len(self.roster.students))]
+        return [ImportFile(text, len(rows) * len(changed), len(rows))]
 
 
 def fill(
@@ -497,9 +582,7 @@ def fill(
             f"them on purpose, add --overwrite STUDENT or --overwrite {EVERYBODY}"
         )
     filled = writer.filled
-    filled.text = import_format.text(
-        writer.roster, writer.filled_columns, filled.changed, choices.tabs
-    )
+    filled.files = writer.files()
     filled.warnings += [
         f"{warning}: {format_names(names, limit=None)}"
         for warning, names in writer.listed.items()

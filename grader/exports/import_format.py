@@ -2,6 +2,8 @@
 
 The file omits the columns of all other assignments. A platform leaves an absent column
 alone, whereas importing a copy of it would undo every mark entered since the export.
+For the same reason, it omits the students whose cells do not change. An empty cell
+would even delete a grade.
 """
 
 from __future__ import annotations
@@ -70,7 +72,7 @@ def _worksheet(roster: Roster, changed: Collection[int]) -> Table:
 
 def _required_columns(roster: Roster) -> set[int]:
     """Returns the columns that identify students or that the format requires."""
-    if roster.platform == Platform.UNKNOWN:  # this may be the instructor's only copy
+    if roster.is_hand_made:  # this may be the instructor's only copy
         return set(range(len(roster.header)))
     if roster.platform == Platform.CANVAS:  # all later columns are editable
         return set(range(roster.columns[SECTION] + 1))
@@ -83,9 +85,13 @@ def _required_columns(roster: Roster) -> set[int]:
     }
 
 
-def _gradebook(roster: Roster, filled: Collection[int]) -> Table:
+def _gradebook(
+    roster: Roster, filled: Collection[int], changed: Collection[int]
+) -> Table:
     kept = sorted(_required_columns(roster).union(filled))
-    rows = (_escaped_row(roster, line) for line in range(len(roster.rows)))
+    omitted = () if roster.is_hand_made else roster.students.keys() - set(changed)
+    lines = (line for line in range(len(roster.rows)) if line not in omitted)
+    rows = (_escaped_row(roster, line) for line in lines)
     table = ([row[i] for i in kept] for row in (roster.header, *rows))
     return [row for row in table if any(row)]
 
@@ -105,9 +111,13 @@ def text(
     roster: Roster, filled: Collection[int], changed: Collection[int], tabs: bool
 ) -> str:
     """Returns the CSV text. `filled` and `changed` are the indexes of the labs' columns
-    and of the rows with new grades. `tabs` requests Blackboard's .xls format."""
+    and of the rows in which all of them change. `tabs` requests Blackboard's .xls
+    format."""
     is_moodle, out = roster.platform == Platform.MOODLE, io.StringIO(newline="")
-    table = _worksheet(roster, changed) if is_moodle else _gradebook(roster, filled)
+    if is_moodle:
+        table = _worksheet(roster, changed)
+    else:
+        table = _gradebook(roster, filled, changed)
     is_blackboard = roster.platform == Platform.BLACKBOARD
     csv.writer(
         out,

@@ -1,37 +1,97 @@
-"""Checks whether the grades that collect exported earlier have reached Moodle, which
+"""Compares a worksheet with the grades that collect exported earlier, because Moodle
 skips rows of an import without saying so."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from pathlib import Path
 
 from grader.common.text import counted, format_names
+from grader.exports import moodle_names, moodle_progress
+from grader.exports.moodle_progress import Match, Progress, Worksheet
+from grader.rosters.roster import SUBMITTED, Roster
 
 
 @dataclass
 class ImportCheck:
     """Counts or names the students whose grades were exported before."""
 
-    arrived: int = 0
+    matching: int = 0
+    files: list[str] = field(default_factory=list)  # the Moodle uploads behind them
     skipped: int = 0  # accounting.summary() names these students
     unlisted: int = 0  # on none of the lab's worksheets, so they cannot be checked
     rewritten: list[str] = field(default_factory=list)
     zeros: list[str] = field(default_factory=list)  # rewritten, but possibly in vain
     unreleased: list[str] = field(default_factory=list)
-    resubmitted: list[str] = field(default_factory=list)  # exported before or not
+    # The students' names, keyed as in Worksheet.resubmissions, exported before or not.
+    resubmitted: dict[str, str] = field(default_factory=dict)
     is_rounded: bool = False  # the worksheet shows fewer decimals than were exported
+    is_repeated: bool = False  # the last import file was based on this same worksheet
 
-    def summary(self, has_upload: bool) -> Iterator[str]:
-        """`has_upload` says whether there are grades or reports to upload."""
-        if self.rewritten and not self.arrived:
-            yield "The worksheet lacks all exported grades, so they were written again."
+    def advanced(
+        self, old: Progress, path: Path, export: Roster, grades: str, has_rows: bool
+    ) -> Progress:
+        """Returns the lab's progress after collect has read the worksheet at `path`.
+        `grades` is the lab's fingerprint, and `has_rows` says whether there are grades
+        to import."""
+        saved = path.stat().st_mtime
+        self.is_repeated = saved == old.exported_from
+        match = Match()
+        if not (has_rows or self.unreleased or moodle_names.selected_group(path.name)):
+            submissions = [
+                (student.key, export.status(line), export.cell(line, SUBMITTED))
+                for line, student in export.students.items()
+            ]
+            files = set(self.files).intersection(old.download.files) or set(self.files)
+            excluded = self.skipped + self.unlisted
+            digest = moodle_progress.digest(sorted(submissions))
+            match = Match(self.matching, excluded, grades, digest, sorted(files))
+        return replace(
+            old,
+            worksheet=Worksheet(path.name, saved, sorted(self.resubmitted)),
+            match=match,
+            is_verified=old.is_verified and match == old.match,
+            exported_from=saved if has_rows else old.exported_from,
+        )
+
+    def summary(self, progress: Progress) -> Iterator[str]:
+        if self.rewritten and self.is_repeated:
+            yield (
+                "This worksheet was saved before the last import file was written, so "
+                "it cannot show that import. If you have imported that file, use a "
+                "fresh worksheet instead."
+            )
         elif self.rewritten:
+            yield from self._skipped_rows()
+        if names := [
+            n for k, n in self.resubmitted.items() if k not in progress.settled
+        ]:
+            yield (
+                f"Resubmitted in Moodle: {format_names(names, limit=None)}. Download "
+                "the submissions again now, and grade them."
+            )
+        if self.unreleased:
+            yield (
+                "These grades reach the gradebook only when you release them or reveal "
+                f"the students' identities: {format_names(self.unreleased)}."
+            )
+        if self.matching:
+            yield self._comparison(progress)
+
+    def _skipped_rows(self) -> Iterator[str]:
+        if self.matching:
             yield (
                 "The worksheet lacks these exported grades, so they were written "
                 f"again: {format_names(self.rewritten, limit=None)}."
             )
-        if self.rewritten and self.is_rounded:
+        else:
+            yield "The worksheet lacks all exported grades, so they were written again."
+        yield (
+            "If Moodle keeps skipping rows, set your profile to the server's time "
+            "zone, and the group selector to All participants."
+        )
+        if self.is_rounded:
             yield "Small changes show only if Moodle displays two decimals."
         if self.zeros:
             yield (
@@ -39,23 +99,13 @@ class ImportCheck:
                 "skips these students, enter the 0 by hand on their grading pages: "
                 f"{format_names(self.zeros, limit=None)}."
             )
-        if self.resubmitted:
-            yield (
-                f"Resubmitted in Moodle: {format_names(self.resubmitted, limit=None)}. "
-                "Grade a current download, unless you just did. The status remains "
-                "until you upload a new grade or report, or save their grading page."
-            )
-        if self.unreleased:
-            yield (
-                "These grades reach the gradebook only when you release them or reveal "
-                f"the students' identities: {format_names(self.unreleased)}."
-            )
-        if self.arrived and not (has_upload or self.resubmitted or self.unreleased):
-            yield self._confirmation()
 
-    def _confirmation(self) -> str:
-        others = ["those listed above"] if self.skipped else []
+    def _comparison(self, progress: Progress) -> str:
+        text = (
+            f"The worksheet matches {counted(self.matching, 'exported grade')}, "
+            f"computed from {progress.download}."
+        )
+        others = ["the students listed above"] if self.skipped else []
         if self.unlisted:
             others.append(f"{counted(self.unlisted, 'student')} not on the worksheet")
-        start = f"Except for {' and '.join(others)}, every" if others else "Every"
-        return f"{start} exported grade has arrived."
+        return text + (f" Not compared: {' and '.join(others)}." if others else "")

@@ -13,7 +13,7 @@ from pathlib import Path
 from grader.common.paths import COMMAND
 from grader.common.students import Platform
 from grader.common.text import Advice, format_names
-from grader.exports import checkoff_advice
+from grader.exports import checkoff_advice, moodle_progress
 from grader.exports.freshness import FEEDBACK_ZIP, IMPORT_FILE
 from grader.report import lab_findings
 from grader.results import shard_log, unfinished
@@ -118,10 +118,7 @@ def _import_instructions(course_results: Sequence[LabResults], out: Path) -> Adv
     """Explains how to import the grades. The import must start from a fresh export, so
     that it does not undo changes that were made on the platform."""
     platform = platform_of(course_results)
-    format_ = format_of(platform)
-    labs = [each.lab for each in course_results]
-    if platform == Platform.MOODLE and len(labs) > 1:  # a worksheet holds only one lab
-        labs, out = labs[:1], course_results[0].folder
+    format_, labs = format_of(platform), [each.lab for each in course_results]
     flags = class_results.flags(course_results[0].course, labs, out)
     export = f"{platform.lower() or 'roster'}.csv"
     command = shlex.join([*COMMAND, "collect", *flags, "--roster", export])
@@ -145,14 +142,21 @@ def feedback_instructions(course_results: Sequence[LabResults]) -> list[str]:
     return found
 
 
+def _moodle_steps(course_results: Sequence[LabResults]) -> Iterator[str]:
+    """Yields the next step for each lab, because a worksheet holds only one. Only a
+    fresh worksheet shows who will receive each report, so `collect` offers those."""
+    for index, each in enumerate(course_results):
+        progress = moodle_progress.load(each.folder)
+        if moodle_progress.is_imported(progress, course_results, index):
+            yield moodle_progress.status(progress, each.lab.id)
+        else:
+            yield _import_instructions([each], each.folder)
+
+
 def instructions(course_results: Sequence[LabResults], out: Path) -> list[str]:
     """Explains how to return the grades and reports, and how to hold check-offs."""
-    grades = _import_instructions(course_results, out)
-    platform = platform_of(course_results)
-    # On Moodle, only a fresh worksheet shows who will receive each report, so `collect`
-    # prints this instruction.
-    is_moodle = platform == Platform.MOODLE
-    reports = [] if is_moodle else feedback_instructions(course_results)
     checkoffs = (s for each in course_results for s in checkoff_advice.next_steps(each))
-    steps = grades, format_of(platform).precautions, *reports, *checkoffs
-    return [step for step in steps if step]
+    if platform_of(course_results) == Platform.MOODLE:
+        return [*_moodle_steps(course_results), *checkoffs]
+    grades = _import_instructions(course_results, out)
+    return [grades, *feedback_instructions(course_results), *checkoffs]

@@ -2,23 +2,20 @@
 
 from __future__ import annotations
 
-import shlex
 from collections import Counter
 from collections.abc import Iterator
 
-from grader.common.paths import COMMAND
 from grader.common.students import Platform, describe
-from grader.common.text import Advice, format_names, number
+from grader.common.text import format_names, number
 from grader.decisions import decision_files
-from grader.exports import moodle_findings
+from grader.exports import holds, moodle_findings
 from grader.exports.accounting import ZEROED
 from grader.exports.moodle_findings import Entries
 from grader.legacy import editions
 from grader.legacy.migrate_names import is_anonymous
-from grader.results import settings
 from grader.results.result import Result
 from grader.rosters.matching import looks_like_a_group
-from grader.scores import attempt_list, class_results, stale_marks
+from grader.scores import attempt_list, stale_marks
 from grader.scores.entries import Entry, Finding, LabResults, Overlap, Row
 from grader.scores.row_builder import has_moodle_times
 from labs.course.lab import Lab
@@ -121,27 +118,13 @@ def _attempt_findings(entries: Entries) -> Iterator[Finding]:
 
 
 def _time_finding(lab_results: LabResults, entries: Entries) -> Finding:
-    lab, out = lab_results.lab, lab_results.folder
-    students = [
-        (row, _score(entry))
-        for row, entry in entries
-        if entry.result and entry.result.out_of_time
-        if entry.adjustment.score is None and not entry.adjustment.excused
-    ]
-    options = settings.load(out).options
-    seconds = max(2 * (options and options.total_s or 0), 2 * lab.limits.total_s)
-    flags = class_results.flags(lab_results.course, [lab], out)
-    command = shlex.join([*COMMAND, "regrade", *flags, "--total-s", str(seconds)])
-    advice = (
-        "Their tests or reruns were cut short, so their scores may be too low. To "
-        f"regrade with more time, run: {command}"
-    )
+    reason = holds.out_of_time(lab_results)
     return Finding(
-        "Ran out of time",
-        students,
-        Advice(advice, [command]),
+        reason.title.capitalize(),
+        [(row, _score(entry)) for row, entry in entries if entry.is_cut_short],
+        reason.advice,
         needs_action=True,
-        overlap=Overlap.NONE,
+        overlap=Overlap.ALL,
     )
 
 
@@ -308,7 +291,6 @@ def _new_team_finding(lab_results: LabResults, entries: Entries) -> Finding:
         ],
         "This lab keeps the teams with which it was graded. If those were wrong, add "
         f"--lab {lab_results.lab.id} --new-teams to a command with --roster.",
-        overlap=Overlap.NONE,
     )
 
 

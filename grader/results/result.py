@@ -14,6 +14,7 @@ import os
 import re
 import uuid
 from collections.abc import Sequence
+from contextlib import suppress
 from dataclasses import asdict, dataclass, field, replace
 from datetime import datetime, timezone
 from functools import partial
@@ -560,16 +561,15 @@ def write_atomically(
             finally:
                 os.close(folder)
     except OSError as error:
-        try:
-            temporary.unlink(missing_ok=True)
-        except OSError:
-            pass
         error.filename, error.filename2 = str(path), None  # not the temporary file
         raise StoreError(
             disk.describe(error, path)
             or f"cannot write {path}: {error.strerror}; the previously stored data is "
             "intact, so fix that problem and run the same command again"
         ) from None
+    finally:
+        with suppress(OSError):
+            temporary.unlink()
 
 
 def write_shared(path: Path, data: bytes, mode: int = 0o666) -> None:

@@ -27,6 +27,7 @@ class StoredOptions:
     # Newest first. Each section's gradebook may have a different title for the lab.
     column: list[str] = field(default_factory=list)
     no_scale: bool = False
+    individual_grades: bool = False
     hidden_scores: str | None = None
     autograder_points: float | None = None
     autograder_timeout: int | None = None  # in minutes

@@ -7,6 +7,7 @@ sections        combines the rosters of several sections
 roster_check    detects a roster from another term or assignment
 stored_roster   stores the roster with the results
 participants    follows students from one Moodle worksheet to the next
+departures      finds the known students whom a Moodle worksheet lacks
 identity        matches records of students by their identifiers and names
 directory       looks up students by any identifier or name
 matching        decides which student each submission belongs to

@@ -29,6 +29,7 @@ from grader.rosters.roster_formats import (
     MOODLE_MAX,
     MOODLE_REOPENED,
     detect_platform,
+    is_moodle_gradebook,
     maximum_in_title,
     resembles_worksheet,
 )
@@ -90,6 +91,11 @@ class Roster:
     # The rosters of the class's other sections, and the rows that were added for them.
     sections: list[Roster] = field(default_factory=list)
     added: set[int] = field(default_factory=set)
+
+    @property
+    def is_hand_made(self) -> bool:
+        """Whether this is the instructor's own list, which no platform imports."""
+        return not (self.platform or is_moodle_gradebook(self.header))
 
     def number(self, text: str) -> str:
         # Always write a decimal point for Moodle. It accepts one in every locale,

@@ -29,7 +29,6 @@ class Format:
     export: str  # tells the instructor what to download
     upload: str  # tells the instructor what to do with the file {file}
     feedback: str = ""  # tells the instructor what to do with the zip file {file}
-    precautions: str = ""  # tells the instructor how to make every grade arrive
     new_column: str = "{title}"  # the title of a column that an import creates
     excused: str = ""  # the cell of an excused student, if an import can excuse one
     ungraded: tuple[str, ...] = ("",)  # cells that mean "no grade yet", in lower case
@@ -49,10 +48,6 @@ FORMATS = {
         export="download the assignment's grading worksheet",
         upload="upload {file} with Upload grading worksheet",
         feedback="upload {file} with Upload (multiple) feedback files in a zip",
-        precautions="Moodle can skip or overwrite grades silently, so set your profile "
-        "to the server's time zone, use a current download and worksheet of all "
-        "participants, and upload the grades before the reports. Then run collect with "
-        "a fresh worksheet to check the import.",
         ungraded=("", "-"),
     ),
     Platform.BRIGHTSPACE: Format(

@@ -12,7 +12,7 @@ from grader.common.errors import GraderError
 from grader.common.paths import IMPLICIT_COURSE, enclosing_course
 from grader.common.text import format_names
 from grader.decisions import adjustments as adjustments_file
-from grader.decisions import waivers
+from grader.decisions import confirmations, waivers
 from grader.legacy.migrate_names import superseded
 from grader.results import settings
 from grader.results.reader import everything, results_in
@@ -154,6 +154,7 @@ def with_decisions(
         waivers.updated(lab, waived, {}),
         out,
         course,
+        confirmed=confirmations.load(out),
     )
 
 

@@ -54,6 +54,7 @@ class LabResults:
     # The roster's rows that may be older than the download that was just graded. Their
     # statuses still decide which reports are packed, but cause no warnings.
     old_rows: frozenset[int] = frozenset()
+    confirmed: frozenset[str] = frozenset()  # see decisions/confirmations.py
 
     @property
     def results(self) -> list[Result]:
@@ -104,6 +105,7 @@ class Entry:
     marks: tuple[Mark, ...] = ()  # one for each table of marks that has points
     overruled: tuple[Result, ...] = ()  # replaced by a `submission` line
     separate_checkoff: bool = False  # only the platform has the check-off's mark
+    is_confirmed: bool = False  # the instructor accepts a score that was cut short
 
     def with_tests(self) -> Entry:
         """Returns a copy with all tests in memory."""
@@ -181,6 +183,16 @@ class Entry:
         return self.result is not None and not decided
 
     @property
+    def is_cut_short(self) -> bool:
+        """Whether the score may be too low because of the time limit, and the
+        instructor has neither confirmed nor replaced it."""
+        score, own = self.breakdown, self.adjustment
+        if self.is_confirmed or own.score is not None or own.excused:
+            return False
+        is_full = score.tests is None or score.tests >= score.code_max
+        return bool(self.result and self.result.out_of_time) and not is_full
+
+    @property
     def is_chosen(self) -> bool:
         """Whether the instructor chose the attempt that counts."""
         return bool(self.result and attempt_log.current(self.result).chosen)
@@ -247,6 +259,11 @@ class Row:
         zero points."""
         scored = any(entry.score is not None for entry in self.entries)
         return scored and not any(e.is_open or e.unmarked for e in self.entries)
+
+    @property
+    def is_final(self) -> bool:
+        """Whether the total may be exported."""
+        return self.counts and not any(entry.is_cut_short for entry in self.entries)
 
     @property
     def score(self) -> float:

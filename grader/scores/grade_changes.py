@@ -135,8 +135,6 @@ def history(out: Path) -> list[dict[str, Grade]]:
 
 
 def _save(out: Path, grades: dict[str, Grade]) -> None:
-    write_shared((out / SNAPSHOT).with_name(".gitignore"), b"*\n")
-    write_shared(out / SNAPSHOT, json.dumps(grades).encode())
     files = _log_files(out)
     logged = _load(files)
     changed = [key for key in logged | grades if logged.get(key) != grades.get(key)]
@@ -144,6 +142,9 @@ def _save(out: Path, grades: dict[str, Grade]) -> None:
         data = json.dumps({key: grades.get(key) for key in changed}).encode()
         name = f"{len(files):05}-{sha256(data).hexdigest()[:8]}.json"
         write_shared(out / LOG / name, data)
+    # The snapshot comes last, so that an interrupted command is repeated in full.
+    write_shared((out / SNAPSHOT).with_name(".gitignore"), b"*\n")
+    write_shared(out / SNAPSHOT, json.dumps(grades).encode())
 
 
 def update(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> list[str]:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names
-from grader.decisions import decision_files
+from grader.decisions import confirmations, decision_files
 from grader.decisions.marks import POINTS
 from grader.results import attempt_log, attempts, file_store, seeds, shard_log
 from grader.results.folders import out_folder
@@ -72,6 +72,7 @@ def add(out: Path, other: Path) -> Iterator[str]:
             if their_seeds := seeds.load(other):
                 seeds.save(out, their_seeds)
         stale_marks.add(out, stale_marks.load(other))
+        confirmations.update(out, added=confirmations.load(other))
         paths = grades_in(other / "results")
         changed = sum(_add(out / "results" / path.name, path) for path in paths)
         yield f"{other}: {counted(changed, 'newer result')} imported"

@@ -9,6 +9,7 @@ from pathlib import Path
 
 from grader.common.errors import StoreError
 from grader.common.students import Platform, Student, safe_name
+from grader.decisions import confirmations
 from grader.decisions.adjustments import Adjustment
 from grader.decisions.marks import WRITTEN, Mark, check_same
 from grader.results import attempt_log, attempts
@@ -83,6 +84,8 @@ def _entry(lab_results: LabResults, person: Person, index: int) -> Entry:
     late = lab_results.adjustments.is_late(adjustment, time, flagged)
     group = matching.team_of(result.student, roster, lines)
     entry = Entry(scheme, result, newer, others, adjustment, lines, late, group)
+    if result.out_of_time and confirmations.of_score(result) in lab_results.confirmed:
+        entry = replace(entry, is_confirmed=True)
     if own := person.overruled.get(index):
         entry = replace(entry, overruled=tuple(lab_results.pairs[i][0] for i in own))
     return _with_marks(entry, lab_results, person, index)
@@ -128,13 +131,15 @@ def _with_marks(
 
 def _with_teams(entries: list[Entry]) -> list[Entry]:
     """Completes `team` for one lab's entries. Students are a team if they share a
-    result or belong to the same group."""
+    result or a Canvas file ID, or belong to the same group."""
     groups = {e.result.student.file: e.team for e in entries if e.result and e.team}
+
+    def team(result: Result) -> str:
+        file, upload = result.student.file, result.receipt.upload
+        return groups.get(file, f"//{upload}" if upload else f"/{file}")
+
     return [
-        replace(e, team=e.team or groups.get(file := e.result.student.file, f"/{file}"))
-        if e.result
-        else e
-        for e in entries
+        replace(e, team=e.team or team(e.result)) if e.result else e for e in entries
     ]
 
 

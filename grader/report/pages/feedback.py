@@ -1,168 +1,190 @@
 """Packs the students' reports into the zip file that a platform's bulk upload needs.
 
-The platform finds each report's student from its path (see intake/name_patterns.py).
 A report whose recipient is uncertain is omitted, and a report that several students may
-receive shows only what they have in common. Moodle delivers a group's folder to the
-group's current members, who may differ from the team that was graded.
+receive shows only what they have in common.
 """
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Iterator, Sequence
+import shlex
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
+from zlib import crc32
 
-from grader.common.students import Platform, Student
+from grader.common.students import Platform, Student, describe
 from grader.common.text import format_names
 from grader.decisions.adjustments import Adjustment
-from grader.exports import moodle_rows
+from grader.exports import holds, offered_reports
 from grader.exports.freshness import FEEDBACK_ZIP
-from grader.intake.name_patterns import moodle_feedback_name
+from grader.report.pages.recipients import Address, Recipients
 from grader.report.pages.report_formats import converted, zipped
 from grader.report.pages.student_page import student_page
-from grader.results import attempt_log
+from grader.report.pages.templating import environment
 from grader.results.result import write_shared
-from grader.rosters.identity import flatten_name, name_key
-from grader.rosters.matching import Groups, looks_like_a_group
-from grader.rosters.participants import Numbers
 from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults, Row
 
-OMITTED = "cannot deliver these students' reports, so send them their pages yourself"
+_SEND = "so send them their pages yourself"
+NO_UPLOAD = f"cannot deliver reports to students without a matching upload, {_SEND}"
+OTHER_WORK = (
+    "omits the reports of students whose current group has a member who was not "
+    f"graded on the same work, {_SEND}"
+)
+OFFERED_BEFORE = (
+    "omits the reports of these groups, whose members have changed. An earlier zip "
+    "file had the same reports"
+)
 REDACTED = "omits personal adjustments and marks from these students' shared reports"
 WITHHELD = "omits these students' reports, because of withhold = true"
+STILL_VISIBLE = (
+    "omits these students' reports because of withhold = true, but cannot remove an "
+    "earlier one, so delete that on your platform if you uploaded it"
+)
+REPLACED = (
+    "replaces these students' earlier reports with a short notice, because of withhold "
+    "= true"
+)
 MISNAMED = (
     "has plain text for these students, who may need to rename the file to end in .txt"
 )
 
 
-def _is_own(submitter: Student, student: Student, on_canvas: bool) -> bool:
-    """Returns whether a submission is the student's, not a group's or a partner's."""
-    if not submitter.canvas:
-        words = map(name_key, submitter.name.split())
-        return all(word in name_key(student.name) for word in words)
-    if submitter.canvas != student.canvas or looks_like_a_group(submitter, student):
-        return False
-    # Canvas derives the file name from the name in its gradebook, so further letters
-    # indicate a group that is named after a member.
-    name = flatten_name(student.name)
-    extra = Counter(flatten_name(submitter.name)) - Counter(name)
-    return not (on_canvas and name and name.isascii() and extra)
+def _work(entry: Entry) -> object:
+    """Returns a value that is equal for students whose reports show the same tests."""
+    results = entry.result, entry.newer
+    return [each and (each.submission, each.status, each.score) for each in results]
+
+
+def _in_common(entries: Sequence[Entry], recipients: int) -> Entry:
+    """Returns an entry with only the adjustments and marks that all recipients have."""
+    entry = entries[0]
+    adjustments = {replace(e.adjustment, submission="", due=None) for e in entries}
+    if len(adjustments) > 1 or len(entries) < recipients:
+        entry = replace(entry, adjustment=Adjustment())
+    marks = (m for m in entry.marks if all(m in e.marks for e in entries))
+    return replace(entry, marks=tuple(m for m in marks if m.shared))
+
+
+def _missing_warning(missing: Sequence[Student]) -> str:
+    names = format_names(map(describe, missing), limit=None)
+    options = (f"--left={s.email or s.login or s.id or s.name}" for s in missing)
+    return (
+        "omits the groups' reports, because these students are missing from the "
+        f"worksheet, and could be in any group: {names}. Set the group selector to All "
+        "participants, and download the worksheet again. If they have left the course, "
+        f"add this to collect instead: {shlex.join(options)}"
+    )
 
 
 class _Packer:
-    def __init__(self, lab_results: LabResults, index: int, pages: Path | None) -> None:
-        self.roster, self.index, self.pages = lab_results.roster, index, pages
-        self.platform = self.roster.platform if self.roster else Platform.UNKNOWN
-        self.groups = Groups(self.roster)
+    def __init__(
+        self, course_results: Sequence[LabResults], index: int, pages: Path | None
+    ) -> None:
+        self.lab_results, self.index, self.pages = course_results[index], index, pages
+        self.rows = class_results.everybody(course_results)
+        self.recipients = Recipients(self.lab_results, list(map(self.entry, self.rows)))
+        self.missing = self.recipients.missing_students()
+        self.offered = offered_reports.load(self.lab_results.folder)
         self.listed: dict[str, list[str]] = {}  # the students named in each warning
-        self.by_participant = self.uses_participant_numbers(lab_results)
-        self.current_members: dict[str, list[Entry]] = {}  # by Moodle group
-        self.unlisted: dict[str, list[str]] = {}  # other authors' names, by path
 
-    def uses_participant_numbers(self, lab_results: LabResults) -> bool:
-        """Returns whether Moodle expects the worksheet's numbers. For a group
-        assignment, it reads them as group IDs unless its download uses them too."""
-        numbered = [r.student for r in lab_results.results if r.student.participant]
-        if self.roster is None or not numbered:
-            return not self.groups.participants
-        if self.groups.participants and any(map(self.groups.is_team, numbered)):
-            return False
-        numbers = {student.participant for student in self.roster.students.values()}
-        updated = map(Numbers(self.roster).updated, numbered)
-        return any(student.participant in numbers for student in updated)
-
-    def group_address(self, entry: Entry) -> tuple[str, int]:
-        """Like address(), for a Moodle group. The student must be a current member, and
-        all current members must be graded on the group's submission."""
-        assert self.roster is not None
-        team = entry.result.student if entry.result else Student("", "")
-        group = self.roster.current_team(entry.lines[0])
-        if not team.participant or self.groups.named(team.name) != {group}:
-            return "", 0
-        members = self.current_members[group]
-        for each in members:
-            if each.result is not entry.result or moodle_rows.omission(
-                each, self.roster
-            ):
-                return "", 0
-        path = moodle_feedback_name(team.name, team.participant)
-        # A member who is no longer listed may just be hidden by the group selector.
-        self.unlisted[path] = [s.name for s in self.roster.former if s.group == group]
-        return path, len(members) + len(self.unlisted[path])
-
-    def address(self, row: Row, entry: Entry) -> tuple[str, int]:
-        """Returns the path of a student's report, or "" if it cannot be uploaded, and
-        the minimum number of students who must be assumed to receive it."""
-        listed = self.roster.students[entry.lines[0]] if self.roster else None
-        if listed and listed.participant:
-            if self.by_participant:
-                return moodle_feedback_name(row.student.name, listed.participant), 1
-            return self.group_address(entry)
-        # Canvas needs a file ID from the newest submission, even if that was refused.
-        uploads = list(filter(None, (entry.newer, entry.result, *entry.others)))
-        if entry.is_chosen:
-            uploads.sort(key=attempt_log.last_upload, reverse=True)
-        for result in (*uploads, *entry.overruled):
-            if path := result.receipt.feedback:
-                if result.receipt.upload and path.endswith(".html"):  # of unknown type
-                    path = path.removesuffix("html") + "txt"
-                    self.listed.setdefault(MISNAMED, []).append(row.name)
-                on_canvas = self.platform == Platform.CANVAS
-                return path, 1 if _is_own(result.student, row.student, on_canvas) else 2
-        return "", 0
-
-    def page(self, members: list[Row], recipients: int, path: str) -> bytes:
-        student, entries = members[0].student, [m.entries[self.index] for m in members]
-        personal = len(members) == recipients == 1
-        if personal and self.pages:
-            return (self.pages / f"{student.file}.html").read_bytes()
-        entry = entries[0].with_tests()
-        if not personal:
-            adjustments = {
-                replace(e.adjustment, submission="", due=None) for e in entries
-            }
-            if len(adjustments) > 1 or len(members) < recipients:
-                entry = replace(entry, adjustment=Adjustment())
-            marks = (m for m in entry.marks if all(m in e.marks for e in entries))
-            entry = replace(entry, marks=tuple(m for m in marks if m.shared))
-            shown = entry.marks, entry.adjustment_notes
-            for member, own in zip(members, entries):
-                if (own.marks, own.adjustment_notes) != shown:
-                    self.listed.setdefault(REDACTED, []).append(member.name)
-        names = [member.student.name for member in members]
-        name = " and ".join(names + self.unlisted.get(path, []))
-        return student_page(Row(replace(student, name=name), (entry,))).encode("utf-8")
+    def entry(self, row: Row) -> Entry:
+        return row.entries[self.index]
 
     def is_withheld(self, row: Row) -> bool:
-        return row.entries[self.index].adjustment.withhold
+        return self.entry(row).adjustment.withhold
 
-    def files(self, rows: Sequence[Row]) -> Iterator[tuple[str, bytes]]:
-        members: dict[str, list[Row]] = {}
-        recipients: dict[str, int] = {}
-        for entry in (row.entries[self.index] for row in rows):
-            if self.roster and entry.lines:
-                team = self.roster.current_team(entry.lines[0])
-                self.current_members.setdefault(team, []).append(entry)
+    def mention(self, warning: str, rows: Iterable[Row]) -> None:
         for row in rows:
-            entry = row.entries[self.index]
-            has_report = entry.result or entry.adjustment_notes or entry.has_marks
-            if moodle_rows.omission(entry, self.roster):
-                continue
-            if has_report and (entry.lines or self.roster is None):
-                path, count = self.address(row, entry)
-                members.setdefault(path, []).append(row)
-                recipients[path] = max(count, recipients.get(path, 0))
-        omitted = members.pop("", [])
-        for row in omitted if members or self.platform == Platform.MOODLE else ():
-            warning = WITHHELD if self.is_withheld(row) else OMITTED
             self.listed.setdefault(warning, []).append(row.name)
-        for path, group in members.items():
-            if any(map(self.is_withheld, group)):
-                self.listed.setdefault(WITHHELD, []).extend(row.name for row in group)
-                continue
-            yield path, converted(self.page(group, recipients[path], path), path)
+
+    def report(self, members: list[Row], address: Address) -> tuple[bytes, list[Row]]:
+        """Returns the file, and the members whose personal details it omits."""
+        student, entries = members[0].student, list(map(self.entry, members))
+        is_personal = len(members) == address.recipients == 1
+        entry = entries[0] if is_personal else _in_common(entries, address.recipients)
+        if is_personal and self.pages:
+            page = (self.pages / f"{student.file}.html").read_bytes()
+        else:
+            names = [*(member.student.name for member in members), *address.unlisted]
+            row = Row(replace(student, name=" and ".join(names)), (entry.with_tests(),))
+            page = student_page(row).encode("utf-8")
+        shown = entry.marks, entry.adjustment_notes
+        return converted(page, address.path), [
+            member
+            for member, own in zip(members, entries)
+            if (own.marks, own.adjustment_notes) != shown
+        ]
+
+    def withdrawn(self, path: str, rows: list[Row]) -> Iterator[tuple[str, bytes]]:
+        """Yields a notice in place of a withheld report that may have been uploaded.
+        Only Moodle replaces a file with a later one of the same name."""
+        if path not in self.offered:
+            self.mention(WITHHELD, rows)
+        elif self.recipients.platform != Platform.MOODLE:
+            self.mention(STILL_VISIBLE, rows)
+        else:
+            self.mention(REPLACED, rows)
+            template = environment().get_template("withheld.html")
+            yield path, template.render(title=self.lab_results.lab.label).encode()
+
+    def was_offered(self, team: list[Row], address: Address) -> bool:
+        """Returns whether an earlier zip file had the current report of a team whose
+        members have changed since."""
+        if address.path not in self.offered:
+            return False
+        recipients = len(team) + len(address.unlisted)
+        data, _ = self.report(team, address._replace(recipients=recipients))
+        return crc32(data) == self.offered[address.path]
+
+    def file_for(self, found: list[tuple[Row, Address]]) -> Iterator[tuple[str, bytes]]:
+        """Yields at most one file for the students whose reports have the same path."""
+        team = [row for row, _ in found]
+        address = max((each for _, each in found), key=lambda each: each.recipients)
+        safe = [row for row, each in found if each.is_safe]
+        if any(_work(self.entry(row)) != _work(self.entry(safe[0])) for row in safe):
+            safe = []
+        if any(map(self.is_withheld, safe or team)):
+            yield from self.withdrawn(address.path, safe or team)
+            return
+        if any(holds.reason(self.entry(row), self.lab_results) for row in team):
+            safe = []
+        if safe and not self.missing:
+            data, redacted = self.report(safe, address)
+            self.mention(REDACTED, redacted)
+            yield address.path, data
+        others = [row for row in team if row not in safe and self.is_due(row)]
+        if others and self.was_offered(team, address):
+            author = self.entry(team[0]).result or team[0]
+            self.listed.setdefault(OFFERED_BEFORE, []).append(author.student.name)
+        else:
+            self.mention(OTHER_WORK, others)
+
+    def is_due(self, row: Row) -> bool:
+        """Returns whether a student should get a report now."""
+        entry = self.entry(row)
+        return not (entry.adjustment.withhold or holds.reason(entry, self.lab_results))
+
+    def files(self) -> Iterator[tuple[str, bytes]]:
+        by_path: dict[str, list[tuple[Row, Address]]] = {}
+        for row, entry in zip(self.rows, map(self.entry, self.rows)):
+            has_report = entry.result or entry.adjustment_notes or entry.has_marks
+            if has_report and (entry.lines or self.lab_results.roster is None):
+                address = self.recipients.address(row, entry)
+                by_path.setdefault(address.path, []).append((row, address))
+                self.mention(MISNAMED, [row] * address.is_misnamed)
+        omitted = [row for row, _ in by_path.pop("", [])]
+        if by_path or self.recipients.platform == Platform.MOODLE:
+            self.mention(WITHHELD, filter(self.is_withheld, omitted))
+            self.mention(NO_UPLOAD, filter(self.is_due, omitted))
+        for found in by_path.values():
+            yield from self.file_for(found)
+
+    def warnings(self) -> Iterator[str]:
+        if self.missing:
+            yield _missing_warning(self.missing)
+        for warning, names in self.listed.items():
+            yield f"{warning}: {format_names(names, limit=None)}"
 
 
 def write(
@@ -170,14 +192,11 @@ def write(
 ) -> list[str]:
     """Writes the zip file for the lab at `index`, and returns warnings. `pages` is a
     folder with current pages for only this lab, which saves rendering them again."""
-    packer = _Packer(course_results[index], index, pages)
+    packer = _Packer(course_results, index, pages)
     target = course_results[index].folder / FEEDBACK_ZIP
-    data = zipped(packer.files(class_results.everybody(course_results)))
+    data = zipped(packer.files())
     if data == zipped([]):
         target.unlink(missing_ok=True)
     else:
         write_shared(target, data)
-    return [
-        f"{target} {warning}: {format_names(names, limit=None)}"
-        for warning, names in packer.listed.items()
-    ]
+    return [f"{target} {warning}" for warning in packer.warnings()]

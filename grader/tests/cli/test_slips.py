@@ -22,11 +22,11 @@ from grader.tests.support.course_folder import (
     OUT,
     ROSTER,
     cells,
+    check_released_import,
     decide,
     download,
     edit,
     grade,
-    released_import,
     roster,
     work,
 )
@@ -111,7 +111,9 @@ def test_teams_change_only_on_request(run, fall):
     # The roster shows that the team Blue has only one member.
     assert "Possible group" not in grade(run, files, roster(ROSTER + "Al,15,,al,A,,"))
     later = ROSTER.replace("tbello,A,Red", "tbello,A,Blue") + "New,14,,new,A,Red,"
-    assert cells(run, later) == ["20", "20", "0", ""]
+    # Canvas would give each grade to the team's current members.
+    assert cells(run, later) == ["", "", "", ""]
+    assert cells(run, later, "--individual-grades") == ["20", "20", "0", ""]
     assert "Bello, Tom (Red, now Blue)" in run("collect")
     output = run("report", roster(later), "--new-teams")
     assert "Bello, Tom, from 100/100 to 0/100 (another submission" in output
@@ -122,7 +124,8 @@ def test_a_merged_result_keeps_its_team(run, fall):
     files = {"red_11_500_ring.c": GOOD, "blue_13_501_ring.c": BROKEN}
     grade(run, files, roster(), "--out=../theirs")
     later = ROSTER.replace("tbello,A,Red", "tbello,A,Blue") + "New,14,,new,A,Red,"
-    assert cells(run, later, "--add=../theirs") == ["20", "20", "0", ""]
+    words = "--add=../theirs", "--individual-grades"
+    assert cells(run, later, *words) == ["20", "20", "0", ""]
     output = grade(run, {"red_11_600_ring.c": GOOD + b"int more;"})
     assert "Bello, Tom (Red, now Blue)" in output
     receipt = json.loads((OUT / "results/canvas-11.json").read_text())["receipt"]
@@ -427,8 +430,8 @@ def test_a_released_course_folder_keeps_its_grades_and_can_be_adopted(run, monke
     subprocess.run(["diff", "-r", "fall", "copy"], check=True)
     monkeypatch.chdir("copy")
     for _ in range(2):
-        output = run("collect", "--roster=../export.csv")
-        assert Path("grades/import.csv").read_text() == released_import()
+        output = run("collect", "--roster=../export.csv", "--individual-grades")
+        check_released_import("grades/import.csv")
         assert "checkoff = 3; new code" in output and "Lowered" not in output
     assert "later attempt is already stored: red" in run("grade", "../first")
 

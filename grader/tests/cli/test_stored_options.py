@@ -16,9 +16,9 @@ from grader.tests.support.course_folder import (
     ROSTER,
     TOM,
     cells,
+    check_released_import,
     decide,
     grade,
-    released_import,
     result,
     roster,
 )
@@ -29,7 +29,7 @@ from tests.support import write_files
 OTHER_OPTIONS = {
     "stored in another file or field": """track parts update roster same-class new-teams
         confirm-marks drop-test pass-test restore-test earlier-packages earlier
-        no-earlier add overwrite adopt forget""",
+        no-earlier add overwrite adopt forget confirm-score left""",
     "selects what the command works on": """lab course out submissions only share
         resume-shards again keep-scores folder""",
     "overrides a check": "force mixed-versions",
@@ -158,10 +158,11 @@ def test_a_course_of_version_2_1_keeps_its_grades_options_and_seeds(run, monkeyp
     with tarfile.open(GOLDEN / "course-9ca8e84b.tar.xz") as tar:
         tar.extractall()
     monkeypatch.chdir("fall")
+    run("collect", "--roster=../export.csv", "--lab=lab1", "--individual-grades")
     for _ in range(2):
         output = run("collect", "--roster=../export.csv")
         assert "--with-reference=ring.c" in output and "Lowered" not in output
-        assert Path("grades/import.csv").read_text() == released_import()
+        check_released_import(*Path("grades").glob("lab*/import.csv"))
     before = result()
     run("regrade", "--lab=lab1", "--no-report")
     assert result()["grader"] != before["grader"] and result()["seed"] == before["seed"]

@@ -1,6 +1,5 @@
 """Tests adjustments, waived tests, and cells that the instructor changed by hand."""
 
-import csv
 import json
 import re
 from typing import Any
@@ -24,6 +23,7 @@ from grader.tests.support.course import (
     refuse,
 )
 from grader.tests.support.fake_backend import FakeBackend
+from grader.tests.support.imports import after_import
 from tests.support import write_files
 
 
@@ -103,7 +103,7 @@ def test_an_invalid_adjustment_is_explained(
 
 def collect(course: Course, cell: str | None, *words: str) -> str:
     """Exports a gradebook with this cell for Ada, or reuses the last export if `cell`
-    is None. Returns her cell in the import file."""
+    is None. Returns her cell after the import."""
     export, target = course.root / "canvas.csv", course.root / "import.csv"
     if cell is not None:
         export.write_text(
@@ -111,7 +111,7 @@ def collect(course: Course, cell: str | None, *words: str) -> str:
             "Points Possible,,,,70\n"
         )
     assert call(course, "collect", f"--roster={export}", f"--to={target}", *words) == 0
-    return list(csv.reader(target.read_text().splitlines()))[1][4]
+    return after_import(export.read_text(), target)[1][4]
 
 
 def submit(course: Course, failures: int) -> None:
@@ -174,12 +174,12 @@ CANVAS = "Student,ID,SIS Login ID,Section,Lab 1\nAda,1,ada,S,\nBob,2,bob,S,\n"
 
 
 def cells(course: Course, roster: str) -> list[str]:
-    path = course.root / "roster.csv"
+    path, target = course.root / "roster.csv", course.root / "import.csv"
     path.write_text(roster)
     assert (
-        call(course, "collect", f"--roster={path}", f"--to={path}", "--no-scale") == 0
+        call(course, "collect", f"--roster={path}", f"--to={target}", "--no-scale") == 0
     )
-    return [line.rpartition(",")[2] for line in path.read_text().splitlines()[1:]]
+    return [row[-1] for row in after_import(roster, target)[1:]]
 
 
 def test_github_logins_survive_a_new_roster(course: Course) -> None:
@@ -313,12 +313,9 @@ def test_fractional_points_add_up_exactly(course: Course) -> None:
     assert (course.result("ada").score, course.result("ada").max) == (0.7, 0.7)
 
 
-def test_report_keeps_a_roster_that_was_collected_as_the_gradebook(
-    course: Course,
-) -> None:
+def test_the_gradebook_is_never_replaced_by_an_import_file(course: Course) -> None:
     submit(course, 0)
-    collect(course, "")
+    before = (course.out / "gradebook.csv").read_bytes()
+    collect(course, "70")
     assert call(course, "collect", f"--roster={course.root / 'canvas.csv'}") == 0
-    assert call(course, "report") == 0
-    imported = (course.root / "import.csv").read_bytes()
-    assert (course.out / "gradebook.csv").read_bytes() == imported
+    assert (course.out / "gradebook.csv").read_bytes() == before

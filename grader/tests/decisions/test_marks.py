@@ -86,11 +86,11 @@ def test_tables_without_points_change_nothing(graded: Course) -> None:
 def test_an_unmarked_student_is_not_exported(graded: Course, capsys: Any) -> None:
     roster, target = graded.root / "export.csv", graded.root / "import.csv"
     roster.write_text(CANVAS)
-    for text, bob in ((MARKS, ""), (MARKS.replace('""', "0"), "18")):
+    for text, bob in ((MARKS, None), (MARKS.replace('""', "0"), ["18"])):
         write(graded, text)
         assert call(graded, "collect", f"--roster={roster}", f"--to={target}") == 0
         cells = table(target)
-        assert (cells["Okoro, Ada"], cells["Lind, Bob"]) == (["17.38"], [bob])
+        assert (cells["Okoro, Ada"], cells.get("Lind, Bob")) == (["17.38"], bob)
         assert ("1 not marked: Lind, Bob" in capsys.readouterr().err) == (not bob)
 
 

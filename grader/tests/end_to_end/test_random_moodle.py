@@ -3,8 +3,8 @@
 After the manual's steps, each student either has the right grade or was reported by
 collect. Before those steps, students and TAs act at random, and the instructor makes
 careless imports. Two guarantees are checked throughout, against the site's own state:
-nobody receives another student's report, and collect confirms an import only if the
-gradebook has every exported grade. TERMS=50 runs more terms.
+nobody receives another student's report, and a lab is confirmed only if the gradebook
+has the grades of the current submissions. TERMS=50 runs more terms.
 """
 
 import csv
@@ -26,7 +26,8 @@ LAB = 1
 # One student has an apostrophe in his name, and two are namesakes.
 CLASS = [PEOPLE[number] for number in (0, 1, 3, 6, 7)]
 TEAM = dict.fromkeys(CLASS[:2], 1) | {CLASS[3]: 2}  # the other two have no group
-CONFIRMATION = "very exported grade has arrived"
+COMPARISON, NEXT_STEP = "The worksheet matches", "download the submissions again now"
+CONFIRMATION = "lab1 are confirmed"
 
 
 def is_named(person, text, hidden=()):
@@ -164,7 +165,8 @@ class Term:
         self.collect()
 
     def grade(self):
-        self.run("grade", self.site.download(LAB), "--lab=lab1", "--no-report")
+        download = self.site.download(LAB)
+        return self.run("grade", download, "--lab=lab1", "--no-report")
 
     def collect(self):
         site, options, self.options = self.site, self.options, []
@@ -180,14 +182,22 @@ class Term:
         assert f"import.csv: {len(rows)} grade" in output
         for person in site.visible:
             named = is_named(person, lines_with("^Resubmitted", output), site.hidden)
-            assert named == site.is_resubmitted(LAB, person), output
+            assert site.is_resubmitted(LAB, person) or not named, output
+        if NEXT_STEP in output or CONFIRMATION in output:
+            assert not rows, output
+            self.check_comparison(output)
         if CONFIRMATION in output:
-            assert not rows and not lines_with("upload /|^Resubmitted", output), output
-            self.check_confirmation(output)
+            assert not lines_with("^Resubmitted", output), output
+            for person in set(site.visible) - set(self.typed):
+                right = self.right_grade(person)
+                is_listed = is_named(
+                    person, lines_with(r"^ +\d+ ", output), site.hidden
+                )
+                assert right is None or is_listed or self.has_grade(person, right)
         return output
 
-    def check_confirmation(self, output):
-        confirmation = lines_with(CONFIRMATION, output)
+    def check_comparison(self, output):
+        confirmation = lines_with(COMPARISON, output)
         for person, grade in self.exported.items():
             if person in self.typed or self.has_grade(person, grade):
                 continue
@@ -229,6 +239,15 @@ class Term:
         self.random.choice(actions)(person)
         self.upload_grades()
 
+    def resubmit_before_import(self, person):
+        """The import then hides the resubmission from the worksheet."""
+        self.grade()
+        self.collect()
+        self.submit(person)
+        self.upload_grades()
+        self.collect()
+        self.grade()
+
     def import_with_selector(self, person):
         """Somebody selects a group between the export and the import."""
         self.grade()
@@ -236,8 +255,7 @@ class Term:
         self.site.hidden = {person}
         self.upload_grades()
         self.collect()
-        # The worksheet cannot show the new team of a student whom it hides.
-        if self.random.random() < 0.5 and not self.has_moved(person):
+        if self.random.random() < 0.5:
             self.site.hidden = set()
         self.upload_reports()
         self.site.hidden = set()
@@ -258,7 +276,8 @@ class Term:
                 break
         assert "nothing to import" in output and "feedback.zip with" not in output
         if any(self.right_grade(p) is not None for p in set(CLASS) - set(self.typed)):
-            assert CONFIRMATION in output, output
+            assert NEXT_STEP in output or CONFIRMATION in output, output
+            assert CONFIRMATION in self.grade() + self.collect()
         for each in CLASS:
             self.check(each, before.get((LAB, each.number)), output)
 
@@ -267,11 +286,9 @@ class Term:
         for person in CLASS:
             if is_named(person, lines_with("enter the 0 by hand", output)):
                 self.site.set_grade(LAB, person, 0)
-            if is_named(person, lines_with("^Resubmitted", output)):
-                self.site.comment(LAB, person)
         if "when you release them" in output:
             self.site.release(LAB)
-        pattern = "written again|enter the 0|^Resubmitted|when you release them"
+        pattern = "written again|enter the 0|when you release them"
         return bool(lines_with(pattern, output))
 
     def right_grade(self, person):
@@ -306,6 +323,7 @@ def test_everybody_has_the_right_grade_or_is_named(run, fall, kind, seed):
     actions = 2 * [term.submit, term.type_grade, term.careless_import]
     actions += [term.reopen, term.remove, term.override, term.follow_the_manual]
     actions += [term.give_zero, term.rescale, term.import_with_selector]
+    actions += [term.resubmit_before_import]
     if "4.1" not in kind:
         actions += [term.restore, term.change_team, term.change_team]
     for action in (*term.random.sample(actions, len(actions)), term.follow_the_manual):

@@ -154,6 +154,7 @@ class Term:
         if lab == 2 and self.platform != "Moodle":  # Moodle would cap the scores
             words.append("--no-scale")
             self.models[lab].is_scaled = False
+        words += ["--individual-grades"] * (self.platform == "Canvas")
         self.collect(lab, *words)
 
     def submit(self, lab):
@@ -322,7 +323,7 @@ class Term:
             cell = next((row[column] for row in rows if name in str(row)), "")
             model = self.models[lab]
             old, expected = model.cells.get(student, ""), model.cell(student)
-            cell = cell or old  # Moodle's file omits unchanged rows
+            cell = cell or old  # the file omits unchanged rows
             if expected is None:
                 assert cell == old and name in output
                 continue

@@ -171,7 +171,8 @@ def test_a_term(course: Course, mock: type[Platform], capsys: Any) -> None:
     platform.enrolled.remove(PEOPLE[DROPS_OUT])
     platform.cells[1, BY_HAND] = "1.25"
     capsys.readouterr()
-    class_.pass_on(1)
+    left = f"--left={PEOPLE[DROPS_OUT].login}"
+    class_.pass_on(1, *[left] * (platform.title == "Moodle"))
     assert "(kept 1.25, graded" in capsys.readouterr().err
     class_.check_cells(1, {BY_HAND: "1.25"})
     for title, numbers in (

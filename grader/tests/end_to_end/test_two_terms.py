@@ -4,7 +4,6 @@ The judges are scripted, and make does nothing. Expected cells are computed from
 lab.toml with fractions, without any of the grader's code.
 """
 
-import csv
 import os
 import re
 import shutil
@@ -15,6 +14,7 @@ from fractions import Fraction
 from pathlib import Path
 
 from grader.tests.support.course import FAKE_BACKEND
+from grader.tests.support.imports import after_import
 from grader.tests.support.scripted_tools import tool_flags, write_tools
 from labs.course.lab import ROOT, load_lab
 from labs.course.syllabus import Syllabus, chosen
@@ -91,7 +91,7 @@ class Assistant:
         assert "out of date" not in self.run(
             "collect", "--roster", export, "--to", imported
         )
-        rows = list(csv.reader(imported.read_text().splitlines()))[2:]
+        rows = after_import(export.read_text(), imported)[2:]
         return {row[3]: Fraction(row[5]) if row[5] else None for row in rows}
 
 

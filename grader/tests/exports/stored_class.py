@@ -2,6 +2,7 @@
 
 import csv
 import json
+import shlex
 import shutil
 import zipfile
 from dataclasses import replace
@@ -29,6 +30,12 @@ def worksheet(offset: int = 0, groups=(), grade: str = "", maximum: str = "20") 
     return text
 
 
+def canvas(users=NAMES, assignment: int = 71, cell: str = "") -> str:
+    text = f"Student,ID,Section,Lab 1 ({assignment}),Lab 2 ({assignment + 1})\n"
+    text += "Points Possible,,,70,70\n"
+    return text + "".join(f"{NAMES.get(n, f'User {n}')},{n},S,{cell},\n" for n in users)
+
+
 def moodle(*owners: str) -> list[str]:
     return [f"{owner}_assignsubmission_file/ring.c" for owner in owners]
 
@@ -53,7 +60,11 @@ class Class:
         (self.out / "lab1/adjustments.toml").write_text(text)
 
     def run(self, command: str, roster: str = "", lab: str = "lab1", status=0) -> str:
-        words = [*command.split(), f"--out={self.out / lab}", *self.course.flags()[:2]]
+        words = [
+            *shlex.split(command),
+            f"--out={self.out / lab}",
+            *self.course.flags()[:2],
+        ]
         if roster:
             (self.course.root / "export.csv").write_text(roster)
             words.append(f"--roster={self.course.root / 'export.csv'}")

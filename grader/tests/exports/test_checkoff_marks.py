@@ -1,6 +1,5 @@
 """Tests how check-off marks reach the gradebook: in their own column or from a file."""
 
-import csv
 import re
 from datetime import timedelta
 from pathlib import Path
@@ -13,6 +12,7 @@ from grader.rosters import columns
 from grader.scores import class_results
 from grader.tests.support import term
 from grader.tests.support.course_folder import GOOD, OUT, decide, edit, grade, roster
+from grader.tests.support.imports import after_import
 from grader.tests.support.moodle_site import Moodle
 from labs.course import course_file
 from labs.course.lab import lab_of
@@ -41,10 +41,10 @@ def collect(run, fall):
     """Grades two perfect submissions. Returns a function that exports their cells, and
     checks that the output contains `says`."""
 
-    def cells(export, *words, says=""):
+    def cells(export, *words, says="", column=5):
         output = run("collect", roster(export), f"--to={IMPORT}", *words)
         assert says in output and (says or not WARNING.search(output)), output
-        return [row[5] for row in csv.reader(IMPORT.read_text().splitlines()[2:])]
+        return [row[column] for row in after_import(export, IMPORT)[2:]]
 
     edit(SETTINGS, "[lab1]", "[lab1]\ncheckoff = 40")
     grade(run, {"avila/ring.c": GOOD, "bob/ring.c": GOOD})
@@ -114,7 +114,7 @@ def test_titles_of_the_column(own, other, matches):
 
 def test_the_two_columns_are_never_confused(run, collect):
     only = ONE_COLUMN.replace("Lab 1 (77)", "Lab 1: The ring check-off (77)")
-    assert collect(only, says="so one was added") == ["100", "100"]
+    assert collect(only, says="so one was added", column=6) == ["100", "100"]
     assert collect(TWO_COLUMNS, says="in the column 'Lab 1 check-off") == ["100", "100"]
     assert "check-off" not in IMPORT.read_text()
     assert "own column" in prepare() and not MARKS.exists()

@@ -14,14 +14,15 @@ from grader.common.students import Receipt
 from grader.exports import written_cells
 from grader.results.statuses import Status
 from grader.rosters import stored_roster
-from grader.tests.exports.stored_class import NAMES, PRIVATE, Class, moodle, worksheet
+from grader.tests.exports.stored_class import (
+    NAMES,
+    PRIVATE,
+    Class,
+    canvas,
+    moodle,
+    worksheet,
+)
 from tests.support import write_files
-
-
-def canvas(users=NAMES, assignment: int = 71, cell: str = "") -> str:
-    text = f"Student,ID,Section,Lab 1 ({assignment}),Lab 2 ({assignment + 1})\n"
-    text += "Points Possible,,,70,70\n"
-    return text + "".join(f"{NAMES.get(n, f'User {n}')},{n},S,{cell},\n" for n in users)
 
 
 # ---- Reports ----
@@ -157,13 +158,13 @@ def test_generated_files_are_current_or_flagged(class_: Class) -> None:
     (class_.out / "lab1/feedback.zip").unlink()
     class_.run("collect", canvas(), lab="")
     assert class_.reports() == reports
-    imported = class_.imported("")
+    imported = class_.imported()
     class_.adjust("")
     assert "lab1/students" in flagged(class_.run("collect"))
     assert b"Private" not in class_.reports()[1]
-    assert flagged(class_.run("report")) == ["gradebook.csv", "import.csv"]
-    assert flagged(class_.run("report", lab="")) == ["import.csv"]
-    assert class_.imported("") == imported
+    assert flagged(class_.run("report")) == ["lab1/import.csv"]
+    assert flagged(class_.run("report", lab="")) == ["lab1/import.csv"]
+    assert class_.imported() == imported
     assert os.listdir(class_.out / "lab1/students") == ["canvas-1.html"]
 
 

@@ -185,7 +185,7 @@ def test_uploads_are_named_as_the_containers_host_sees_them(class_, monkeypatch)
 
 # ---- Changes during the term ----
 
-ARRIVED = "Every exported grade has arrived."
+NEXT_STEP = "download the submissions again now"
 EVERYBODY = moodle(*(f"{name}_{n}" for n, name in NAMES.items()))
 
 
@@ -209,7 +209,7 @@ def sheet(offset=0, grade="", maximum="70", without="", status="", groups=()):
 )
 def test_a_folder_goes_only_to_its_authors(class_, groups, decision, delivered, named):
     class_.store(*moodle("A_1", "B_2"))
-    class_.run("collect", sheet(groups="AABB"))
+    class_.run("report", sheet(groups="AABB"))
     class_.adjust(f'["Bo Berg"]\n{decision}')
     output = class_.run("collect", sheet(groups=groups))
     assert "".join(re.findall("yourself: (.*)", output)) == named
@@ -219,8 +219,10 @@ def test_a_folder_goes_only_to_its_authors(class_, groups, decision, delivered, 
 
 def test_a_late_joiner_gets_no_report_until_the_teams_are_corrected(class_):
     class_.store(*moodle("A_1", "B_2"))
-    class_.run("collect", sheet(groups="AABB", without="Lund"))
-    assert "yourself: Cy Chen\n" in class_.run("collect", sheet(groups="AABB"))
+    class_.run("report", sheet(groups="AABB", without="Lund"))
+    output = class_.run("collect", sheet(groups="AABB"))
+    assert "yourself: Cy Chen\n" in output
+    assert "add --new-teams" in line_with("Di Lund", output)
     assert set(class_.reports()) == {1}
     class_.run("collect --new-teams", sheet(groups="AABB"))
     assert b"Cy Chen and Di Lund" in class_.reports()[2]
@@ -230,22 +232,27 @@ def test_a_hidden_teammate_sees_no_private_comment(class_):
     class_.store(*moodle("A_1", "B_2"))
     class_.adjust(PRIVATE)
     class_.run("collect", sheet(groups="AABB"))
-    class_.run("collect", sheet(groups="AABB", without="Berg"))
+    class_.run("collect --left=Berg", sheet(groups="AABB", without="Berg"), status=2)
+    class_.run("collect --left='Bo Berg'", sheet(groups="AABB", without="Berg"))
     report = class_.reports()[1]
     assert b"The ring" in report and b"Private" not in report
 
 
-def test_only_a_finished_import_is_confirmed(class_):
+def test_only_a_finished_import_leads_to_the_next_step(class_):
     class_.store(*EVERYBODY)
     class_.run("collect", sheet())
     output = class_.run("collect", sheet())
-    assert "4 grades for" in output and "Okoro" not in output and ARRIVED not in output
+    assert "4 grades for" in output and "lacks all" in output
+    assert "Okoro" not in output and NEXT_STEP not in output
     output = class_.run("collect", sheet(grade="70"))
-    assert ARRIVED in output and "0 grades for" in output and "upload" not in output
+    assert "matches 4 exported grades" in output and NEXT_STEP in output
+    assert "with Upload" not in output and "time zone" not in output
+    assert "feedback.zip" in line_with("whether the reports were uploaded", output)
     for decision, file in (("", "feedback.zip"), ("bonus = -1", "import.csv")):
         class_.adjust(PRIVATE + decision)
         output = class_.run("collect", sheet(grade="70"))
-        assert f"{file} with Upload" in output and "has arrived" not in output
+        assert f"{file} with Upload" in output
+        assert (NEXT_STEP in output) == (not decision)
 
 
 @pytest.mark.parametrize(
@@ -260,7 +267,7 @@ def test_a_doubtful_grade_is_named_and_not_confirmed(class_, old, new, words):
     class_.store(*EVERYBODY)
     class_.run("collect", sheet())
     output = class_.run("collect", sheet(grade="70").replace(old, new))
-    assert "Ada Okoro" in line_with(words, output) and "has arrived" not in output
+    assert "Ada Okoro" in line_with(words, output) and "confirmed" not in output
 
 
 def test_blind_marking_keeps_grades_out_of_the_gradebook(class_):
@@ -268,7 +275,7 @@ def test_blind_marking_keeps_grades_out_of_the_gradebook(class_):
     blind = "Identifier,Grade,Maximum grade\nParticipant 1,{},70\n"
     class_.run("collect", blind.format(""))
     output = class_.run("collect", blind.format("70"))
-    assert "identities: Participant 1." in output and "has arrived" not in output
+    assert "identities: Participant 1." in output and NEXT_STEP not in output
 
 
 def test_a_skipped_zero_must_be_entered_by_hand(class_):
@@ -285,14 +292,14 @@ def test_students_whom_a_group_selector_hides_are_named(class_):
     class_.store(*EVERYBODY)
     class_.run("collect", sheet())
     output = class_.run("collect", sheet(grade="70", without="Berg"))
-    assert "Except for 1 student not on the worksheet, every" in output
+    assert "Not compared: 1 student not on the worksheet." in output
     class_.store(*moodle("Ada Okoro_11"), lab="lab2")
     for grade_ in ("", "70"):
         output = class_.run("collect", sheet(10, grade_, without="Lund"), "lab2")
-        assert "missing now: Di Lund. " in line_with("group selector", output)
-    assert ARRIVED in output
-    assert "selector" not in class_.run("collect", sheet(10), "lab2")
-    assert "selector" not in class_.run("collect", sheet(without="Chen"))
+        assert ("missing now: Di Lund. " in output) == (not grade_)
+    assert NEXT_STEP in output
+    assert "missing now" not in class_.run("collect", sheet(10), "lab2")
+    assert "missing now" not in class_.run("collect", sheet(without="Chen"))
 
 
 @pytest.mark.parametrize("is_penalty_known", [True, False])

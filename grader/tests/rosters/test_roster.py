@@ -5,6 +5,7 @@ import csv
 import io
 from dataclasses import replace
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -49,32 +50,31 @@ def with_roster(course: Course, data: str | bytes, *results: Result) -> LabResul
     return LabResults(course.lab, [(each, None) for each in results], roster.read(path))
 
 
-def filled(
-    course: Course, data: str | bytes, *results: Result, **choices: Any
-) -> import_file.Filled:
+def filled(course: Course, data: str | bytes, *results: Result, **choices: Any) -> Any:
     lab = with_roster(course, data, *results)
     assert lab.roster is not None
     column = [choices.pop("column")] if "column" in choices else []
     stored = StoredOptions(column=column, no_scale=not choices.pop("scale", True))
     options = import_file.Choices(dict(lab1=stored), **choices)
-    return import_file.fill(lab.roster, [lab], options, {course.lab.id: WrittenCells()})
+    done = import_file.fill(lab.roster, [lab], options, {course.lab.id: WrittenCells()})
+    (file,) = done.files
+    return SimpleNamespace(**vars(done), text=file.text, written=file.grades)
 
 
 def cells(text: str, delimiter: str = ",") -> list[list[str]]:
     return list(csv.reader(io.StringIO(text, newline=""), delimiter=delimiter))
 
 
-def imported_cells() -> list[list[str]]:
-    """Returns the cells of TABLE that an import file keeps."""
-    return [row[:-1] for row in cells(TABLE)]
+def imported_cells(line: int = 0, cell: str = "") -> list[list[str]]:
+    """Returns the import file that changes one row of TABLE, or none."""
+    table = [row[:-1] for row in cells(TABLE)]
+    return table[:3] + [[*table[line][:-1], cell]] * bool(line)
 
 
 def test_only_cells_with_a_grade_change(course: Course) -> None:
     refused = replace(result(course, "wtan"), status=Status.REFUSED, tests=[])
     done = filled(course, TABLE, result(course, "iferro", 61.5), refused)
-    want = imported_cells()
-    want[3][5] = "61.50"
-    assert cells(done.text) == want
+    assert cells(done.text) == imported_cells(3, "61.50")
     assert (done.written, done.warnings) == (1, [])
     # A value that the grader did not write is replaced only on request.
     several = [result(course, "loa"), result(course, "wtan", 55)]
@@ -82,8 +82,7 @@ def test_only_cells_with_a_grade_change(course: Course) -> None:
     assert cells(done.text) == imported_cells()
     kept = [each.detail for each in done.skipped.values() if each.title == "kept"]
     assert kept == ["kept EX, graded 70"]  # 55.00 equals the new grade
-    want = imported_cells()
-    want[4][5] = "70"
+    want = imported_cells(4, "70")
     for who in ("loa", "502", "all"):
         assert cells(filled(course, TABLE, *several, overwrite=[who]).text) == want
     assert cells(filled(course, TABLE, *several, overwrite=["wtan"]).text) != want
@@ -108,9 +107,7 @@ FORMS = {
 @pytest.mark.parametrize("form", FORMS)
 def test_every_csv_variant_gives_the_same_table(course: Course, form: str) -> None:
     done = filled(course, FORMS[form], result(course, "iferro"))
-    want = imported_cells()
-    want[3][5] = "70"
-    assert cells(done.text.removeprefix("\ufeff")) == want
+    assert cells(done.text.removeprefix("\ufeff")) == imported_cells(3, "70")
 
 
 @pytest.mark.parametrize("delimiter, written", [(";", ";"), ("\t", ";")])
@@ -118,10 +115,11 @@ def test_decimal_commas(course: Course, delimiter: str, written: str) -> None:
     text = io.StringIO()
     writer = csv.writer(text, delimiter=delimiter)
     writer.writerows([c.replace(".", ",") for c in row] for row in cells(TABLE))
-    done = filled(course, text.getvalue(), result(course, "iferro", 61.5))
+    results = result(course, "iferro", 61.5), result(course, "wtan", 54.5)
+    done = filled(course, text.getvalue(), *results, overwrite=["wtan"])
     table = cells(done.text, written)  # Canvas does not accept tabs
     assert table[0][5] == "Lab 1: The ring (9001)" and table[3][5] == "61,50"
-    assert table[5] == ["Tan, Wei", "503", "00703", "wtan", "S1, S2", "55,00"]
+    assert table[4] == ["Tan, Wei", "503", "00703", "wtan", "S1, S2", "54,50"]
 
 
 def test_separate_last_and_first_name_columns(course: Course) -> None:
@@ -172,9 +170,7 @@ def test_unlisted_students_get_a_warning_and_no_row(course: Course) -> None:
         result(course, "Iva Ferro", 10),
         result(course, "=1+1", 20),
     ]
-    want = imported_cells()
-    want[3][5] = "70"
-    assert cells(filled(course, TABLE, *results).text) == want
+    assert cells(filled(course, TABLE, *results).text) == imported_cells(3, "70")
     ambiguous, left, absent = attention.findings([with_roster(course, TABLE, *results)])
     assert "Iva Ferro" in ambiguous.text and "to Ferro, Iva (iferro)" in ambiguous.text
     assert left.text.startswith("Not on the roster: =1+1 (score 20).")
@@ -236,6 +232,7 @@ def test_names_stay_text_in_spreadsheets(course: Course) -> None:
     for _ in range(2):  # the output is a valid input, and is not escaped twice
         table = filled(course, table, result(course, "Eve =SUM(1)")).text
         assert cells(table)[3] == ["'=SUM(1), Eve", *cells(TABLE)[3][1:5], "70"]
+        table = table.replace("S1,70", "S1,")
 
 
 BRIGHTSPACE = """OrgDefinedId,Username,Last Name,First Name,{}End-of-Line Indicator

@@ -18,15 +18,16 @@ from grader.tests.support.course_folder import (
     TOM,
     archive,
     cells,
+    check_released_import,
     decide,
     grade,
     grade_lab,
     interrupted,
-    released_import,
     result,
     roster,
 )
 from grader.tests.support.golden import GOLDEN
+from grader.tests.support.imports import after_import, as_text
 from tests.support import write_files
 
 LATE, NEWEST = "ardenmia_LATE_11_600_ring.c", "ardenmia_LATE_11_700_ring.c"
@@ -51,7 +52,8 @@ def feedback():
 
 
 def imported():
-    return Path("../import.csv").read_text()
+    """Returns a new export, after the import of the last file."""
+    return as_text(after_import(Path("../export.csv").read_text(), "../import.csv"))
 
 
 def test_a_choice_lasts_until_a_new_upload(run, fall):
@@ -168,14 +170,12 @@ def test_collect_stops_if_a_cell_came_from_a_missing_file(run, fall, text):
     decide(text, "marks/ana.toml")
     before = cells(run)
     shutil.move(OUT / "marks/ana.toml", OUT / "marks/ben.toml")
-    assert cells(run, imported()) == before
+    export = imported()
+    assert cells(run, export) == before
     (OUT / "marks/ben.toml").unlink()
-    assert "lacks: lab1/marks/ben.toml" in run("collect", roster(imported()), status=2)
-    assert (
-        cells(run, imported(), "--overwrite=all")[0]
-        == cells(run, imported())[0]
-        == "20"
-    )
+    assert "lacks: lab1/marks/ben.toml" in run("collect", roster(export), status=2)
+    assert cells(run, export, "--overwrite=all")[0] == "20"
+    assert cells(run, imported())[0] == "20"
 
 
 def test_two_copies_may_grade_the_same_attempt(run, fall):
@@ -205,7 +205,7 @@ def test_a_course_of_version_2_2_keeps_its_grades_and_attempts(run, monkeypatch)
     monkeypatch.chdir("fall")
     for command in ("report", "regrade"):
         output = run(command) + run("collect", roster(), "--to=../import.csv")
-        assert imported() == released_import()
+        check_released_import("../import.csv")
         assert not re.search("Lowered|Raised|were updated|secret", output)
     assert re.search("earlier upload 0 .* latest .* 0 .* highest score", listed(run))
     grade(run, {MIA: BROKEN}, *CHOOSE)

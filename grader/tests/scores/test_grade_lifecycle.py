@@ -202,13 +202,13 @@ def test_gradescope_shows_the_reason_for_a_refusal(course: Course) -> None:
     assert "no grade" not in table["output"]
 
 
-def test_a_collected_roster_can_be_collected_again(course: Course, capsys: Any) -> None:
+def test_a_hand_made_list_can_be_filled_in_place(course: Course, capsys: Any) -> None:
     course.add_submission("iferro", "Ring.Finds fail")
     refuse(course, "wtan")
     call(course, "grade", str(course.submissions))
     roster = course.root / "canvas.csv"
     roster.write_text(
-        "Student,ID,SIS Login ID,Section,Lab 1 (7)\nPoints Possible,,,,70\n"
+        "Name,ID,Login,Section,Lab 1 (7)\nPoints Possible,,,,70\n"
         '"Ferro, Iva",1,iferro,S1,\n"Tan, Wei",2,wtan,S1,EX\n'
     )
     capsys.readouterr()
@@ -218,7 +218,7 @@ def test_a_collected_roster_can_be_collected_again(course: Course, capsys: Any) 
         assert output.out.startswith(f"{roster}: 1 grade for 2 students\n")
         assert "1 refused: Tan, Wei." in output.err
         warnings = re.findall("Warning.*", output.err)
-        assert all("sim_c is not installed" in warning for warning in warnings)
+        assert all(re.search("sim_c|cannot import", each) for each in warnings)
     assert roster.read_text("utf-8").splitlines()[2:] == [
         '"Ferro, Iva",1,iferro,S1,60',
         '"Tan, Wei",2,wtan,S1,EX',

@@ -1,11 +1,9 @@
 """Helpers for tests that run commands in a course folder with the kit's real labs.
 The fixtures `run` and `fall` in conftest.py set that folder up."""
 
-import csv
 import itertools
 import json
 import os
-import re
 import shutil
 from contextlib import contextmanager
 from pathlib import Path
@@ -14,6 +12,7 @@ from unittest import mock
 from grader.common.errors import GraderError
 from grader.run.scheduler import Grading
 from grader.tests.support.classes import zipped
+from grader.tests.support.imports import after_import, table
 from labs.course import starter, syllabus
 from labs.course.lab import lab_of
 from tests.support import write_files
@@ -61,16 +60,15 @@ def roster(text=ROSTER):
 
 
 def cells(run, text=ROSTER, *words):
+    """Returns the last column of the gradebook after collect and the import."""
     run("collect", roster(text), "--to=../import.csv", *words)
-    rows = csv.reader(Path("../import.csv").read_text().splitlines())
-    return [row[-1] for row in rows][2:]
+    return [row[-1] for row in after_import(text, "../import.csv")][2:]
 
 
-def released_import():
-    """Returns an earlier release's import file without the column Group, which Canvas
-    would take for an assignment."""
-    text = Path("../expected.csv").read_text().replace("Possible,,", "Possible,")
-    return re.sub(",(Group|Red|Blue),", ",", text)
+def check_released_import(*files):
+    """Checks that the files give the grades that an earlier release exported."""
+    expected = table(Path("../expected.csv").read_text())
+    assert after_import(Path("../export.csv").read_text(), *files) == expected
 
 
 def decide(text, name="adjustments.toml"):

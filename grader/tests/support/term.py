@@ -89,23 +89,35 @@ class Platform:
         return path
 
     def upload(self, lab: int, path: Path) -> None:
-        """Like Canvas, clears a grade whose cell is empty, and leaves absent columns
-        alone. Any column that the platform does not know is an error."""
+        """Leaves absent rows and columns alone. An unknown column is an error. So are
+        an unchanged cell and an empty one, which would undo a TA's latest edit."""
         with open(path, encoding="utf-8-sig", newline="") as file:
             header, *rows = csv.reader(file)
         known, *exported = self.table(lab)
         labs = {self.column_title(each): each for each in LABS}
         assert set(self.required) <= set(header) <= {*known, *labs}
-        assert len(rows) == len(exported)
-        people = [None] * (len(rows) - len(self.enrolled)) + self.enrolled
-        for person, row, old in zip(people, rows, exported):
+        people = [None] * (len(exported) - len(self.enrolled)) + self.enrolled
+        identifying = [title for title in header if title not in labs]
+        by_cells = {
+            tuple(old[known.index(title)] for title in identifying): person
+            for person, old in zip(people, exported)
+        }
+        grades: dict[tuple[int, int], str] = {}
+        for row in rows:
             assert not any(cell.startswith("=") for cell in row)
-            for title, cell in zip(header, row, strict=True):
-                if person and title in labs:
-                    cell = cell if cell in ("", "EX") else f"{float(cell):.2f}"
-                    self.cells[labs[title], person.number] = cell
-                else:
-                    assert cell.removeprefix("'") == old[known.index(title)]
+            cells = dict(zip(header, row, strict=True))
+            person = by_cells[tuple(cells[t].removeprefix("'") for t in identifying)]
+            if person is None:  # the row of points
+                continue
+            for title in cells.keys() & labs.keys():
+                cell = "EX" if cells[title] == "EX" else f"{float(cells[title]):.2f}"
+                assert cell != self.cells.get((labs[title], person.number))
+                grades |= {(labs[title], n): cell for n in self.graded_with(person)}
+        self.cells |= grades
+
+    def graded_with(self, person: Person) -> list[int]:
+        """Returns the students who get a grade that is imported for `person`."""
+        return [person.number]
 
     def maximum_of(self, lab: int) -> int:
         return self.maximums.get(lab, self.maximum)
@@ -136,6 +148,7 @@ class Platform:
 class Canvas(Platform):
     title = "Canvas"
     required = "Student", "ID", "SIS User ID", "SIS Login ID", "Section"
+    grades_individually = False
 
     def files(self, lab: int, attempt: Attempt) -> dict[str, str]:
         person = attempt.person
@@ -155,6 +168,10 @@ class Canvas(Platform):
             + self.exported_grades(p)
             for p in self.enrolled
         ]
+
+    def graded_with(self, person: Person) -> list[int]:
+        is_shared = person.number in PAIR and not self.grades_individually
+        return list(PAIR) if is_shared else [person.number]
 
     def column_title(self, lab: int) -> str:
         return f"{self.names[lab - 1]} (77{lab})"

@@ -146,10 +146,11 @@ def edit_on_platform(instructor):
     """Imports the grades, and exports them again with a late penalty for Mia, a zero
     for Ivy, and two check-off marks."""
     text = (instructor.folder / "grades/import.csv").read_text()
-    *_, mia, quinn, ivy = rows = list(csv.reader(text.splitlines()))
-    assert (mia[6:], ivy[6:]) == (["50"], [""])  # the check-off's column is omitted
-    for row, exported in zip(rows, csv.reader(EXPORT.splitlines()), strict=True):
-        row.append(exported[7])
+    imported = {row[3]: row[5:] for row in csv.reader(text.splitlines())}
+    # The check-off's column is omitted, and so is Ivy, who has no grade.
+    assert imported["marden"] == ["50"] and "icole" not in imported
+    *_, mia, quinn, ivy = rows = list(csv.reader(EXPORT.splitlines()))
+    (quinn[6],) = imported["quinn"]
     mia[6], mia[7], quinn[7], ivy[6] = "43", "40", "25", "0"
     with (instructor.folder / "export.csv").open("w", newline="") as file:
         csv.writer(file).writerows(rows)
@@ -279,7 +280,6 @@ def test_a_class(tmp_path):
     assert 0 < result["score"] < 95
     rows = list(csv.reader((grades / "lab2/import.csv").read_text().splitlines()))[2:]
     assert {row[3]: [cell and float(cell) for cell in row[5:]] for row in rows} == {
-        "marden": [43],
         "quinn": [pytest.approx((result["score"] + 5) / 2, abs=0.006)],
         "icole": [50],
     }

@@ -1,0 +1,40 @@
+"""Stores the instructor's confirmations, each of which releases a grade or a report
+that the grader has held back."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.common.students import Student
+from grader.common.text import number
+from grader.results import json_lines
+from grader.results.result import Result
+
+NAME = "confirmed.jsonl"
+
+
+def of_score(result: Result) -> str:
+    """Confirms a score that the time limit cut short. The confirmation expires when the
+    files or the score change."""
+    submission = result.submission[:12]
+    return f"score {number(result.score)} of {result.student.file} {submission}"
+
+
+def of_departure(student: Student) -> str:
+    """Confirms that a student has left the course."""
+    return f"departure of {student.key}"
+
+
+def load(out: Path) -> frozenset[str]:
+    try:
+        return frozenset(map(str, json_lines.read(out / NAME)))
+    except ValueError:
+        raise GraderError(f"cannot read {out / NAME}; delete it") from None
+
+
+def update(out: Path, added: Iterable[str] = (), removed: Iterable[str] = ()) -> None:
+    old = load(out)
+    if (new := old.union(added).difference(removed)) != old:
+        json_lines.write(out / NAME, new)

@@ -1,0 +1,110 @@
+"""Finds the students whom Canvas treats as one group.
+
+Canvas applies an imported grade to the whole group, unless the assignment grades
+students individually. An export does not show that setting. Canvas also attaches a
+re-uploaded report to the whole group, whatever the setting is.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from grader.common.students import Student
+from grader.exports import holds
+from grader.results import attempt_log
+from grader.results.result import Result
+from grader.rosters.identity import flatten_name
+from grader.rosters.matching import looks_like_a_group
+from grader.rosters.roster import Roster
+from grader.scores.entries import Entry, LabResults, Reason, Row
+
+SETTING = "Assign Grades to Each Student Individually"
+
+
+class Group(NamedTuple):
+    members: list[tuple[Row, Entry]]
+    # Whether the only known member has a personal grade, which the import would give to
+    # teammates whom the grader does not know.
+    hides_personal_grade: bool = False
+
+
+def is_named_after(submitter: Student, student: Student, on_canvas: bool) -> bool:
+    """Returns whether an upload is named after the student, and not after a group or a
+    partner. `on_canvas` says that the student's name is from Canvas's gradebook."""
+    if submitter.canvas != student.canvas or looks_like_a_group(submitter, student):
+        return False
+    # Canvas derives the file name from the name in its gradebook, so further letters
+    # indicate a group that is named after a member. A zip program may have garbled
+    # the letters outside ASCII.
+    name = flatten_name(student.name)
+    extra = Counter(flatten_name(submitter.name)) - Counter(name)
+    is_comparable = name and (name.isascii() or submitter.name.isascii())
+    return not (on_canvas and is_comparable and extra)
+
+
+def uploads(entry: Entry) -> list[Result]:
+    """Returns all of a student's results from Canvas, whether or not they count."""
+    results = (entry.newer, entry.result, *entry.others, *entry.overruled)
+    return [each for each in results if each and each.student.canvas]
+
+
+def file_ids(result: Result) -> set[float]:
+    """Returns Canvas's IDs of all attempts' files. If a group is graded individually, a
+    download repeats its files under each member's name, with the same IDs."""
+    return {entry.order for entry in attempt_log.of(result)} - {0}
+
+
+def shared_file_ids(results: Sequence[Result]) -> set[float]:
+    counts = Counter(i for r in results if r.student.canvas for i in file_ids(r))
+    return {file_id for file_id, count in counts.items() if count > 1}
+
+
+def groups(
+    lab_results: LabResults, roster: Roster, entries: Sequence[tuple[Row, Entry]]
+) -> Iterator[Group]:
+    """Yields each set of students who may share their grade in Canvas. A student can be
+    in several, for example after a change of teams."""
+    owners = {student.canvas: student for student in roster.students.values()}
+    shared = shared_file_ids(lab_results.results)
+    listed = [(row, entry) for row, entry in entries if entry.lines]
+
+    def keys(result: Result) -> Iterator[object]:
+        owner = owners.get(result.student.canvas)
+        if not (owner and is_named_after(result.student, owner, on_canvas=True)):
+            yield result.student.file
+        yield from file_ids(result) & shared
+
+    found: dict[object, list[tuple[Row, Entry]]] = {}
+    for row, entry in listed:
+        for key in {key for result in uploads(entry) for key in keys(result)}:
+            found.setdefault(key, []).append((row, entry))
+    teams: dict[str, list[tuple[Row, Entry]]] = {}
+    # The roster's groups are teams only if a submission is named after one of them.
+    if any(result.receipt.team for result in lab_results.results):
+        for row, entry in listed:
+            if team := roster.current_team(entry.lines[0]):
+                teams.setdefault(team, []).append((row, entry))
+    yield from (Group(members) for members in teams.values())
+    has_absent = any(not (e.result or row.is_test_student) for row, e in listed)
+    for members in found.values():
+        is_incomplete = len(members) == 1 and has_absent and not teams
+        yield Group(members, is_incomplete and _has_personal_grade(members[0][1]))
+
+
+def _has_personal_grade(entry: Entry) -> bool:
+    """Returns whether a student's grade includes more than the group's own work."""
+    own = entry.adjustment
+    has_mark = any(not mark.shared and mark.typed is not None for mark in entry.marks)
+    return own.score is not None or bool(own.bonus) or own.excused or has_mark
+
+
+def reason(lab_results: LabResults, export: str) -> Reason:
+    """`export` is the path of the file that was passed to --roster."""
+    options = "--roster", export, "--individual-grades"
+    return Reason(
+        "held back, because Canvas would give one grade to their whole group",
+        f"In the assignment's settings, select '{SETTING}'. Then run: "
+        + holds.command(lab_results, "collect", *options),
+    )

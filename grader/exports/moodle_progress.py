@@ -1,0 +1,155 @@
+"""Tracks whether a lab's grades in Moodle are known to be final.
+
+A worksheet shows whether the grades were imported. It cannot show whether they are for
+the students' current files, because an import hides a resubmission, and its times
+cannot be compared with those of a download. A lab is therefore confirmed in two steps:
+
+1. `collect` reads a worksheet that has all exported grades.
+2. `grade` reads a download that was saved after that worksheet, and it changes nothing.
+
+Any later change of a submission or a grade starts again at step 1.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass, field
+from hashlib import sha256
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.common.students import Platform, Source
+from grader.common.text import counted
+from grader.exports import moodle_names
+from grader.results import attempts
+from grader.results.result import read_json, write_shared
+from grader.scores import class_results
+from grader.scores.entries import LabResults
+
+NAME = ".moodle-progress.json"
+
+
+@dataclass
+class Download:
+    name: str = ""
+    saved: float = 0  # the file's modification time
+    files: list[str] = field(default_factory=list)  # the names of its results
+
+    def __str__(self) -> str:
+        if not self.name:
+            return "an earlier download"
+        saved = time.strftime("%Y-%m-%d %H:%M", time.localtime(self.saved))
+        return f"the download {self.name!r} of {saved}"
+
+
+@dataclass
+class Match:
+    """The outcome of step 1."""
+
+    count: int = 0  # the number of matching grades, or 0 if step 1 is not done
+    excluded: int = 0  # the number of exported grades that were not compared
+    grades: str = ""  # the fingerprint of the lab's submissions and grades
+    submissions: str = ""  # the fingerprint of the worksheet's submission columns
+    files: list[str] = field(default_factory=list)  # the results that step 2 must see
+
+
+@dataclass
+class Worksheet:
+    name: str = ""
+    saved: float = 0  # the file's modification time
+    # The participant number and the submission time of each row marked "resubmitted".
+    resubmissions: list[str] = field(default_factory=list)
+
+
+@dataclass
+class Progress:
+    download: Download = field(default_factory=Download)  # the last one graded
+    worksheet: Worksheet = field(default_factory=Worksheet)  # the last one collected
+    match: Match = field(default_factory=Match)
+    is_verified: bool = False  # whether step 2 followed `match`
+    # The resubmissions after which a download was graded. Moodle keeps their status
+    # until the grade changes.
+    settled: list[str] = field(default_factory=list)
+    # The modification time of the worksheet that the last import file was based on.
+    exported_from: float = 0
+
+
+def load(out: Path) -> Progress:
+    try:
+        table = read_json(out / NAME) or {}
+        parts = {"download": Download, "worksheet": Worksheet, "match": Match}
+        return Progress(**table | {k: parts[k](**table[k]) for k in parts if table})
+    except (GraderError, KeyError, TypeError):
+        return Progress()  # for example after a merge conflict; both steps are repeated
+
+
+def save(out: Path, progress: Progress) -> None:
+    write_shared(out / NAME, json.dumps(asdict(progress), indent=1).encode())
+
+
+def digest(values: object) -> str:
+    return sha256(repr(values).encode()).hexdigest()[:12]
+
+
+def fingerprint(course_results: Sequence[LabResults], index: int) -> str:
+    """Returns a hash of the submissions and grades of the lab at `index`."""
+    work = [
+        (each.student.file, attempts.seen(each)[-1], each.receipt.is_older_in_download)
+        for pair in course_results[index].pairs
+        for each in filter(None, pair)
+    ]
+    entries = [row.entries[index] for row in class_results.everybody(course_results)]
+    grades = [
+        repr((e.key[1], e.score, e.max, e.is_cut_short, e.adjustment))
+        for e in entries
+        if e.result or e.score is not None
+    ]
+    return digest([sorted(work), sorted(grades)])
+
+
+def record_download(
+    out: Path, path: Path, sources: Sequence[Source], is_chosen: bool
+) -> list[str]:
+    """Records that a download was graded completely, if it is from Moodle. Returns
+    warnings. `is_chosen` says that its attempts count even if they are older."""
+    files = [s.student.file for s in sources if s.receipt.platform == Platform.MOODLE]
+    if not files:
+        return []
+    progress, stat, name = load(out), path.stat(), path.resolve().name
+    warnings = moodle_names.partial_warnings(name)
+    # The change time says when the file reached this machine. Moving an old download
+    # updates that time too, but not the modification time.
+    is_new = not stat.st_mtime <= progress.download.saved <= time.time()
+    if is_new and stat.st_ctime >= progress.worksheet.saved and not warnings:
+        progress.settled = progress.worksheet.resubmissions
+        progress.is_verified = set(progress.match.files) <= set(files)
+    if is_new or is_chosen:
+        progress.download = Download(name, stat.st_mtime, files)
+    save(out, progress)
+    return warnings
+
+
+def is_imported(
+    progress: Progress, course_results: Sequence[LabResults], index: int
+) -> bool:
+    """Returns whether step 1 is done for the current grades of the lab at `index`."""
+    match = progress.match
+    return bool(match.count) and match.grades == fingerprint(course_results, index)
+
+
+def status(progress: Progress, lab_id: str) -> str:
+    """Returns the confirmation or the next step, for a lab that has passed step 1."""
+    if not progress.is_verified:
+        return (
+            "A worksheet cannot show every resubmission, so download the submissions "
+            f"again now, and grade them. If that changes nothing, it confirms {lab_id}."
+        )
+    match = progress.match
+    rest = f", except for {counted(match.excluded, 'student')}" * bool(match.excluded)
+    return (
+        f"The grades of {lab_id} are confirmed{rest}: the worksheet matched "
+        f"{counted(match.count, 'exported grade')}, and {progress.download} then "
+        "changed nothing."
+    )
