@@ -143,11 +143,7 @@ def _export_for_gradescope(course_results: Sequence[LabResults], target: Path) -
     ungraded = []
     for row in class_results.rows(course_results):
         path = target / row.student.file / "results.json"
-        is_cut_short = any(
-            e.result and e.result.out_of_time and e.adjustment.score is None
-            for e in row.entries
-        )
-        if row.counts and not is_cut_short:
+        if row.is_final:
             table = gradescope_results.results_json(row, hidden)
             write(path, gradescope_results.dump(table))
         else:

@@ -29,7 +29,8 @@ RESULTS = """results logs files students attachments checkoffs marks extracted s
     written.json* marked.jsonl gradebook.csv import.csv import-*.csv feedback.zip
     junit.xml overview.html answers.html similar.html leaderboard.html
     .checkoff-* .generated.json .grade-log .local/grades.json .lock .marked .roster*
-    .sections .seeds.json .similar.json .students.json* .turns""".split()
+    .sections .seeds.json .similar.json .students.json* .turns confirmed.jsonl
+    .exports.jsonl .moodle-progress.json .offered-reports.jsonl""".split()
 EXAMPLES = "examples"  # where grade stores its example class
 AUTOGRADERS = "gradescope-lab*.zip"
 

@@ -34,9 +34,10 @@ def to_xml(rows: Sequence[Row]) -> bytes:
         if result.graded_at:
             suite.set("timestamp", result.graded_at)
         deduction, allowance = entry.breakdown.deduction, entry.breakdown.allowance
+        has_score = entry.score is not None and not entry.is_cut_short
         properties = xml.SubElement(suite, "properties")
         for name, value in (
-            ("score", "" if entry.score is None else f"{entry.score:g}"),
+            ("score", f"{entry.score:g}" if has_score else ""),
             ("max", f"{entry.max:g}"),
             ("status", result.status),
             ("seed", result.seed),

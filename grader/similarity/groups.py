@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from grader.common.text import counted, format_names
@@ -29,6 +29,11 @@ class Group:
         own = format_names(each.name for each in self.members if each.key)
         others = format_names((each.name for each in self.members if not each.key), 3)
         return f"{own}; similar to {others}" if others else own
+
+    def is_settled(self, scored: Collection[str]) -> bool:
+        """Returns whether each pair has a submission whose score the instructor has
+        replaced. `scored` has the keys of those submissions."""
+        return all(p.one.key in scored or p.other.key in scored for p in self.pairs)
 
     @property
     def size(self) -> str:

@@ -18,6 +18,7 @@ from typing import Collection, Sequence
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.text import counted
+from grader.exports import freshness
 from grader.report import attention
 from grader.report.pages import answers_page, feedback, similar_page
 from grader.report.pages.class_statistics import (
@@ -114,8 +115,9 @@ def write_all(
         for warning in each.warnings:
             problems.append(warning)
             print(f"Warning: {warning}", file=sys.stderr)
-        if each.to_review:
-            groups = counted(len(each.to_review), "group")
+        names = "\n".join(group.names for group in each.unsettled)
+        if freshness.is_news((out / each.link).parent, "similarity", names):
+            groups = counted(len(each.unsettled), "group")
             name = page_name(out / each.link)
             print(f"Similar submissions: {groups} in {name}", file=sys.stderr)
     page = overview_page(

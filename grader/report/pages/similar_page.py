@@ -36,6 +36,7 @@ class Similar:
     link: str  # the page's path, relative to the overview
     to_review: list[Group]  # the page's anchors are group-1, group-2 and so on
     warnings: list[str]  # what the comparison omitted
+    unsettled: list[Group]  # the first groups, on which the instructor has not acted
 
 
 @dataclass(frozen=True)
@@ -93,7 +94,12 @@ def write(
     limited = [documents.within_limit(lab, each) for each in (*own, *earlier)]
     compared = [document for document, _ in limited] + documents.reference(lab)
     ranked = pairs.rank(lab, compared, folder / CACHE)
-    flagged = groups.of(ranked)
+    scored = {
+        row.student.file
+        for row in rows
+        if row.entries[index].adjustment.score is not None
+    }
+    flagged = sorted(groups.of(ranked), key=lambda group: group.is_settled(scored))
     baseline = [pair for pair in ranked if not pair.needs_review][:BASELINE_PAIRS]
     listings = len(baseline) + sum(len(group.pairs) for group in flagged)
     limit = min(MAX_PASSAGES, max(MIN_PASSAGES, PAGE_PASSAGES // max(1, listings)))
@@ -116,4 +122,6 @@ def write(
         passages=lambda pair: _passages(pair, limit),
     )
     write_shared(folder / NAME, page.encode("utf-8"))
-    return [Similar(lab, os.path.relpath(folder / NAME, out), flagged, warnings)]
+    unsettled = [group for group in flagged if not group.is_settled(scored)]
+    link = os.path.relpath(folder / NAME, out)
+    return [Similar(lab, link, flagged, warnings, unsettled)]

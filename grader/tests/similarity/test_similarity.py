@@ -163,6 +163,22 @@ def test_the_page_and_earlier_terms(course: Course, capsys: Any) -> None:
     assert "0 groups to review" in capsys.readouterr().out
 
 
+def test_a_group_is_announced_once_and_listed_until_it_is_settled(
+    course: Course, capsys: Any
+) -> None:
+    course.lab.path.write_text(course.lab.path.read_text().replace("kb = 8", "kb = 99"))
+    naive = alternative("lab1-naive", "ring.c")
+    submit(course, ada=naive, bob=renamed(naive))
+    assert "Similar submissions: 1 group" in capsys.readouterr().err
+    for decision in ("", "[bob]\nscore = 0"):
+        (course.out / "adjustments.toml").write_text(decision)
+        assert call(course, "report") == 0
+        assert "Similar submissions" not in capsys.readouterr().err
+        is_listed = "similar submissions" in text_of(course.out / "overview.html")
+        assert is_listed == (not decision)
+        assert "Group 1" in text_of(course.out / "similar.html")
+
+
 def test_a_missing_term_does_not_stop_the_comparison(course: Course) -> None:
     course.lab.path.write_text(course.lab.path.read_text().replace("kb = 8", "kb = 99"))
     submit(course, old="int a;")
