@@ -445,7 +445,8 @@ def build_draft(options: argparse.Namespace, draft: Draft) -> None:
 def describe(error: UserError | OSError) -> str:
     if not isinstance(error, OSError):
         return str(error)
-    path = error.filename or f"temporary files in {tempfile.gettempdir()}"
+    # tempfile.gettempdir() would skip a folder that is full.
+    path = error.filename or f"temporary files in {os.environ.get('TMPDIR') or '/tmp'}"
     if error.errno in DISK_FULL:
         return (
             f"cannot write {path}: {error.strerror}. Nothing was published; free some "

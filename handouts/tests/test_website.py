@@ -93,6 +93,26 @@ def test_the_instructors_home_page_is_kept(site: Path) -> None:
     assert 'href="labs.html"' in (site / "lab1.html").read_text("utf-8")
 
 
+def test_the_instructors_placeholder_is_no_release(site: Path) -> None:
+    (site / "lab3.html").write_text("Coming soon")
+    assert release(site, "lab1") == 0
+    assert (site / "lab3.html").read_text() == "Coming soon"
+    assert 'href="lab3' not in (site / "index.html").read_text("utf-8")
+
+
+def test_a_tool_that_fills_the_disk_is_reported(
+    site: Path, monkeypatch, capsys
+) -> None:
+    def write_to_full_disk(*_: object) -> None:
+        run_tool(["sh", "-c", "/bin/echo page >/dev/full"])
+
+    run_tool = build.run
+    monkeypatch.setattr(build, "build_website", write_to_full_disk)
+    assert release(site, "lab1") == 1
+    assert "device. Nothing was published; free" in capsys.readouterr().err
+    assert not list(site.iterdir())
+
+
 def test_files_of_an_unassigned_lab_are_reported(site: Path, capsys) -> None:
     (site / "lab2.pdf").touch()
     assert release(site, "lab1") == 1
