@@ -1,8 +1,6 @@
 #define _GNU_SOURCE
 #include "runtime/new_files.h"
 
-#include "runtime/log.h"
-#include "store/errors.h"
 #include "store/wal_format.h"
 
 #include <errno.h>
@@ -14,24 +12,25 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#define LOCK_FILE "owner.lock" /* see store_lmdb */
+
 struct new_file {
     struct new_file *next;
     char path[];
 };
 
-static bool is_missing(int folder, const char *path)
+static bool is_missing(const char *path)
 {
     struct stat status;
 
-    return fstatat(folder, path, &status, AT_SYMLINK_NOFOLLOW) != 0 &&
-           errno == ENOENT;
+    return lstat(path, &status) != 0 && errno == ENOENT;
 }
 
 void new_files_add(struct new_files *files, const char *path)
 {
     const size_t size = strlen(path) + 1;
     struct new_file *const file =
-        is_missing(AT_FDCWD, path) ? malloc(sizeof *file + size) : NULL;
+        is_missing(path) ? malloc(sizeof *file + size) : NULL;
 
     if (file == NULL)
         return;
@@ -40,45 +39,31 @@ void new_files_add(struct new_files *files, const char *path)
     files->list = file;
 }
 
-/* Returns 0 or an errno value. */
-static int lock_folder(struct new_files *files, const char *folder)
+static bool store_path(const struct node_options *options, const char *name,
+                       char path[PATH_SIZE])
 {
-    int error;
-
-    files->lock = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    if (files->lock < 0)
-        return errno;
-    files->is_locked = flock(files->lock, LOCK_EX | LOCK_NB) == 0;
-    if (files->is_locked)
-        return 0;
-    error = errno;
-    close(files->lock);
-    return error;
+    return options->store_folder != NULL &&
+           snprintf(path, PATH_SIZE, "%s/%s", options->store_folder, name) <
+               PATH_SIZE;
 }
 
-bool new_files_add_store(struct new_files *files,
+void new_files_add_store(struct new_files *files,
                          const struct node_options *options)
 {
-    static const char *const names[] = {"owner.lock", "lock.mdb", "data.mdb",
+    static const char *const names[] = {LOCK_FILE, "lock.mdb", "data.mdb",
                                         WAL_FILE};
-    const int error = lock_folder(files, options->store_folder);
     char path[PATH_SIZE];
 
-    if (error == EWOULDBLOCK)
-        log_line(options->config.self, "cannot open the store: %s",
-                 store_error_message(error));
-    if (error != 0 || !is_missing(files->lock, "data.mdb") ||
-        (options->witness != NULL && !is_missing(AT_FDCWD, options->witness))) {
+    if (!store_path(options, "data.mdb", path) || !is_missing(path) ||
+        (options->witness != NULL && !is_missing(options->witness))) {
         new_files_keep(files);
-        return error != EWOULDBLOCK;
+        return;
     }
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
-        if (snprintf(path, sizeof path, "%s/%s", options->store_folder,
-                     names[i]) < PATH_SIZE)
+        if (store_path(options, names[i], path))
             new_files_add(files, path);
     if (options->witness != NULL)
         new_files_add(files, options->witness);
-    return true;
 }
 
 void new_files_keep(struct new_files *files)
@@ -89,9 +74,6 @@ void new_files_keep(struct new_files *files)
         files->list = file->next;
         free(file);
     }
-    if (files->is_locked)
-        close(files->lock);
-    files->is_locked = false;
 }
 
 void new_files_remove(struct new_files *files)
@@ -99,4 +81,20 @@ void new_files_remove(struct new_files *files)
     for (const struct new_file *at = files->list; at != NULL; at = at->next)
         (void)remove(at->path);
     new_files_keep(files);
+}
+
+void new_files_remove_if_unused(struct new_files *files,
+                                const struct node_options *options)
+{
+    char path[PATH_SIZE];
+    const int lock = files->list != NULL && store_path(options, LOCK_FILE, path)
+                         ? open(path, O_RDWR | O_CLOEXEC)
+                         : -1;
+
+    if (lock >= 0 && flock(lock, LOCK_EX | LOCK_NB) != 0 &&
+        errno == EWOULDBLOCK)
+        new_files_keep(files);
+    new_files_remove(files);
+    if (lock >= 0)
+        close(lock);
 }

@@ -101,9 +101,10 @@ static bool prepare_standalone(struct node_options *options,
     return node_folder_open(folder, options, new_files);
 }
 
-static int refuse_start(struct new_files *new_files)
+static int refuse_start(struct new_files *new_files,
+                        const struct node_options *options)
 {
-    new_files_remove(new_files);
+    new_files_remove_if_unused(new_files, options);
     return EX_SOFTWARE;
 }
 
@@ -133,10 +134,8 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
     if (options.name == NULL)
         prctl(PR_SET_PDEATHSIG, SIGKILL);
     else if (!prepare_standalone(&options, &folder, &new_files, lookup))
-        return refuse_start(&new_files);
-    if (options.store_folder != NULL &&
-        !new_files_add_store(&new_files, &options))
-        return EX_SOFTWARE;
+        return refuse_start(&new_files, &options);
+    new_files_add_store(&new_files, &options);
     if (options.store_folder != NULL)
         report_damage_on_crash(&options);
     /* The number of clients depends on this limit (connection_limits.h). */
@@ -148,7 +147,7 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
     if (rv != 0) {
         fprintf(stderr, "dynamo-node: cannot create the event loop: %s\n",
                 uv_strerror(rv));
-        return refuse_start(&new_files);
+        return refuse_start(&new_files, &options);
     }
     uv_signal_init(&loop, &terminate);
     uv_signal_init(&loop, &interrupt);
@@ -161,7 +160,7 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
     rv = runtime_open(&runtime, &options, options.name != NULL ? &folder : NULL,
                       &new_files, lookup(options.program), &loop);
     if (rv != DYN_OK) {
-        new_files_remove(&new_files);
+        new_files_remove_if_unused(&new_files, &options);
     } else {
         uv_run(&loop, UV_RUN_DEFAULT);
         rv = runtime_close(runtime);
