@@ -203,6 +203,13 @@ def test_only_a_backup_of_a_stopped_cluster_can_be_restored(tmp_path):
         assert versions(store, 2, "key") == [b"after", b"saved"]
 
 
+def test_a_live_copy_is_refused_if_it_overwrites_the_original(tmp_path):
+    with running(tmp_path):
+        shutil.copytree(tmp_path / "stores", tmp_path / "live")
+    shutil.copytree(tmp_path / "live", tmp_path / "stores", dirs_exist_ok=True)
+    assert "had not been stopped" in launch(tmp_path, "--nodes=3")
+
+
 def test_a_store_from_before_a_restore_is_refused(tmp_path):
     """That store has more writes than the restored one, but lacks the latest."""
     stores = tmp_path / "stores"

@@ -197,19 +197,27 @@ void DataFolder::CheckInPlace() const
 // A copy of a running cluster captures each node at a different time, so a node
 // may be older than what its peers have seen of it. While the cluster runs, the
 // lock file contains its own inode number and creation time, which a copy does
-// not preserve.
+// not preserve. A copy that overwrites the files in place does preserve them,
+// so they are followed by the status change time of cluster.name. Releases
+// before 2.8 did not record that time.
 void DataFolder::CheckNotALiveCopy()
 {
     const fs::path path = setup_.data / "lock";
     struct statx status = {};
-    std::string recorded;
+    struct stat name = {};
+    std::string recorded, recorded_change;
 
     statx(lock_, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &status);
     const std::string identity = std::to_string(status.stx_ino) + "-" +
                                  std::to_string(status.stx_btime.tv_sec) + "." +
                                  std::to_string(status.stx_btime.tv_nsec);
-    std::ifstream(path) >> recorded;
-    if (!was_empty_ && !recorded.empty() && recorded != identity)
+    stat((setup_.data / "cluster.name").c_str(), &name);
+    const std::string change = std::to_string(name.st_ctim.tv_sec) + "." +
+                               std::to_string(name.st_ctim.tv_nsec);
+    std::ifstream(path) >> recorded >> recorded_change;
+    if (!was_empty_ && !recorded.empty() &&
+        (recorded != identity ||
+         (!recorded_change.empty() && recorded_change != change)))
         throw UsageError(
             setup_.data.string() +
             " is a copy of a cluster that had not been stopped, so its nodes "
@@ -217,7 +225,7 @@ void DataFolder::CheckNotALiveCopy()
             "again. If the nodes had crashed before the copy was made, "
             "delete " +
             path.string());
-    std::ofstream(path) << identity << "\n";
+    std::ofstream(path) << identity << " " << change << "\n";
 }
 
 // The witnesses of an earlier cluster would make the nodes refuse new stores.
