@@ -149,6 +149,7 @@ uint16_t Proxy::Open(node_id to)
         listener_setup setup = {};
         setup.loop = &state_->context.loop;
         setup.self = to;
+        setup.is_private = true;
         setup.owner = listener.get();
         setup.connected = [](void *owner, int socket) {
             const auto *from = static_cast<State::Listener *>(owner);

@@ -58,6 +58,9 @@ enum {
 
 #define TOO_MANY_CLIENTS                                                       \
     "ERR too many clients; close some connections and try again"
+#define OTHER_USER                                                             \
+    "-DENIED this cluster belongs to another user of this machine; start "     \
+    "your own on other ports\r\n"
 
 struct clients {
     struct listener *listener;
@@ -714,6 +717,8 @@ int clients_open(struct clients **clients, const struct clients_setup *setup,
     struct clients *created = calloc(1, sizeof *created);
     const struct listener_setup listener = {.loop = setup->loop,
                                             .host = setup->host,
+                                            .is_private = setup->is_private,
+                                            .refusal = OTHER_USER,
                                             .self = setup->info->node,
                                             .connected = on_connection,
                                             .closed = free_clients,

@@ -36,6 +36,7 @@ typedef void (*clients_message_cb)(void *owner, const struct message *message);
 struct clients_setup {
     uv_loop_t *loop;
     const char *host; /* the address to listen on */
+    bool is_private;  /* see listener.h */
     const struct node_info *info;
     const struct connection_limits *limits;
     const bool *is_paused; /* no command starts while this is true */

@@ -218,6 +218,12 @@ static void read_setting(struct cluster_file *file, const struct line *line)
         read_secret(file, line);
         return;
     }
+    if (strcmp(name, "private") == 0) {
+        file->is_private = strcasecmp(line->words[1], "yes") == 0;
+        if (!file->is_private && strcasecmp(line->words[1], "no") != 0)
+            cluster_file_fail(file, line->number, "private must be yes or no");
+        return;
+    }
     for (size_t i = 0; i < file->setting_count; i++)
         if (strcmp(file->settings[i].name, name) == 0)
             cluster_file_fail(file, line->number, "%.*s is set twice",

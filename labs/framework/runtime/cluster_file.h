@@ -5,6 +5,7 @@
 
 #include "runtime/secret.h"
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -29,10 +30,11 @@ struct cluster_file {
     const char *path;
     struct cluster_node nodes[CLUSTER_NODES_MAX]; /* nodes[i] has ID i + 1 */
     size_t node_count;
-    /* All other lines except secret-file. options.c validates them. */
+    struct secret secret;
+    bool is_private;
+    /* The remaining lines, which options.c validates. */
     struct cluster_setting settings[CLUSTER_SETTINGS_MAX];
     size_t setting_count;
-    struct secret secret;
     char text[CLUSTER_FILE_SIZE_MAX + 1]; /* holds the strings above */
 };
 

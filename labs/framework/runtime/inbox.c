@@ -280,6 +280,7 @@ int inbox_open(struct inbox **inbox, const struct inbox_setup *setup,
     struct inbox *created = calloc(1, sizeof *created);
     const struct listener_setup listener = {.loop = setup->loop,
                                             .host = setup->host,
+                                            .is_private = setup->is_private,
                                             .self = setup->self,
                                             .connected = on_connection,
                                             .closed = free_inbox,

@@ -25,6 +25,7 @@ typedef int (*inbox_received)(void *owner, node_id from,
 struct inbox_setup {
     uv_loop_t *loop;
     const char *host;           /* the address to listen on */
+    bool is_private;            /* see listener.h */
     struct node_folder *folder; /* NULL unless the node is standalone */
     const char *cluster;
     node_id self;

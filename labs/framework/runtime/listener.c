@@ -8,6 +8,7 @@
 
 #include "runtime/address.h"
 #include "runtime/log.h"
+#include "runtime/socket_owner.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -28,7 +29,7 @@ struct listener {
     int socket;
     int handles; /* how many of `poll` and `pause` are still open */
     struct listener_setup setup;
-    struct log_limit failures;
+    struct log_limit failures, refusals;
 };
 
 static void on_ready(uv_poll_t *poll, int status, int events);
@@ -38,6 +39,36 @@ static void on_pause_over(uv_timer_t *pause)
     struct listener *listener = pause->data;
 
     uv_poll_start(&listener->poll, UV_READABLE, on_ready);
+}
+
+static bool is_allowed(struct listener *listener, int socket)
+{
+    const struct listener_setup *const setup = &listener->setup;
+    uid_t user;
+
+    if (!setup->is_private)
+        return true;
+    if (!socket_owner_of_remote(socket, &user))
+        return false;
+    if (user == geteuid() || user == 0)
+        return true;
+    if (log_is_due(&listener->refusals, uv_now(setup->loop)))
+        log_line(setup->self, "refused a connection from another user (uid %u)",
+                 user);
+    return false;
+}
+
+static void admit(struct listener *listener, int socket)
+{
+    const char *const refusal = listener->setup.refusal;
+
+    if (is_allowed(listener, socket)) {
+        listener->setup.connected(listener->setup.owner, socket);
+        return;
+    }
+    if (refusal != NULL)
+        (void)send(socket, refusal, strlen(refusal), MSG_NOSIGNAL);
+    close(socket);
 }
 
 static void on_ready(uv_poll_t *poll, int status, int events)
@@ -51,7 +82,7 @@ static void on_ready(uv_poll_t *poll, int status, int events)
             accept4(listener->socket, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
 
         if (fd >= 0) {
-            listener->setup.connected(listener->setup.owner, fd);
+            admit(listener, fd);
         } else if (errno == EAGAIN) {
             return;
         } else if (errno != EINTR && errno != ECONNABORTED) {
@@ -113,6 +144,15 @@ int listener_open(struct listener **listener,
         return uv_translate_sys_error(rv);
     }
     created->setup = *setup;
+    if (setup->is_private && !socket_owner_is_supported(created->socket)) {
+        created->setup.is_private = false;
+        /* One warning per node is enough. */
+        if (setup->refusal != NULL)
+            log_line(setup->self,
+                     "warning: other users of this machine can connect to port "
+                     "%u, because this kernel cannot identify them",
+                     *port);
+    }
     rv = uv_poll_init_socket(setup->loop, &created->poll, created->socket);
     if (rv != 0) {
         close(created->socket);

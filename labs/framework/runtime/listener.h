@@ -4,6 +4,7 @@
 
 #include "dynamo/node.h"
 
+#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 
@@ -13,6 +14,11 @@ struct listener_setup {
     uv_loop_t *loop;
     const char *host; /* a numeric address, or NULL for 127.0.0.1 */
     node_id self;     /* the node whose port this is, for the log */
+    /* Whether to refuse all users except this process's own and root. A
+     * connection that is closed before it is accepted has no known user, and is
+     * refused too. Requires the host 127.0.0.1. */
+    bool is_private;
+    const char *refusal; /* sent to a refused user; may be NULL */
     /* Called for each new connection. The callee takes ownership of the socket,
      * which is suitable for uv_tcp_open. */
     void (*connected)(void *owner, int socket);

@@ -170,9 +170,9 @@ static const char description[] =
     "  node b 192.0.2.2 7001\n\n"
     "The secret is required on any address other than 127.0.0.1. Traffic is "
     "not encrypted.\n\n"
-    "Without a cluster file, the node listens on 127.0.0.1 and prints its "
-    "ports, as in \"node 1 peer 40001 client 40002\". The parent process can "
-    "send it peer addresses at "
+    "Without a cluster file, the node listens on 127.0.0.1, refuses other "
+    "users, and prints its ports, as in \"node 1 peer 40001 client 40002\". "
+    "The parent process can send it peer addresses at "
     "any time, one per line, as in \"peer 2 127.0.0.1 40011\". The node exits "
     "on the line \"stop\" or at the end of its input. To try it, run: "
     "redis-cli -p 40002 SET key value.";

@@ -108,10 +108,11 @@ def listen(port: str | None, debugger: Debugger | None) -> Server:
         ) from error
 
 
-def open_browser(link: str) -> None:
+def open_browser(server: Server, link: str) -> None:
     """Without a desktop, Python would start a text browser in the terminal."""
     has_browser = any(map(os.getenv, ("BROWSER", "DISPLAY", "WAYLAND_DISPLAY")))
     if has_browser and sys.stdout.isatty():
+        server.is_secret_exposed = True  # ps shows the browser's command line
         threading.Thread(target=webbrowser.open, args=[link], daemon=True).start()
 
 
@@ -132,7 +133,7 @@ def serve(options: argparse.Namespace, create: CreateDebugger) -> None:
             "Press Ctrl-C to stop.",
             flush=True,
         )
-        open_browser(link)
+        open_browser(server, link)
         server.serve_forever()
 
 

@@ -19,6 +19,7 @@ from urllib.parse import unquote
 from labs.course.errors import UserError
 from labs.framework.step import pages
 from labs.framework.step.debugger import Debugger
+from labs.framework.step.socket_owner import may_be_another_user
 
 MAX_REQUEST_BYTES = 4 << 20
 CROSS_ORIGIN = (
@@ -38,6 +39,7 @@ class Server(ThreadingHTTPServer):
         self.root = root
         self.debugger = debugger
         self.secret = secrets.token_hex(16)
+        self.is_secret_exposed = False  # to the other users of this machine
 
     @property
     def link(self) -> str:
@@ -93,6 +95,8 @@ class Handler(BaseHTTPRequestHandler):
         path = self.path.partition("?")[0]
         if not secrets.compare_digest(path[: len(prefix)].encode(), prefix.encode()):
             self._reply(HTTPStatus.FORBIDDEN, "Open the full link that make printed.")
+        elif self.server.is_secret_exposed and may_be_another_user(self.connection):
+            self._reply(HTTPStatus.FORBIDDEN, "This page belongs to another user.")
         elif self._is_cross_origin():
             self._reply(HTTPStatus.FORBIDDEN, CROSS_ORIGIN)
         else:

@@ -431,7 +431,7 @@ TEST(ClientPort, SurvivesMangledCommands)
                              "$1\r\nv\r\n";
 
     for (int i = 0; i < 400; i++)
-        RawConnection(cluster.ClientPort(1)).Send(Mangled(&random, good));
+        RawConnection(cluster.ClientPort(1)).SendLast(Mangled(&random, good));
     EXPECT_EQ("PONG", Ask(cluster, 1, {"PING"}));
     cluster.ExpectAlive();
     Await("malformed commands are detected",

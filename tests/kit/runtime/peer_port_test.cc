@@ -100,11 +100,13 @@ TEST(PeerPort, SurvivesMangledFrames)
                                "\x02\x04\xc4\x01v",
                                17));
 
-    RawConnection(cluster.PeerPort(1)).Send(good);
+    RawConnection peer(cluster.PeerPort(1));
+
+    peer.Send(good);
     Await("both valid messages are handled",
           [&] { return InfoNumber(cluster, 1, "messages_received") == 2; });
     for (int i = 0; i < 400; i++)
-        RawConnection(cluster.PeerPort(1)).Send(Mangled(&random, good));
+        RawConnection(cluster.PeerPort(1)).SendLast(Mangled(&random, good));
     Await("malformed frames are detected",
           [&] { return InfoNumber(cluster, 1, "frames_malformed") > 50; });
     cluster.ExpectAlive();

@@ -90,6 +90,13 @@ void RawConnection::Send(const std::string &bytes)
     }
 }
 
+void RawConnection::SendLast(const std::string &bytes)
+{
+    Send(bytes);
+    shutdown(fd_, SHUT_WR);
+    ReceiveAll();
+}
+
 bool RawConnection::TrySend(const std::string &bytes)
 {
     size_t done = 0;

@@ -20,6 +20,9 @@ class RawConnection
 
     // Sends all of `bytes`, unless the other side closes the connection.
     void Send(const std::string &bytes);
+    // Sends `bytes` and the end of the input, and waits until the other side
+    // closes the connection.
+    void SendLast(const std::string &bytes);
     // Like Send, but returns false if the send fails or makes no progress for
     // one second.
     bool TrySend(const std::string &bytes);
