@@ -12,6 +12,7 @@ from grader.cli import (
     arguments,
     class_setup,
     installed,
+    kit_check,
     one_student,
     output,
     stored_options,
@@ -47,7 +48,8 @@ EXAMPLE = "lab1"  # the lab whose examples are graded if no folder is given
 def grade(args: argparse.Namespace) -> int:
     if args.resume_shards and not args.share:
         raise GraderError("--resume-shards requires --share")
-    if not args.submissions:
+    is_example = not args.submissions
+    if is_example:
         _use_examples(args)
     options = arguments.options(args)
     share = sharding.parse(args.share) if args.share else None
@@ -67,6 +69,8 @@ def grade(args: argparse.Namespace) -> int:
     labs = [setup.lab for setup in setups]
     out = class_results.folder(args.course, labs, args.out).resolve()
     targets = [(setup.lab, setup.out) for setup in setups]
+    for lab, path in targets if not is_example else ():
+        kit_check.before_grading(args.course, lab, path, args.again)
     stored = (result for _, path in targets for result in results_in(path))
     found = replace(found, sources=with_known_authors(found.sources, stored))
     if share is not None and args.resume_shards:
@@ -94,6 +98,8 @@ def grade(args: argparse.Namespace) -> int:
             backend=args.backend,
             course=args.course,
             named=named,
+            keeps_grades=not is_example,
+            has_new_options=_has_grading_options(args),
             contested=one_student.contested(sources, lab, path) if named else {},
         )
         if share is not None:
@@ -139,6 +145,12 @@ def _sources(
         yield teams.with_teams([sources[i] for i in selected], lab, out)
 
 
+def _has_grading_options(args: argparse.Namespace) -> bool:
+    forgotten = {"total-s", "with-reference"}.intersection(args.forget)
+    given = args.total_s, args.with_reference, args.earlier_packages
+    return any((*given, forgotten, POINTS in args.update))
+
+
 def _is_by_hand(found: FoundSubmissions) -> bool:
     return found.is_single and not found.sources[0].receipt.platform
 
@@ -162,7 +174,8 @@ def _setups(download: Download, args: argparse.Namespace, is_file: bool) -> list
     setups = []
     for kit, out in arguments.folders(arguments.labs(args), args):
         files = {each.student.file for each in with_stored_names(out, download.sources)}
-        has_everybody = all(path.stem in files for path in grades_in(out / "results"))
+        regraded = files if args.again else set()
+        has_everybody = all(p.stem in regraded for p in grades_in(out / "results"))
         everybody = has_everybody and not args.only
         setups.append(
             class_setup.resolve(kit, out.resolve(), args, everybody, download.editions)

@@ -74,15 +74,11 @@ def stale_warnings(
     args: argparse.Namespace, course_results: Sequence[LabResults]
 ) -> list[str]:
     """Returns warnings about unfinished runs, unused input and outdated results. If a
-    lab was finished before an upgrade, a note is printed instead."""
+    lab should not be regraded, a note is printed instead."""
     warnings = attention.unfinished_warnings(course_results)
     for old in find_outdated(args, course_results):
-        if old.is_finished and args.command != "regrade":
-            print(
-                f"{old.lab.id}: graded with another version of the kit. It needs no "
-                "regrade, unless you have changed its tests or options.",
-                file=sys.stderr,
-            )
+        if (note := outdated.note(old, args.command)) is not None:
+            print(note, end="\n" if note else "", file=sys.stderr)
         elif old.results:
             warnings.append(outdated.warning(old, old.lab_results.folder))
     warnings += attention.deadline_warnings(course_results)

@@ -50,12 +50,12 @@ UNSHARED_DOWNLOADS = (
 
 
 class _PrintVersion(argparse.Action):
-    """Computes the version only on request, because it hashes the grader's files."""
+    """Computes the version only on request, because it hashes the kit's files."""
 
     def __call__(self, parser: argparse.ArgumentParser, *_: Any, **__: Any) -> None:
-        from grader.results.version import grader_version
+        from grader.results.version import kit_version
 
-        print(f"dynamo-labs {grader_version()}")
+        print(f"dynamo-labs {kit_version()}")
         parser.exit()
 
 
@@ -72,7 +72,7 @@ def parser() -> argparse.ArgumentParser:
         action=_PrintVersion,
         nargs=0,
         default=argparse.SUPPRESS,
-        help="show program's version number and exit",
+        help="show the kit's version, and whether it has been edited",
     )
     commands = top.add_subparsers(dest="command", metavar="COMMAND", required=True)
     # Code that all commands share reads these options, although only some accept them.

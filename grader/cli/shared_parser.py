@@ -6,7 +6,7 @@ import argparse
 from typing import TYPE_CHECKING
 
 from grader.cli import stored_options
-from grader.cli.constants import POINTS, QUESTIONS
+from grader.cli.constants import POINTS, QUESTIONS, TESTS
 from grader.decisions import waivers
 from labs.course.jobs import default_jobs
 
@@ -61,14 +61,16 @@ def add_course(sub: argparse.ArgumentParser) -> None:
     )
 
 
-def add_update(sub: argparse.ArgumentParser) -> None:
+def add_update(sub: argparse.ArgumentParser, with_tests: bool = False) -> None:
+    tests = f". With {TESTS}, use this kit even if the class's had corrections"
     sub.add_argument(
         "--update",
         action="append",
         default=[],
-        choices=(POINTS, QUESTIONS),
+        choices=(POINTS, QUESTIONS, TESTS) if with_tests else (POINTS, QUESTIONS),
         help="replace the frozen points or questions with the kit's current ones. "
-        "Updating the points also applies the current tests and scoring rules",
+        "Updating the points also applies the current tests and scoring rules"
+        + (tests if with_tests else ""),
     )
 
 

@@ -8,8 +8,8 @@ import tempfile
 from dataclasses import replace
 from pathlib import Path
 
-from grader.cli import arguments, installed, output
-from grader.cli.constants import FAILED
+from grader.cli import arguments, installed, kit_check, output
+from grader.cli.constants import FAILED, TESTS
 from grader.cli.grade import run
 from grader.common.errors import GraderError
 from grader.common.students import Source
@@ -17,11 +17,11 @@ from grader.common.text import counted, format_names, one_line, visible
 from grader.intake.find_submissions import find_by_file_name, find_submissions
 from grader.legacy.migrate_names import with_stored_names
 from grader.legacy.migrate_options import reference_exceptions
-from grader.report.outdated import Outdated
+from grader.report import outdated
 from grader.results import file_store
 from grader.results import result as results
 from grader.results import seeds
-from grader.results.reader import with_tests
+from grader.results.reader import results_in, with_tests
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
 from grader.rosters.directory import Directory
@@ -47,6 +47,13 @@ def _stored_source(out: Path, result: Result) -> Source:
 
 def regrade(args: argparse.Namespace) -> int:
     options = arguments.options(args)
+    if TESTS not in args.update:
+        # Check first, because reading the class stores the options and new points.
+        labs = arguments.labs(args)
+        folder = class_results.folder(args.course, labs, args.out)
+        for lab, path in class_results.graded_labs(labs, folder, bool(args.lab)):
+            kit_check.keep_corrections(args.course, lab, path, results_in(path))
+    args.update = [each for each in args.update if each != TESTS]
     out, course_results = arguments.stored(args)
     installed.build(
         args.course, [each.lab for each in course_results if each.results], options
@@ -59,7 +66,7 @@ def regrade(args: argparse.Namespace) -> int:
     return 0 if all(complete) else FAILED
 
 
-def _regrade_lab(old: Outdated, args: argparse.Namespace) -> bool:
+def _regrade_lab(old: outdated.Outdated, args: argparse.Namespace) -> bool:
     """Regrades a lab's outdated results, and returns whether all were regraded."""
     out = old.lab_results.folder.resolve()
     newer = {r.student.file: attempt for r, attempt in old.lab_results.pairs if attempt}
@@ -90,7 +97,7 @@ def _regrade_lab(old: Outdated, args: argparse.Namespace) -> bool:
     if lost := [r.student.name for file, r in previous.items() if file not in located]:
         print(
             f"Not regraded, because their files cannot be found: {format_names(lost)}. "
-            "Download this lab's submissions again and grade them."
+            "Download this lab's submissions again, grade them, and repeat the regrade."
         )
     return regraded == previous.keys()
 
@@ -192,6 +199,7 @@ def test(args: argparse.Namespace) -> int:
     lab_results, result = _find(args)
     lab, out, result = lab_results.lab, lab_results.folder, with_tests(result)
     file_store.files_of(out, result)  # reports a missing or damaged file
+    kit_check.keep_corrections(args.course, lab, out, [result])
     options = arguments.lab_options(args, lab, out)
     seed = arguments.options(args).seed or seeds.explicit_seed(result)
     installed.build(args.course, [lab], options)
@@ -224,4 +232,7 @@ def test(args: argparse.Namespace) -> int:
         f"\n{counted(len(outcome.tests) - len(failed), 'test')} passed, {len(failed)} "
         "failed. The grade is unchanged."
     )
+    if (outcome.grader, outcome.lab_version) != (result.grader, result.lab_version):
+        why = outdated.difference(lab, result, outcome.provenance)
+        print(f"That grade was computed with {why}, so its verdicts may differ.")
     return FAILED if failed or not outcome.tests else 0

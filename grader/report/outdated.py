@@ -4,16 +4,18 @@ grader code, and suggests the command that regrades them."""
 from __future__ import annotations
 
 import shlex
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from grader import __version__
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import COMMAND, INSTALLED
 from grader.common.text import Advice
 from grader.report import attention
 from grader.results import seeds, version
+from grader.results.provenance import Provenance
 from grader.results.result import Result
 from grader.results.statuses import Status
 from grader.scores import class_results
@@ -21,6 +23,7 @@ from grader.scores.entries import LabResults
 from labs.course.lab import Lab
 
 OTHER_POINTS = "different point values"
+OTHER_COMPILER = "another compiler"
 
 
 @dataclass(frozen=True)
@@ -34,6 +37,7 @@ class Outdated:
     # Whether another version of the kit has already graded the whole class with the
     # lab's current point values and --seed. Such a lab needs no regrade.
     is_finished: bool = False
+    better_kit: Provenance | None = None  # see better_kit()
 
     @property
     def lab(self) -> Lab:
@@ -50,8 +54,41 @@ class Outdated:
         ]
 
 
-def _points(lab: Lab, result: Result) -> dict[str, float]:
-    return {lab.current_name(each.name): each.points for each in result.outcomes}
+def better_kit(lab: Lab, results: Iterable[Result]) -> Provenance | None:
+    """Returns the origin of a grade whose corrections this kit lacks, if there is one.
+    A regrade with this kit would undo them."""
+    own = version.provenance(lab)
+    return next((r.provenance for r in results if r.is_undone_by(own)), None)
+
+
+def how_to_get(kit: Provenance) -> str:
+    return (
+        "pull or copy the kit from whoever graded the lab, including any uncommitted "
+        f"edits. Its --version prints {kit.kit}, and yours {version.kit_version()}"
+    )
+
+
+def lacks_corrections(lab: Lab, better: Provenance) -> str:
+    return (
+        f"{lab.id} was graded with corrections that this kit lacks. To get them, "
+        f"{how_to_get(better)}."
+    )
+
+
+def difference(lab: Lab, result: Result, own: Provenance | None) -> str:
+    """Describes what distinguishes an outdated grade from one that `own` gives."""
+    theirs = result.provenance
+    if not result.has_points_of(lab):
+        return OTHER_POINTS
+    if not (own and theirs) or theirs.release != own.release:
+        return "a different version of the grader"
+    differences = {
+        "different tests": theirs.tests != own.tests,
+        "a different version of the grader": theirs.support != own.support,
+        "different options": theirs.options != own.options,
+        OTHER_COMPILER: theirs.compiler != own.compiler,
+    }
+    return next(filter(differences.get, differences), "a different build of the kit")
 
 
 def _current_versions(
@@ -64,31 +101,8 @@ def _current_versions(
         return version.grader_version(), lab_version
     except GraderError:
         newest = max(grades, key=lambda result: result.graded_at)
-        same = _points(lab, newest) == {test.name: test.points for test in lab.tests}
+        same = newest.has_points_of(lab)
         return newest.grader, newest.lab_version if same else ""
-
-
-def _changed(lab: Lab, grades: list[Result], current: str) -> dict[str, str]:
-    """Maps each outdated lab version to a description of how it differs."""
-    points = {test.name: test.points for test in lab.tests}
-    one_each = {result.lab_version: result for result in grades}
-    return {
-        lab_version: "different tests or options"
-        if _points(lab, result) == points
-        else OTHER_POINTS
-        for lab_version, result in one_each.items()
-        if lab_version != current
-    }
-
-
-def _reason(
-    result: Result, current: tuple[str, str], changed: dict[str, str], same_seed: bool
-) -> str:
-    if result.lab_version in changed:
-        return changed[result.lab_version]
-    if result.grader != current[0]:
-        return "a different version of the grader"
-    return "" if same_seed else "a different seed"
 
 
 def find(lab_results: LabResults, options: Options) -> Outdated:
@@ -97,7 +111,7 @@ def find(lab_results: LabResults, options: Options) -> Outdated:
     if not grades:
         return Outdated(lab_results, [], [], 0)
     current = _current_versions(lab_results.lab, options, grades)
-    changed = _changed(lab_results.lab, grades, current[1])
+    lab, own = lab_results.lab, version.provenance(lab_results.lab, options)
     stored = seeds.load(lab_results.folder)
 
     def has_class_seed(result: Result) -> bool:
@@ -105,14 +119,48 @@ def find(lab_results: LabResults, options: Options) -> Outdated:
             return seeds.explicit_seed(result) == options.seed
         return seeds.grading_seed_of(result) == stored.grading
 
-    found = [(r, _reason(r, current, changed, has_class_seed(r))) for r in grades]
+    one_each = {(result.grader, result.lab_version): result for result in grades}
+    changed = {k: difference(lab, r, own) for k, r in one_each.items() if k != current}
+
+    def reason_for(result: Result) -> str:
+        why = changed.get((result.grader, result.lab_version), "")
+        if why in ("", OTHER_COMPILER) and not has_class_seed(result):
+            return "a different seed"
+        return why
+
+    found = [(result, reason_for(result)) for result in grades]
     old = [result for result, reason in found if reason]
     reasons = sorted({reason for _, reason in found if reason})
     is_finished = OTHER_POINTS not in reasons and all(
         result.grader != current[0] and (not options.seed or has_class_seed(result))
         for result in grades
     )
-    return Outdated(lab_results, old, reasons, len(grades), is_finished)
+    is_finished &= "different tests" not in reasons
+    better = better_kit(lab, grades)
+    return Outdated(lab_results, old, reasons, len(grades), is_finished, better)
+
+
+def _regrade_command(lab_results: LabResults) -> str:
+    course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
+    return shlex.join([*COMMAND, "regrade", *class_results.flags(course, [lab], out)])
+
+
+def note(old: Outdated, command: str) -> str | None:
+    """Returns the text to print instead of warning(), if no regrade is needed or this
+    kit must not run it. The text may be empty."""
+    if old.better_kit:
+        return lacks_corrections(old.lab, old.better_kit)
+    if command == "regrade" or not (old.is_finished or old.reasons == [OTHER_COMPILER]):
+        return None
+    kept = f" To regrade it anyway, run: {_regrade_command(old.lab_results)}"
+    if old.is_finished:
+        return (
+            f"{old.lab.id}: graded with another version of the kit. It needs no "
+            "regrade, unless you have changed its tests or options."
+        ) + (kept if command == "grade" else "")
+    if command != "grade":
+        return ""
+    return f"{old.lab.id}: another compiler built some grades, which are kept.{kept}"
 
 
 def warning(old: Outdated, out_dir: Path) -> Advice:
@@ -120,7 +168,7 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
     `out_dir` is the lab's results folder."""
     lab = old.lab
     flags = class_results.flags(old.lab_results.course, [lab], out_dir)
-    regrade_command = shlex.join([*COMMAND, "regrade", *flags])
+    regrade_command = _regrade_command(old.lab_results)
     grade_command = f"make grade SUBMISSIONS=FOLDER LAB={flags[1]}"
     if INSTALLED or flags[2:]:
         grade_command = shlex.join([*COMMAND, "grade", *flags]) + " FOLDER"
@@ -130,7 +178,8 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
     if lost:
         fixes.append(
             (f"for {lost} of them " if known else "")
-            + f"run: {grade_command}, where FOLDER contains their submissions"
+            + f"run: {grade_command}, where FOLDER contains their submissions, and "
+            f"then: {regrade_command}"
         )
     return Advice(
         f"{len(old.results)} of {old.graded} grades for {lab.label} are out of date: "
@@ -141,12 +190,30 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
 
 
 def _is_partly_regraded(lab_results: LabResults) -> bool:
-    """Returns whether the class has grades from the current grader, and not all of its
-    grades have the same version and seed. A class that was graded entirely by earlier
-    versions counts as finished."""
-    grades = (r for r in lab_results.results if r.status == Status.GRADED)
-    versions = {(r.grader, (r.lab_version, seeds.grading_seed_of(r))) for r in grades}
-    return len(versions) > 1 and version.grader_version() in dict(versions)
+    """Returns whether the grades differ in more than the compiler. A class that was
+    graded entirely by earlier releases counts as finished."""
+    grades = [r for r in lab_results.results if r.status == Status.GRADED]
+    if not any(result.grader.startswith(f"{__version__}+") for result in grades):
+        return better_kit(lab_results.lab, grades) is not None and _is_mixed(grades)
+    return _is_mixed(grades)
+
+
+def _is_mixed(grades: Sequence[Result]) -> bool:
+    inputs = set()
+    builds: dict[str, set[tuple[str, str]]] = {}  # by compiler
+    for result in grades:
+        origin = result.provenance
+        inputs.add((origin and origin.inputs, seeds.grading_seed_of(result)))
+        compiler = origin.compiler if origin else ""
+        builds.setdefault(compiler, set()).add((result.grader, result.lab_version))
+    return len(inputs) > 1 or any(len(each) > 1 for each in builds.values())
+
+
+def _remedy(lab_results: LabResults) -> str:
+    regrade = f"run: {_regrade_command(lab_results)}"
+    if better := better_kit(lab_results.lab, lab_results.results):
+        return f"This kit lacks corrections, so {how_to_get(better)}. Then {regrade}"
+    return f"First {regrade}"
 
 
 def check_export(
@@ -162,17 +229,15 @@ def check_export(
             "are, add --mixed-versions"
         )
     for each in course_results:
-        flags = class_results.flags(each.course, [each.lab], each.folder)
-        regrade = shlex.join([*COMMAND, "regrade", *flags])
         if each.with_other_points:
             raise GraderError(
                 f"the grades for {each.lab.label} are out of date, because its points "
-                f"have changed, so nothing was exported; first run: {regrade}"
+                f"have changed, so nothing was exported. {_remedy(each)}"
             )
         if not mixed_versions and _is_partly_regraded(each):
             raise GraderError(
                 f"some grades for {each.lab.label} are out of date, because the class "
                 "was graded with different options, seeds, or versions of the tests "
-                "or the grader, so nothing was exported. To export the grades as they "
-                f"are, add --mixed-versions. Otherwise, first run: {regrade}"
+                "or the grader, so nothing was exported (--mixed-versions exports them "
+                f"as they are). {_remedy(each)}"
             )

@@ -13,6 +13,9 @@ file_store  stores submitted files by content hash
 json_lines  reads and writes files that git can union-merge
 settings    the choices that are remembered for a class, such as waivers
 shard_log   records which shards of a class have finished
-version     version hashes and seeds
+sources     lists the kit's source files by their role in grading
+provenance  the kit, compiler and options that produced a grade
+version     hashes the kit's sources and programs
+release_hashes records the hashes of a release's sources
 folders     creates and locks the work folder and the output folder
 """

@@ -26,6 +26,7 @@ from grader.common import disk
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Platform, Receipt, Student
 from grader.common.text import cut, storable
+from grader.results.provenance import Provenance
 from grader.results.score import (
     Allowance,
     Alternative,
@@ -188,6 +189,7 @@ class Result:
     # The grading seed from which `seed` was derived. Empty with --seed, and in some
     # results of earlier releases (see seeds.py).
     grading_seed: str = ""
+    provenance: Provenance | None = None  # None in results of 2.7.0 and earlier
     level: str = ""
     reason: str = ""
     status: Status = Status.PENDING
@@ -269,6 +271,18 @@ class Result:
         """The grading inputs. Results with equal keys are interchangeable."""
         return (self.lab, self.submission, self.grader, self.lab_version, self.seed)
 
+    def has_points_of(self, lab: Lab) -> bool:
+        """Returns whether this result has exactly the lab's tests and points."""
+        own = {lab.current_name(o.name): round(o.points, 6) for o in self.outcomes}
+        return own == {test.name: round(test.points, 6) for test in lab.tests}
+
+    def is_undone_by(self, kit: Provenance | None) -> bool:
+        """Returns whether this is a grade with corrections that `kit` lacks."""
+        if not (kit and self.provenance and self.counts):
+            return False
+        earlier = (Provenance.parse(each.get("provenance")) for each in self.history)
+        return kit.would_undo(self.provenance, filter(None, earlier))
+
     def test(self, name: str) -> TestResult | None:
         return next((test for test in self.tests if test.name == name), None)
 
@@ -319,6 +333,7 @@ class Result:
         rules = {test.name: test.rule for test in self.tests if test.rule}
         minor = [test.name for test in self.tests if test.minor]
         reruns = {test.name: asdict(test.rerun) for test in self.tests if test.rerun}
+        kit = {"provenance": self.provenance.json()} if self.provenance else {}
         return {
             "submission": self.submission,
             "grader": self.grader,
@@ -328,6 +343,7 @@ class Result:
             "score": self.score,
             "max": self.max,
             "tests": {test.name: test.points for test in self.tests},
+            **kit,
             **deduction,
             **({"harms": harms} if harms else {}),
             **({"causes": causes} if causes else {}),
@@ -355,6 +371,7 @@ class Result:
             (table, "untouched"),
             (table, "folder"),
             (table, "grading_seed"),
+            (table, "provenance"),
             (table, "deduction"),
             (table, "edition"),
             (table, "earlier_package"),
@@ -380,6 +397,7 @@ class Result:
             "lab_version",
             "seed",
             "grading_seed",
+            "provenance",
             "sandbox",
             "build",
             "needs",
@@ -493,6 +511,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             answers=str(table.get("answers", "")),
             attachments={k: str(v) for k, v in table.get("attachments", {}).items()},
             grading_seed=str(table.get("grading_seed", "")),
+            provenance=Provenance.parse(table.get("provenance")),
             tests=list(map(_parse_test, table["tests"])),
             deduction=Deduction(**deduction) if deduction else None,
             edition=FIRST if table.get("earlier_package") else table.get("edition", 0),

@@ -89,6 +89,13 @@ def grading_seed_of(result: Result) -> str:
     return recorded or implied_seed(result.lab, result.lab_version)
 
 
+def is_same_choice(old: Result, new: Result) -> bool:
+    """Returns whether two results have the same --seed, or the same class secret as far
+    as `old` has recorded it."""
+    same_secret = old.grading_seed in ("", new.grading_seed)
+    return same_secret and explicit_seed(old) == explicit_seed(new)
+
+
 def blank_result(
     lab: Lab,
     student: Student,

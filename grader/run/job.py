@@ -9,6 +9,7 @@ from pathlib import Path
 from grader.common.options import Options
 from grader.common.submission import Submission
 from grader.run.backend import Backend
+from grader.run.kit_watch import KitWatch
 from grader.results.result import Result
 from grader.results.seeds import Seeds
 from grader.sandbox.slot import SlotConfig
@@ -33,6 +34,7 @@ class Job:
     park_after_s: float | None = None
     pytest_args: tuple[str, ...] = ()
     backend: Backend = Backend()
+    kit_watch: KitWatch = KitWatch()
 
     @property
     def total_s(self) -> float:

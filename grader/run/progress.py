@@ -106,7 +106,7 @@ def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:
         yield (
             "Not regraded, because the download no longer contains the files that were "
             f"graded: {format_names(tally.changed)}. Their grades are unchanged. "
-            "Download this lab's submissions again and grade them."
+            "Download this lab's submissions again, grade them, and repeat the regrade."
         )
     if scores := [each for each in tally.scores.values() if each.code is not None]:
         mean = sum(each.code or 0 for each in scores) / len(scores)

@@ -170,6 +170,7 @@ def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
     seed = seeds.normalize(settings.seed) if settings.seed else None
     secret = seeds.of_kit(lab, settings.judges)
     fresh = seeds.blank_result(lab, student, submission.hash, lab_version, secret, seed)
+    fresh.provenance = version.provenance(lab, settings)
     return Job(
         lab,
         submission,

@@ -124,6 +124,7 @@ class Recorder:
         lab, result = self.run.lab, self.attempt.result
         result.settle(lab, note, old_scoring.alternatives(lab, result))
         try:
+            self.run.job.kit_watch.check()
             self.attempt.save()
         except StoreError as error:
             self.store_error = str(error)

@@ -36,6 +36,7 @@ from grader.run import reference_files, written_work
 from grader.run.backend import Backend
 from grader.run.fork_server import ForkServer
 from grader.run.job import ADVICE_SHARE, Job
+from grader.run.kit_watch import KitWatch
 from grader.run.progress import Tally, format_score, remark
 from grader.run.sharding import StudentLocks
 from grader.intake import repositories
@@ -75,6 +76,9 @@ class Plan:
     # For a regrade, the result that each submission must match, by student file name.
     previous: Mapping[str, Result] = field(default_factory=dict)
     named: bool = False  # the instructor selected the students with --only
+    # Do not regrade unchanged files just because another kit graded them.
+    keeps_grades: bool = False
+    has_new_options: bool = False  # the command line sets an option that affects grades
     is_packaged: bool = False  # the lab comes from an autograder's package
     # Maps result names to LogEntry.horizon, for results that may compete with another
     # attempt by the same student.
@@ -105,6 +109,8 @@ class Grading:
         # A course folder must not contain paths, because it is shared and moved.
         self.folder = str(plan.submissions.resolve()) if plan.course.is_implicit else ""
         self.version = version.lab_version(plan.lab, plan.options)
+        self.provenance = version.provenance(plan.lab, plan.options)
+        self.kit_watch = KitWatch.start(plan.lab, plan.options)
         self.seeds = seeds.of_class(
             plan.course, self.lab, plan.out, self.options.judges
         )
@@ -246,7 +252,7 @@ class Grading:
             return
         stored = self._grade_to_keep(submission, path)
         if stored is None and not task.again:
-            stored = results.graded(path, fresh)
+            stored = results.graded(path, self._as_graded_before(fresh, path))
             if stored is not None:
                 newer = results.with_metadata(stored, fresh)
                 if newer != stored:
@@ -312,6 +318,22 @@ class Grading:
         # If the stored grade is for this same starter, it needs no protection.
         return stored if stored.submission != submission.hash else None
 
+    def _as_graded_before(self, fresh: Result, path: Path) -> Result:
+        """If only the kit distinguishes `fresh` from the stored grade, returns it with
+        that grade's key, so that the grade is kept."""
+        old = load_lazily(path) if self.plan.keeps_grades else None
+        if old is None or not old.has_points_of(self.lab):
+            return fresh
+        if old.provenance is None:  # earlier releases did not record their options
+            same_options = not self.plan.has_new_options
+        else:
+            same_options = old.provenance.options == self.provenance.options
+        if not (same_options and seeds.is_same_choice(old, fresh)):
+            return fresh
+        return replace(
+            fresh, grader=old.grader, lab_version=old.lab_version, seed=old.seed
+        )
+
     def _blank(
         self, task: Task, known: list[Result], submission: Submission | None = None
     ) -> Result:
@@ -323,6 +345,7 @@ class Grading:
             self.seeds,
             self.options.seed,
         )
+        fresh.provenance = self.provenance
         fresh.edition = submission.edition if submission else 0
         if task.source.stored:
             return results.with_metadata(fresh, self.plan.previous[fresh.student.file])
@@ -418,12 +441,14 @@ class Grading:
             None if task.parked else park_after_s,
             self.plan.pytest_args,
             self.plan.backend,
+            self.kit_watch,
         )
         # The tests and their reruns each get twice the time limit on a busy machine.
         limit = (4 + ADVICE_SHARE) * job.total_s + 120
         job_exit = self.servers[slot_config.slot].run(job, log, limit)
         if job_exit.store_error:
             raise StoreError(job_exit.store_error)
+        self.kit_watch.check()  # a change may have crashed the job
         crashed = job_exit.status not in NORMAL_PYTEST_EXITS
         attempt = results.attempt(path, fresh, again=task.again and crashed)
         outcome = attempt.result

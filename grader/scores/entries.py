@@ -67,13 +67,11 @@ class LabResults:
     @cached_property
     def with_other_points(self) -> set[str]:
         """The file names of the grades that await a regrade with the current points."""
-        points = {test.name: round(test.points, 6) for test in self.lab.tests}
         grades = [r for r in self.results if r.stored and r.status == Status.GRADED]
         versions = {
             version
             for version, each in {r.lab_version: r for r in grades}.items()
-            if {self.lab.current_name(o.name): o.points for o in each.outcomes}
-            != points
+            if not each.has_points_of(self.lab)
         }
         return {r.student.file for r in grades if r.lab_version in versions}
 

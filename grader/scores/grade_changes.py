@@ -17,7 +17,8 @@ from typing import NamedTuple
 
 from grader.common.errors import GraderError
 from grader.common.text import format_names, number, one_line
-from grader.results.result import read_json, write_shared
+from grader.results.provenance import SOURCE_GROUPS
+from grader.results.result import Result, read_json, write_shared
 from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults, Row
 from labs.course.course_file import Course
@@ -25,6 +26,16 @@ from labs.course.lab import Lab
 
 SNAPSHOT = ".local/grades.json"
 LOG = ".grade-log"
+# The reasons why the same files can get another score.
+REGRADES = {
+    "release": "regraded with release {}",
+    "tests": "regraded with changed tests",
+    "support": "regraded with a changed grader or reference solution",
+    "options": "regraded with other options",
+    "seed": "regraded with another seed",
+    "points": "the points changed",
+    "compiler": "regraded with another compiler",
+}
 
 
 class Grade(NamedTuple):
@@ -40,6 +51,8 @@ class Grade(NamedTuple):
     waivers: str
     adjustment: list[float | None]
     marks: list[float | None]  # each mark, followed by its maximum
+    # How the tests were run, by the keys of REGRADES. Empty up to release 2.7.0.
+    run: dict[str, str] = {}
 
     @property
     def mark_values(self) -> list[float]:
@@ -48,6 +61,35 @@ class Grade(NamedTuple):
     @property
     def mark_maximums(self) -> list[float]:
         return [value for value in self.marks[1::2] if value is not None]
+
+
+def _run_of(result: Result | None) -> dict[str, str]:
+    if result is None or result.provenance is None:
+        return {}
+    origin, points = result.provenance, [each.points for each in result.outcomes]
+    inputs = {
+        "options": origin.options,
+        "seed": result.seed,
+        "points": repr([round(float(each), 6) for each in points]),
+        "compiler": origin.compiler,
+    }
+    short = {k: sha256(text.encode()).hexdigest()[:8] for k, text in inputs.items()}
+    sources = {"tests": origin.tests, "support": origin.support}
+    return {"release": origin.release, **sources, **short}
+
+
+def _regrade_reasons(old: Grade, new: Grade) -> list[str]:
+    if not new.run:
+        return ["a regrade or a change of the points"]
+    if old.submission != new.submission:
+        return [REGRADES["points"]]
+    changed = [key for key in REGRADES if old.run.get(key) != new.run.get(key)]
+    if "release" in changed:  # which accounts for the changed sources
+        changed = [key for key in changed if key not in SOURCE_GROUPS]
+    if not old.run:
+        changed = ["release", *(["points"] if old.code_max != new.code_max else [])]
+    found = [REGRADES[key].format(new.run.get(key)) for key in changed]
+    return found or ["the same tests were run again, or a scoring rule changed"]
 
 
 def grade_of(entry: Entry, waivers: str) -> Grade:
@@ -63,6 +105,7 @@ def grade_of(entry: Entry, waivers: str) -> Grade:
         waivers,
         [entry.adjustment.score, entry.adjustment.bonus],
         [each for mark in entry.marks for each in (mark.typed, mark.max)],
+        _run_of(result),
     )
 
 
@@ -81,7 +124,7 @@ def reasons(old: Grade, new: Grade) -> Iterator[str]:
     elif is_same_work and {old.tests, new.tests} == {None, 0}:
         yield "--zero-refused was added or removed"
     elif old.code_max != new.code_max or is_same_work and old.tests != new.tests:
-        yield "a regrade or a change of the points"
+        yield from _regrade_reasons(old, new)
     if old.adjustment != new.adjustment:
         yield "the score or bonus was edited"
     has_totals = None not in (old.total, new.total)

@@ -26,6 +26,13 @@ def _is_newer(theirs: Result, ours: Result) -> bool:
         return False
     if attempt_log.prevails(theirs, ours):
         return True
+    if theirs.submission == ours.submission:
+        loses, gains = (
+            ours.is_undone_by(theirs.provenance),
+            theirs.is_undone_by(ours.provenance),
+        )
+        if loses != gains:  # a corrected test outweighs the time of grading
+            return gains
     older, newer = attempts.is_older(theirs, ours), attempts.is_older(ours, theirs)
     return newer if older != newer else theirs.graded_at > ours.graded_at
 

@@ -217,7 +217,12 @@ def _lab_summary(
         histogram(scores, lab.points),
         table,
         sorted({explicit_seed(r) or "derived from each submission" for r in results}),
-        sorted({(r.grader, r.lab_version[:12]) for r in results}),
+        sorted(
+            {
+                (r.provenance.kit if r.provenance else r.grader, r.lab_version[:12])
+                for r in results
+            }
+        ),
         sorted(failed, key=lambda rate: -len(rate.failed))[:MOST_FAILED],
         [(part, part_mean(part)) for part in lab.parts if graded],
         [(row, entry) for row, entry in zip(students, entries) if entry.fell_from],

@@ -146,7 +146,7 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
     call(course, "grade", str(course.submissions), "--only=bob")
     (course.submissions / "bob.zip").unlink()
     course.add_submission("bob", "Ring.Finds fail")
-    call(course, "grade", str(late))  # only part of the class
+    call(course, "grade", str(late), "--again")  # only part of the class
     assert "1 of 2 grades" in capsys.readouterr().out
     assert call(course, "regrade") == 0
     output = capsys.readouterr().out
@@ -160,6 +160,7 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
         table = json.loads(path.read_text())
         del table["folder"]
         table.pop("stored", None)
+        del table["provenance"]
         del table["grading_seed"]
         old = {"grader": "1.0+old", "seed": implied_seed("lab1", table["lab_version"])}
         path.write_text(json.dumps(table | old))

@@ -1,0 +1,55 @@
+"""Stops a command whose kit does not fit the grades that a class already has."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterable
+from pathlib import Path
+
+from grader.common.errors import GraderError
+from grader.common.paths import COMMAND
+from grader.report import outdated
+from grader.results import file_store, version
+from grader.results.reader import results_in
+from grader.results.result import Result
+from grader.scores import class_results
+from labs.course.course_file import Course
+from labs.course.lab import Lab
+
+
+def _regrade(course: Course, lab: Lab, out: Path) -> str:
+    return shlex.join([*COMMAND, "regrade", *class_results.flags(course, [lab], out)])
+
+
+def keep_corrections(
+    course: Course, lab: Lab, out: Path, results: Iterable[Result]
+) -> None:
+    """Raises GraderError if this kit lacks a correction that these results have."""
+    if better := outdated.better_kit(lab, results):
+        raise GraderError(
+            f"{outdated.lacks_corrections(lab, better)} Nothing was changed. To "
+            "discard those corrections instead, run: "
+            f"{_regrade(course, lab, out)} --update tests"
+        )
+
+
+def before_grading(course: Course, lab: Lab, out: Path, again: bool) -> None:
+    """Requires that all of a class's grades from this release have the same tests."""
+    results, own = list(results_in(out)), version.provenance(lab)
+    others = [
+        (result, theirs)
+        for result in results
+        if (theirs := result.provenance) and result.counts
+        if theirs.release == own.release and theirs.tests != own.tests
+    ]
+    if again or others:
+        keep_corrections(course, lab, out, results)
+    for result, theirs in others:
+        # Only a download can restore lost files, which a regrade then needs.
+        if file_store.has_files(out, result):
+            raise GraderError(
+                f"{lab.id} has grades from other tests than this kit's, so nothing was "
+                "graded. If you have corrected the tests, first run: "
+                f"{_regrade(course, lab, out)}\nOtherwise, "
+                f"{outdated.how_to_get(theirs)}."
+            )
