@@ -19,6 +19,7 @@ cd "$SLURM_SUBMIT_DIR"
 if [ "${SLURM_ARRAY_TASK_COUNT:-}" != "$SLURM_ARRAY_TASK_MAX" ]; then
     set -- --resume-shards "$@"
 fi
+export DYNAMO_LABS_ARRAY="1-$SLURM_ARRAY_TASK_MAX" # for commands that the grader suggests
 exec "$(sh labs/framework/scripts/find-python.sh)" -m grader grade \
     --share "$SLURM_ARRAY_TASK_ID/$SLURM_ARRAY_TASK_MAX" \
     --jobs "${SLURM_CPUS_PER_TASK:-1}" "$@"

@@ -6,13 +6,14 @@ and its prerequisites have not been built, the report names the make target to r
 
 from __future__ import annotations
 
+import os
 from collections.abc import Generator, Iterable
 from pathlib import Path
 from typing import Any
 
 import pytest
 
-from tests.support import ROOT
+from tests.support import ROOT, TRUSTED_CODE
 
 # Maps each optional Python module and program to the Debian package that provides it.
 # `make test` does not need any of them.
@@ -57,6 +58,10 @@ class Module(pytest.Module):
             if reason := skip_reason(error.__cause__):
                 pytest.skip(f"{self.nodeid}: {reason}")
             raise
+
+
+def pytest_configure() -> None:
+    os.environ.update(TRUSTED_CODE)
 
 
 def pytest_pycollect_makemodule(

@@ -16,6 +16,8 @@ ROOT = Path(__file__).resolve().parents[1]
 PYTHON = sys.executable
 TIMEOUT_S = 120.0  # generous even for a slow machine
 COMMAND_TIMEOUT_S = 1800.0  # a command may have to compile the judges
+# Lets the grader run the tests' own submissions on a machine that has no sandbox.
+TRUSTED_CODE = {"DYNAMO_LABS_TRUSTED_CODE": "1"}
 
 
 def run(
@@ -46,7 +48,8 @@ def minimal_environment(**variables: str) -> dict[str, str]:
     """Returns `variables`, the user's PATH and a bytecode cache that the whole run
     shares. Per-folder caches would recompile Python's libraries each time."""
     cache = str(run_folder() / "pycache")
-    return {"PATH": os.environ["PATH"], "PYTHONPYCACHEPREFIX": cache} | variables
+    minimal = {"PATH": os.environ["PATH"], "PYTHONPYCACHEPREFIX": cache}
+    return minimal | TRUSTED_CODE | variables
 
 
 def make(folder: Path, *words: str | Path, status: int | None = 0) -> str:

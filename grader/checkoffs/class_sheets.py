@@ -19,8 +19,10 @@ from grader.checkoffs.student_sheet import Drawn, draw_sheet
 from grader.checkoffs.workbench import Tools, workbench
 from grader.common.errors import GraderError
 from grader.common.options import Options
+from grader.common.paths import enclosing_course
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
+from grader.results import input_paths
 from grader.results.folders import work_folder
 from grader.results.seeds import NAME as SEEDS_FILE
 from grader.results.statuses import BuildStatus
@@ -71,6 +73,8 @@ def draw_class(
     if level.warning:
         report_progress(f"Warning: {level.warning}")
     private = [ROOT, lab.home, lab.path, options.judges, options.reference, plan.out]
+    private += input_paths.load(plan.out)
+    private += filter(None, [enclosing_course(plan.out)])
     private += plan.out.parent.glob(folder.SECRET)
     private += (path.parent for path in plan.out.parent.glob(f"*/{SEEDS_FILE}"))
     with plan.backend.hide(level, private), work_folder() as work:

@@ -66,7 +66,7 @@ def assemble(
     return count
 
 
-def assemble_class(lab: Lab, out: Path) -> None:
+def assemble_class(lab: Lab, out: Path, with_attack: bool = True) -> None:
     """Writes a few example submissions for lab 1. They are independent solutions rather
     than mutants, so the similarity check does not flag them."""
     _create_empty(out)
@@ -78,8 +78,9 @@ def assemble_class(lab: Lab, out: Path) -> None:
             text = apply_edit(f"{listing}: [{name}]", student, text, student["source"])
         _write(out / name, {"ring.c": EDITION_COMMENT + text} | _answers(lab, index))
     _write(out / "starter", {"ring.c": starter_of(lab, "ring.c")})
-    attack = _attacks(lab, ROOT, every=False)[0]
-    make_attack(attack, out / f"hostile-{attack.name}")
+    if with_attack:
+        attack = _attacks(lab, ROOT, every=False)[0]
+        make_attack(attack, out / f"hostile-{attack.name}")
 
 
 def _create_empty(out: Path) -> None:

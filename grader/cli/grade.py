@@ -20,7 +20,7 @@ from grader.cli import (
 from grader.cli.class_setup import Setup
 from grader.cli.constants import FAILED, POINTS, QUESTIONS
 from grader.cli.download_check import Download
-from grader.common.errors import GraderError
+from grader.common.errors import GraderError, NoSandbox
 from grader.common.paths import COMMAND
 from grader.common.students import Source
 from grader.common.text import format_names
@@ -98,6 +98,7 @@ def grade(args: argparse.Namespace) -> int:
             backend=args.backend,
             course=args.course,
             named=named,
+            inputs=_inputs(found.sources, args),
             keeps_grades=not is_example,
             has_new_options=_has_grading_options(args),
             contested=one_student.contested(sources, lab, path) if named else {},
@@ -143,6 +144,13 @@ def _sources(
             alone = len(targets) == 1
             sources = [one_student.as_attempt(sources[0], args.course, lab, out, alone)]
         yield teams.with_teams([sources[i] for i in selected], lab, out)
+
+
+def _inputs(sources: Sequence[Source], args: argparse.Namespace) -> tuple[Path, ...]:
+    """Lists each submission too, because it may be a link that leaves the download."""
+    paths = [source.path for source in sources]
+    paths += [upload.path for source in sources for upload in source.uploads]
+    return tuple(dict.fromkeys((Path(args.submissions), *paths)))
 
 
 def _has_grading_options(args: argparse.Namespace) -> bool:
@@ -193,7 +201,13 @@ def run(plan: scheduler.Plan, sources: list[Source], args: argparse.Namespace) -
         plan = replace(plan, exceptions=reference_exceptions(plan.out))
     if names := [each.name for each in students if each.file in plan.exceptions]:
         print(f"An earlier --with-reference still applies to: {format_names(names)}.")
-    tally = scheduler.grade(replace(plan, score=score), sources)
+    plan = replace(
+        plan,
+        score=score,
+        inputs=(*plan.inputs, *([Path(args.roster)] if args.roster else [])),
+        class_flags=tuple(class_results.flags(plan.course, [plan.lab], plan.out)),
+    )
+    tally = scheduler.grade(plan, sources)
     zero_refused = stored_options.in_effect(plan.lab, plan.out, args).zero_refused
     print(*summary(tally, zero_refused), sep="\n")
     return tally
@@ -254,7 +268,17 @@ def _use_examples(args: argparse.Namespace) -> None:
     args.forget = list(stored_options.FIELDS)
     targets = arguments.folders(arguments.labs(args), args)
     labs = [class_setup.resolve(lab, out, args).lab for lab, out in targets]
+    options = arguments.options(args)
+    installed.build_sandbox(args.course, options)
+    try:
+        level = args.backend.detect_sandbox(options.confine, options.sandbox).name
+    except NoSandbox:
+        level = args.sandbox = "none"  # the other examples are the kit's own code
+    if level == "none":
+        print("The hostile examples are omitted, because they need a sandbox.")
     if few:
-        collection.assemble_class(labs[0], args.submissions)
+        collection.assemble_class(labs[0], args.submissions, level != "none")
     else:
-        collection.assemble(labs, args.submissions)
+        collection.assemble(
+            labs, args.submissions, attacks=None if level != "none" else 0
+        )

@@ -115,6 +115,7 @@ def package_gradescope(args: argparse.Namespace) -> int:
         )
     flags = [f"--earlier-packages={'yes' if a else 'no'}" for a in answers - {None}]
     flags += _stored_flags(setups)
+    flags += [f"--sandbox={args.sandbox}"] if args.sandbox else []
     changes = waivers.requested(labs, args)
     maximums = []
     for lab, setup in zip(labs, setups):

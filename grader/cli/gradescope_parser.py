@@ -92,4 +92,4 @@ def _package_gradescope(commands: Commands) -> None:
     add_earlier_packages(sub, stored=False)
     _add_assignment_settings(sub)
     add_forget(sub)
-    declare(sub.add_argument, "seed", "total_s")
+    declare(sub.add_argument, "seed", "total_s", "sandbox")

@@ -17,20 +17,11 @@ from labs.course.course_file import Course
 from labs.course.lab import Lab
 
 
-def _regrade(course: Course, lab: Lab, out: Path) -> str:
-    return shlex.join([*COMMAND, "regrade", *class_results.flags(course, [lab], out)])
-
-
-def keep_corrections(
-    course: Course, lab: Lab, out: Path, results: Iterable[Result]
-) -> None:
+def keep_corrections(lab: Lab, results: Iterable[Result], override: str = "") -> None:
     """Raises GraderError if this kit lacks a correction that these results have."""
     if better := outdated.better_kit(lab, results):
-        raise GraderError(
-            f"{outdated.lacks_corrections(lab, better)} Nothing was changed. To "
-            "discard those corrections instead, run: "
-            f"{_regrade(course, lab, out)} --update tests"
-        )
+        problem = outdated.lacks_corrections(lab, better)
+        raise GraderError(f"{problem} Nothing was changed.{override}")
 
 
 def before_grading(course: Course, lab: Lab, out: Path, again: bool) -> None:
@@ -43,13 +34,13 @@ def before_grading(course: Course, lab: Lab, out: Path, again: bool) -> None:
         if theirs.release == own.release and theirs.tests != own.tests
     ]
     if again or others:
-        keep_corrections(course, lab, out, results)
+        keep_corrections(lab, results)
     for result, theirs in others:
         # Only a download can restore lost files, which a regrade then needs.
         if file_store.has_files(out, result):
+            regrade = [*COMMAND, "regrade", *class_results.flags(course, [lab], out)]
             raise GraderError(
                 f"{lab.id} has grades from other tests than this kit's, so nothing was "
                 "graded. If you have corrected the tests, first run: "
-                f"{_regrade(course, lab, out)}\nOtherwise, "
-                f"{outdated.how_to_get(theirs)}."
+                f"{shlex.join(regrade)}\nOtherwise, {outdated.how_to_get(theirs)}."
             )

@@ -21,12 +21,13 @@ from grader.cli import (
     handout_parser,
     init_parser,
     stored_files_parser,
+    unsandboxed,
 )
 from grader.cli.constants import EXIT_ERROR, EXIT_INTERRUPTED, FAILED
 from grader.cli.folder_guard import guard_folders
 from grader.cli.secret_guard import guard_secret
 from grader.common import disk
-from grader.common.errors import GraderError
+from grader.common.errors import GraderError, NoSandbox
 from grader.common.paths import COMMAND, IMPLICIT_COURSE, INSTALLED, find_course
 from grader.run.backend import Backend
 from labs.course.file_url import in_container
@@ -159,6 +160,8 @@ def main(arguments: Sequence[str] | None = None, backend: Backend = Backend()) -
     except (GraderError, OSError) as error:
         message = disk.explain(error, _written_folders(options)) or error
         print(f"grader: {message}", file=sys.stderr)
+        if isinstance(error, NoSandbox):
+            print(unsandboxed.advice(argv, options), file=sys.stderr)
         inputs = (vars(options).get(name) for name in ("submissions", "roster"))
         if in_container() and any(each and not os.path.exists(each) for each in inputs):
             print(UNSHARED_DOWNLOADS, file=sys.stderr)

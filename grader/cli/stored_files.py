@@ -12,30 +12,32 @@ from grader.cli import arguments, installed, kit_check, output
 from grader.cli.constants import FAILED, TESTS
 from grader.cli.grade import run
 from grader.common.errors import GraderError
+from grader.common.paths import COMMAND
 from grader.common.students import Source
 from grader.common.text import counted, format_names, one_line, visible
 from grader.intake.find_submissions import find_by_file_name, find_submissions
 from grader.legacy.migrate_names import with_stored_names
 from grader.legacy.migrate_options import reference_exceptions
 from grader.report import outdated
-from grader.results import file_store
+from grader.results import file_store, input_paths
 from grader.results import result as results
-from grader.results import seeds
+from grader.results import seeds, unfinished
 from grader.results.reader import results_in, with_tests
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
 from grader.rosters.directory import Directory
 from grader.run import scheduler
+from grader.run.staff_report import with_sandboxed_command
 from grader.scores import class_results
 from grader.scores.entries import LabResults
 from grader.scores.running_score import scorer
 from grader.scores.stored_answers import attachments_of
-from labs.course.lab import ROOT
 from labs.course.questions import FILE_NAME
 
 # In an extracted folder, this file lists the sources that make must take from the
 # reference solution (see labs/framework/make/hosts.mk).
 REFERENCE_LIST = ".reference-files"
+DISCARD = f" To discard the corrections, add --update {TESTS} (make: UPDATE={TESTS})."
 
 
 def _stored_source(out: Path, result: Result) -> Source:
@@ -52,18 +54,29 @@ def regrade(args: argparse.Namespace) -> int:
         labs = arguments.labs(args)
         folder = class_results.folder(args.course, labs, args.out)
         for lab, path in class_results.graded_labs(labs, folder, bool(args.lab)):
-            kit_check.keep_corrections(args.course, lab, path, results_in(path))
+            kit_check.keep_corrections(lab, results_in(path), DISCARD)
     args.update = [each for each in args.update if each != TESTS]
     out, course_results = arguments.stored(args)
     installed.build(
         args.course, [each.lab for each in course_results if each.results], options
     )
-    found = output.find_outdated(args, course_results)
+    found = map(_with_unfinished_reports, output.find_outdated(args, course_results))
     complete = [_regrade_lab(old, args) for old in found if old.results]
     if not complete:
         print("All grades are up to date.")
     output.finish_grading(args, [(r.lab, r.folder) for r in course_results], out)
     return 0 if all(complete) else FAILED
+
+
+def _with_unfinished_reports(old: outdated.Outdated) -> outdated.Outdated:
+    out, listed = old.lab_results.folder, {each.student.file for each in old.results}
+    more = [
+        result
+        for result in old.lab_results.results
+        if result.status == Status.GRADED and result.student.file not in listed
+        if unfinished.report_marker(out, result.student.file).exists()
+    ]
+    return replace(old, results=[*old.results, *more])
 
 
 def _regrade_lab(old: outdated.Outdated, args: argparse.Namespace) -> bool:
@@ -186,10 +199,9 @@ def extract(args: argparse.Namespace) -> int:
     for name, data in files.items():
         output.write(target / Path(name).name, data)
     print(f"{output.relative(target)}: {names}")
-    command = ["make", f"test-{result.lab}", f"SRC={target.resolve()}"]
-    if Path.cwd() != ROOT:
-        command[1:1] = ["-C", str(ROOT)]
-    print(f"To test these files without a sandbox, run: {shlex.join(command)}")
+    flags = class_results.flags(args.course, [lab_results.lab], lab_results.folder)
+    command = [*COMMAND, "test", result.student.file, *flags]
+    print(f"To test the submitted files in the sandbox, run: {shlex.join(command)}")
     return 0
 
 
@@ -199,7 +211,7 @@ def test(args: argparse.Namespace) -> int:
     lab_results, result = _find(args)
     lab, out, result = lab_results.lab, lab_results.folder, with_tests(result)
     file_store.files_of(out, result)  # reports a missing or damaged file
-    kit_check.keep_corrections(args.course, lab, out, [result])
+    kit_check.keep_corrections(lab, [result])
     options = arguments.lab_options(args, lab, out)
     seed = arguments.options(args).seed or seeds.explicit_seed(result)
     installed.build(args.course, [lab], options)
@@ -216,6 +228,8 @@ def test(args: argparse.Namespace) -> int:
             course=args.course,
             previous={result.student.file: result},
             exceptions=reference_exceptions(out),
+            inputs=tuple(input_paths.load(out)),
+            class_flags=tuple(class_results.flags(args.course, [lab], out)),
             score=scorer(args.course, lab, out, [result.student]),
         )
         tally = scheduler.grade(plan, [_stored_source(out.resolve(), result)])
@@ -227,7 +241,9 @@ def test(args: argparse.Namespace) -> int:
         for each in failed:
             label = lab.student_facing_name(lab.by_name[each.name])
             names = ", ".join(dict.fromkeys((each.name, label)))
-            print(f"\nFAILED {names}\n{visible(each.message).rstrip()}")
+            command = scheduler.test_command(plan, result.student)
+            message = with_sandboxed_command(each.message, each.name, command)
+            print(f"\nFAILED {names}\n{visible(message).rstrip()}")
     print(
         f"\n{counted(len(outcome.tests) - len(failed), 'test')} passed, {len(failed)} "
         "failed. The grade is unchanged."

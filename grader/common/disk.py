@@ -12,6 +12,8 @@ import tempfile
 from collections.abc import Iterable
 from pathlib import Path
 
+from grader.common.errors import StoreError
+
 MB = 1 << 20
 # The free space that building and testing one submission may need.
 WORK_BYTES = 128 * MB
@@ -25,6 +27,8 @@ def is_almost_full(folder: Path, size: int = ALMOST_FULL_BYTES) -> bool:
     try:
         stats = os.statvfs(folder)
     except OSError:
+        return False
+    if stats.f_blocks == 0:  # some virtual file systems report no size
         return False
     has_no_inodes = stats.f_files > 0 and stats.f_favail == 0
     return has_no_inodes or stats.f_bavail * stats.f_frsize < size
@@ -41,9 +45,10 @@ def has_work_space(folder: Path) -> bool:
     return True
 
 
-def _temporary_folder() -> Path:
+def temporary_folder() -> Path:
     """Unlike tempfile.gettempdir(), does not skip a folder that is full."""
-    return Path(os.environ.get("TMPDIR") or "/tmp")
+    folder = os.environ.get("TMPDIR") or "/tmp"
+    return Path(folder if os.access(folder, os.W_OK) else tempfile.gettempdir())
 
 
 def _existing(path: Path) -> Path:
@@ -51,10 +56,10 @@ def _existing(path: Path) -> Path:
     return next(each for each in (path, *path.parents) if os.path.exists(each))
 
 
-def _full(path: Path | str, reason: str) -> str:
+def full(path: Path | str, number: int = errno.ENOSPC) -> str:
     return (
-        f"cannot write {path}: {reason}. Stored data is intact; free some disk space, "
-        "and run the same command again"
+        f"cannot write {path}: {os.strerror(number)}. Stored data is intact; free some "
+        "disk space, and run the same command again"
     )
 
 
@@ -64,6 +69,12 @@ def no_work_space(folder: Path) -> str:
         "for temporary files. Stored data is intact; free some disk space or set "
         "TMPDIR, and run the same command again"
     )
+
+
+def require_work_space() -> None:
+    """Raises StoreError if TMPDIR lacks the space to grade a submission."""
+    if is_almost_full(folder := temporary_folder(), WORK_BYTES):
+        raise StoreError(no_work_space(folder))
 
 
 def _read_only_part(path: Path) -> Path | None:
@@ -78,7 +89,7 @@ def _read_only_part(path: Path) -> Path | None:
 def describe(error: OSError, path: Path) -> str | None:
     """Returns the message if `path` is on a full disk or in a read-only folder."""
     if error.errno in FULL:
-        return _full(path, os.strerror(error.errno))
+        return full(path, error.errno)
     if error.errno in (errno.EROFS, errno.EACCES) and (part := _read_only_part(path)):
         return (
             f"cannot write {path}, because {part} is read-only. Make it writable or "
@@ -98,10 +109,10 @@ def explain(error: BaseException, folders: Iterable[Path] = ()) -> str | None:
         return None
     if isinstance(name := cause.filename2 or cause.filename, (str, bytes, Path)):
         return describe(cause, Path(os.fsdecode(name)))
-    places = [*folders, _temporary_folder()]
-    full = next((each for each in places if is_almost_full(_existing(each))), None)
+    places = [*folders, temporary_folder()]
+    place = next((each for each in places if is_almost_full(_existing(each))), None)
     if cause.errno in FULL:
-        return _full(full or "a file", os.strerror(cause.errno))
+        return full(place or "a file", cause.errno)
     # shutil.copytree() and tempfile.gettempdir() discard the original error.
     is_vague = cause is error and cause.errno in (None, errno.ENOENT)
-    return _full(full, os.strerror(errno.ENOSPC)) if full and is_vague else None
+    return full(place) if place and is_vague else None

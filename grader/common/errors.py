@@ -7,3 +7,8 @@ GraderError = UserError
 
 class StoreError(GraderError):
     """Raised when a result cannot be read or written, for example on a full disk."""
+
+
+class NoSandbox(GraderError):
+    """Raised if student code cannot be isolated. The command line adds how to run the
+    code anyway."""

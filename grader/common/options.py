@@ -53,7 +53,7 @@ _FLAGS: dict[str, dict[str, Any]] = {
     "sandbox": {
         "choices": ("auto", "full", "reduced", "none"),
         "help": "isolate student code at this level (default: auto, the strongest "
-        "level that works on this machine)",
+        "sandbox that works on this machine, but never none)",
     },
     "total_s": {
         "type": int,

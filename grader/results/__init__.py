@@ -10,6 +10,7 @@ attempt_log lists those attempts, and stores the instructor's choice
 unfinished  records the submissions that a run has not graded yet
 reader      reads all results in a folder
 file_store  stores submitted files by content hash
+input_paths remembers the downloads and rosters to hide from student code
 json_lines  reads and writes files that git can union-merge
 settings    the choices that are remembered for a class, such as waivers
 shard_log   records which shards of a class have finished

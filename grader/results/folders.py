@@ -9,6 +9,7 @@ import tempfile
 from contextlib import suppress
 from pathlib import Path
 
+from grader.common import disk
 from grader.common.cleanup import remove_tree
 from grader.common.errors import GraderError, StoreError
 from grader.results import result as results
@@ -19,10 +20,11 @@ class work_folder:
     removes stale folders left by killed runs."""
 
     def __enter__(self) -> Path:
-        parent = Path(tempfile.gettempdir())
-        for old in parent.glob("dynamo-grade-*"):
+        for old in disk.temporary_folder().glob("dynamo-grade-*"):
             with suppress(OSError):  # another run may have removed it first
                 _remove_if_stale(old)
+        disk.require_work_space()
+        parent = Path(tempfile.gettempdir())
         try:
             new = Path(tempfile.mkdtemp(prefix="dynamo-new-"))
             new.chmod(0o711)

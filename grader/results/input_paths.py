@@ -26,7 +26,10 @@ def _load(path: Path) -> set[Path]:
 def add(out: Path, paths: Iterable[Path]) -> None:
     new = {path.resolve() for path in paths}
     known = _load(out / NAME)
-    if outer := {each for each in new if (new | known).isdisjoint(each.parents)} - known:
+    if (
+        outer := {each for each in new if (new | known).isdisjoint(each.parents)}
+        - known
+    ):
         write_shared((out / NAME).with_name(".gitignore"), b"*\n")
         table = {"paths": sorted(map(str, known | outer))}
         write_shared(out / NAME, json.dumps(table).encode())
@@ -34,4 +37,6 @@ def add(out: Path, paths: Iterable[Path]) -> None:
 
 def load(out: Path) -> list[Path]:
     """Returns the paths of the lab in `out`, and those of the labs next to it."""
-    return sorted(set().union(*map(_load, [out / NAME, *out.parent.glob(f"lab*/{NAME}")])))
+    return sorted(
+        set().union(*map(_load, [out / NAME, *out.parent.glob(f"lab*/{NAME}")]))
+    )

@@ -43,6 +43,7 @@ _NOT_HASHED = (
     "results/attempt_log.py",
     "results/attempts.py",
     "results/folders.py",
+    "results/input_paths.py",
     "results/json_lines.py",
     "results/reader.py",
     "results/release_hashes.py",
@@ -92,7 +93,7 @@ def _included(path: Path) -> list[Path]:
 
 @cache
 def _locate(name: str, folder: Path) -> Path | None:
-    candidates = (ROOT / each / name for each in (folder, *_INCLUDE_PATH))
+    candidates = folder / name, *(ROOT / each / name for each in _INCLUDE_PATH)
     return next((path.resolve() for path in candidates if path.is_file()), None)
 
 

@@ -81,3 +81,9 @@ def remove(out: Path, sources: Sequence[Source], download: Path) -> None:
         w for w in load(out) if not (w.file in done and w.is_covered_by(done[w.file]))
     ]
     _save(out, rest)
+
+
+def report_marker(out: Path, file: str) -> Path:
+    """Returns a file that exists until a student's log and failure reports are
+    complete, which is later than the grade is stored."""
+    return out / "logs" / f".{file}.unfinished"

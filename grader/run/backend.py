@@ -8,7 +8,7 @@ from pathlib import Path
 
 from grader.run import machine_faults
 from grader.run.build import Built, Target, build
-from grader.sandbox.private_paths import made_private
+from grader.sandbox.private_paths import made_private, require_outside_toolchain
 from grader.sandbox.slot import Level, Slot, SlotConfig, detect
 
 
@@ -27,7 +27,10 @@ class Backend:
     def hide(self, level: Level, paths: Sequence[Path]) -> AbstractContextManager[None]:
         """Returns a context in which student code cannot read `paths`, provided that
         the sandbox hides files or runs the code as another user."""
-        return made_private(() if level.hides_files else paths)
+        is_sandboxed = level.name != "none"
+        if is_sandboxed:
+            require_outside_toolchain(paths)
+        return made_private(() if level.hides_files else paths, required=is_sandboxed)
 
     def slot(self, slot_config: SlotConfig) -> Slot:
         return Slot(

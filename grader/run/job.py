@@ -35,6 +35,7 @@ class Job:
     pytest_args: tuple[str, ...] = ()
     backend: Backend = Backend()
     kit_watch: KitWatch = KitWatch()
+    test_command: tuple[str, ...] = ()  # reruns the stored files; see staff_report.py
 
     @property
     def total_s(self) -> float:

@@ -17,7 +17,7 @@ from dataclasses import dataclass, fields
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Sequence
 
-from grader.common import toolchain
+from grader.common import disk, toolchain
 from grader.run import machine_faults
 from grader.run.time_budget import cpu_time_s
 from grader.results.result import Measure, TestResult
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
 _POLL_S = 0.02
 # Signals that indicate that the judge was killed externally.
 _EXTERNAL_SIGNALS = (signal.SIGKILL, signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
+_LOW_SPACE_BYTES = disk.WORK_BYTES // 8
 _ENVIRONMENT = {"LANG": "C.UTF-8", "LC_ALL": "C.UTF-8"}
 
 
@@ -157,6 +158,7 @@ class Judge:
         self.file.unlink(missing_ok=True)
         self.position = 0
         self.protocol_error = ""
+        self.disk_was_full = False  # at any time since the judge started
         self.last_line = time.monotonic()
         self.report = work / f"{name}.end"
         self.exit_report: dict[str, str] = {}  # the supervisor's report, read by stop()
@@ -231,6 +233,7 @@ class Judge:
         return hung_s + int(self.exit_report.get("cpu_ms", 0)) / 1000
 
     def _read(self) -> None:
+        self.disk_was_full |= disk.is_almost_full(self.file.parent, _LOW_SPACE_BYTES)
         try:
             with open(self.file, "rb") as file:
                 file.seek(self.position)
@@ -248,12 +251,18 @@ class Judge:
             table = json.loads(line)
             if table["test"] not in self.tests:
                 raise ValueError("this test was not requested")
-            self.outcomes[table["test"]] = _parse_outcome(table)
+            outcome = _parse_outcome(table)
+            if self.disk_was_full and not outcome.passed:
+                # A node that cannot write its store fails like one that loses data.
+                outcome = TestOutcome.infra_error(disk.no_work_space(self.file.parent))
+            self.outcomes[table["test"]] = outcome
         except (ValueError, KeyError, TypeError, AttributeError, RecursionError) as why:
             self.protocol_error = f"it wrote a line that is not a valid verdict ({why})"
 
     def _death(self) -> JudgeDied:
         code = self.process.returncode
+        if self.disk_was_full:
+            return JudgeDied(disk.no_work_space(self.file.parent), Fault.KIT)
         # The supervisor reports why it stopped the judge. If there is no report, the
         # supervisor was killed too.
         if not self.protocol_error and self.exit_report.get("stopped") == "memory":

@@ -13,6 +13,7 @@ from grader.common.text import visible
 from grader.run.host_tests import Parked
 from grader.run.judge_process import TestOutcome
 from grader.run.recorder import PARKED, ItemRecord
+from grader.run.staff_report import with_sandboxed_command
 from grader.run.submission_run import SubmissionRun
 from grader.results.statuses import Verdict
 from labs.course.lab import Test
@@ -64,7 +65,9 @@ class LabItem(pytest.Item):
     def runtest(self) -> None:
         assert self.outcome is not None
         if self.outcome.verdict != Verdict.PASSED:
-            pytest.fail(visible(self.outcome.message), pytrace=False)
+            message, command = self.outcome.message, self.run.job.test_command
+            message = with_sandboxed_command(message, self.name, command)
+            pytest.fail(visible(message), pytrace=False)
 
     def reportinfo(self) -> tuple[Path, None, str]:
         return self.run.lab.path, None, self.name

@@ -52,6 +52,8 @@ class Recorder:
     ) -> None:
         self.run, self.attempt, self.session = run, attempt, session
         self.saved_at = 0.0
+        # True if an earlier run was interrupted after it had stored the grade.
+        self.was_graded = attempt is not None and attempt.result.status == Status.GRADED
         self.store_error = ""  # the error message if the result could not be written
 
     @property
@@ -81,6 +83,8 @@ class Recorder:
                 self._finish(record, self.attempt)
             else:
                 self._add(record, self.attempt.result)
+                if self.was_graded and record.name == self.run.lab.tests[-1].name:
+                    follow_up.add_advice(self.run, self.attempt.result)
         if time.monotonic() > self.saved_at + SAVE_INTERVAL_S:
             self._save()
         hung = record.outcome.kind == Kind.HANG and record.spent_ms > 0

@@ -25,8 +25,8 @@ from pathlib import Path
 from grader.common import disk
 from grader.common.errors import GraderError, StoreError
 from grader.common.options import Options
-from grader.common.paths import IMPLICIT_COURSE, judge_path
-from grader.common.students import Source
+from grader.common.paths import COMMAND, IMPLICIT_COURSE, judge_path
+from grader.common.students import Source, Student
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
 from grader.common.toolchain import require_recent_compiler
@@ -40,7 +40,7 @@ from grader.run.kit_watch import KitWatch
 from grader.run.progress import Tally, format_score, remark
 from grader.run.sharding import StudentLocks
 from grader.intake import repositories
-from grader.results import attempt_log, attempts, file_store
+from grader.results import attempt_log, attempts, file_store, input_paths
 from grader.results import result as results
 from grader.results import seeds, unfinished, version
 from grader.results.folders import out_folder, work_folder
@@ -79,6 +79,9 @@ class Plan:
     # Do not regrade unchanged files just because another kit graded them.
     keeps_grades: bool = False
     has_new_options: bool = False  # the command line sets an option that affects grades
+    inputs: tuple[Path, ...] = ()  # the download's files and the roster
+    # The options of the test command that select this class; see staff_report.py.
+    class_flags: tuple[str, ...] = ()
     is_packaged: bool = False  # the lab comes from an autograder's package
     # Maps result names to LogEntry.horizon, for results that may compete with another
     # attempt by the same student.
@@ -100,6 +103,11 @@ class Task:
 
 def report_progress(text: str) -> None:
     print(text, flush=True)
+
+
+def test_command(plan: Plan, student: Student) -> tuple[str, ...]:
+    flags = plan.class_flags
+    return (*COMMAND, "test", student.file, *flags) if flags else ()
 
 
 class Grading:
@@ -202,11 +210,15 @@ class Grading:
         path = self.plan.out / "results" / f"{student.file}.json"
         # A newer attempt without a grade is stored separately, and comes first.
         known = list(filter(None, map(load_lazily, (results.next_path(path), path))))
+        disk.require_work_space()
         try:
             slot_config = SlotConfig(self.options.confine, self.level, slot, self.work)
             reference = {**self.plan.exceptions.get(student.file, {}), **self.reference}
             submission = read_submission(task.source, self.lab, reference, slot_config)
         except OSError as error:
+            if error.errno in disk.FULL:
+                raise
+            disk.require_work_space()
             fresh = self._blank(task, known)
             attempt = results.attempt(path, fresh, task.again)
             attempt.result.status = Status.INFRA_ERROR
@@ -214,6 +226,7 @@ class Grading:
             attempt.save()
             self._finished(task, attempt.result, started)
             return
+        disk.require_work_space()  # otherwise, files may be missing from an archive
         if self._has_changed(task, submission):
             self._skip(task, self.tally.changed, "the files have changed; not regraded")
             return
@@ -257,7 +270,8 @@ class Grading:
                 newer = results.with_metadata(stored, fresh)
                 if newer != stored:
                     results.Attempt(path, newer, False).save()
-                stored = newer
+                marker = unfinished.report_marker(self.plan.out, student.file)
+                stored = None if newer.key == fresh.key and marker.exists() else newer
         if stored is not None:
             self._finished(task, stored, started, skipped=True)
         else:
@@ -442,14 +456,23 @@ class Grading:
             self.plan.pytest_args,
             self.plan.backend,
             self.kit_watch,
+            test_command(self.plan, task.source.student),
         )
         # The tests and their reruns each get twice the time limit on a busy machine.
         limit = (4 + ADVICE_SHARE) * job.total_s + 120
+        marker = unfinished.report_marker(self.plan.out, task.source.student.file)
+        marker.touch()
         job_exit = self.servers[slot_config.slot].run(job, log, limit)
         if job_exit.store_error:
             raise StoreError(job_exit.store_error)
         self.kit_watch.check()  # a change may have crashed the job
+        # On a full disk, the log or the failure reports may be incomplete.
+        disk.require_work_space()
+        if disk.is_almost_full(log, 1):
+            raise StoreError(disk.full(log))
         crashed = job_exit.status not in NORMAL_PYTEST_EXITS
+        if not self.stopping:
+            marker.unlink(missing_ok=True)
         attempt = results.attempt(path, fresh, again=task.again and crashed)
         outcome = attempt.result
         if self.stopping or job_exit.parked or outcome.status != Status.PENDING:
@@ -545,7 +568,12 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
             report_progress(f"Warning: {level.warning}")
         migrate_names.migrate(plan.out, [source.student for source in sources])
         lab = plan.lab
+        if plan.inputs and level.name == "reduced" and not level.hides_files:
+            input_paths.add(plan.out, plan.inputs)
         secrets = [
+            plan.submissions,
+            *plan.inputs,
+            *input_paths.load(plan.out),
             ROOT,
             lab.home,
             lab.path,

@@ -15,25 +15,48 @@ from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 
+from grader.common import toolchain
+from grader.common.errors import GraderError, NoSandbox
+from grader.common.paths import blocking_folder
+
 OTHERS = 0o007
 
 
 @contextmanager
-def made_private(paths: Iterable[Path]) -> Iterator[None]:
-    """Makes files and folders inaccessible to other users until the context exits.
-    Prints a warning for each path that stays readable. Does nothing unless the grader
-    runs as root, because student code otherwise runs as the grader's own user."""
-    resolved = {path.resolve() for path in paths if path.exists()}
+def made_private(paths: Iterable[Path], required: bool = True) -> Iterator[None]:
+    """Makes files and folders inaccessible to other users until the context exits. If
+    that is `required` and a path stays readable, raises NoSandbox. Does nothing unless
+    the grader runs as root, because student code otherwise runs as the grader's user.
+    """
+    resolved = {path.resolve() for path in paths if os.path.exists(path)}
     with ExitStack() as stack:
         hidden: set[Path] = set()
+        problems = []
         for path in sorted(resolved) if os.geteuid() == 0 else ():
-            if hidden.isdisjoint(path.parents):
+            if hidden.isdisjoint(path.parents) and (path.is_dir() or path.is_file()):
                 try:
                     stack.enter_context(_private(path))
                     hidden.add(path)
                 except OSError as error:
-                    print(f"Warning: cannot hide {path} from student code: {error}")
+                    if required and not blocking_folder(path.parent):
+                        problems.append(f"{path} ({error.strerror or error})")
+        if problems:
+            raise NoSandbox(
+                f"this machine's sandbox cannot hide {problems[0]}, so no student code "
+                "was run. Move it into a folder that other users cannot enter."
+            )
         yield
+
+
+def require_outside_toolchain(paths: Iterable[Path]) -> None:
+    """Every sandbox exposes the compiler's folders, together with anything in them."""
+    exposed = {p for p in toolchain.exposed_paths(compiles=True) if not p.is_symlink()}
+    for path in paths:
+        if inside := exposed.intersection(path.resolve().parents):
+            raise GraderError(
+                f"student code could read {path}, because the compiler needs "
+                f"{min(inside)}; move it to another folder"
+            )
 
 
 @contextmanager

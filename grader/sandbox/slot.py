@@ -19,9 +19,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
 
-from grader.common import toolchain
+from grader.common import disk, toolchain
 from grader.common.cleanup import remove_tree
-from grader.common.errors import GraderError
+from grader.common.errors import GraderError, NoSandbox
 from grader.common.paths import blocking_folder
 from grader.sandbox.command_prefix import (
     BUILD_LIMITS,
@@ -37,6 +37,8 @@ from grader.sandbox.staging import require_traversable, stage
 from grader.sandbox.users import SlotUser, processes_of
 
 LEVELS = ("full", "reduced", "none")
+# The kit's own tests set this variable, because they trust the code that they grade.
+TRUSTED = "DYNAMO_LABS_TRUSTED_CODE"
 
 
 @dataclass(frozen=True)
@@ -63,16 +65,18 @@ class SlotConfig:
 
 
 def detect(confine: Path, wanted: str = "auto") -> Level:
-    """Returns the requested level, or for "auto" the strongest level that works. Raises
-    GraderError if the level does not work on this machine."""
+    """Returns the requested level, or for "auto" the strongest sandbox that works.
+    Raises NoSandbox if there is none, and GraderError for other problems."""
     if wanted not in ("auto", *LEVELS):
         raise GraderError(
             f"there is no sandbox level '{wanted}'; use auto, {', '.join(LEVELS)}"
         )
     raise_soft_limits()
     _check_toolchain()
+    disk.require_work_space()
     reasons: list[str] = []
-    for name in LEVELS if wanted == "auto" else (wanted,):
+    automatic = LEVELS if os.environ.get(TRUSTED) else LEVELS[:-1]
+    for name in automatic if wanted == "auto" else (wanted,):
         # AppArmor may permit namespaces only to the system's copy of bubblewrap, but
         # that copy may be too old. Try each copy.
         copies = toolchain.tools("bwrap") if name == "full" else []
@@ -83,7 +87,14 @@ def detect(confine: Path, wanted: str = "auto") -> Level:
                     reasons.append("the sandbox was disabled on request")
                 return Level(name, "; ".join(reasons), _warning(confine, name), bwrap)
         reasons.append(f"{name}: {problem}")
-    raise GraderError(f"no sandbox works on this machine ({'; '.join(reasons)})")
+    disk.require_work_space()  # the disk may have filled up in the meantime
+    why = "; ".join(reasons)
+    if wanted != "auto":
+        raise GraderError(f"--sandbox {wanted} does not work on this machine ({why})")
+    raise NoSandbox(
+        f"no sandbox works on this machine ({why}), so no student code was run. Use a "
+        "machine on which bubblewrap works, or grade as root."
+    )
 
 
 def _check_toolchain() -> None:
@@ -112,6 +123,8 @@ def _try_level(confine: Path, level: Level) -> str | None:
             with Slot(confine, level, 0, root) as slot:
                 problem = slot.check()
         except OSError as error:
+            if disk.explain(error):
+                raise
             return str(error)
     # bubblewrap's own message blames the kernel, even if a container is the cause.
     if level.name == "full" and "new namespace" in (problem or ""):
@@ -128,9 +141,9 @@ def _warning(confine: Path, name: str) -> str:
     if name == "reduced" and _landlock(confine) == 0:
         return (
             "the kernel lacks Landlock, so student code can read every "
-            "world-readable file outside the kit and the results folder. Restrict "
-            "access to the submissions and to other copies of the kit (chmod o-rwx), "
-            "or use a machine with bubblewrap."
+            "world-readable file outside the kit, the course and its downloads. "
+            "Restrict access to other copies of them (chmod o-rwx), or use a machine "
+            "with bubblewrap."
         )
     return ""
 

@@ -11,11 +11,6 @@ def test_parsing_imports_no_command():
     modules = run(PYTHON, "-c", PROGRAM).split()
     loaded = {m.split(".")[2] for m in modules if m.startswith("grader.cli.")}
     light = {name for name in loaded if not name.endswith("_parser")}
-    assert light == {
-        "constants",
-        "folder_guard",
-        "parser",
-        "secret_guard",
-        "stored_options",
-    }
+    expected = "constants folder_guard parser secret_guard stored_options unsandboxed"
+    assert light == set(expected.split())
     assert "grader.run.scheduler" not in modules

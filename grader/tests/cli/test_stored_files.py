@@ -1,5 +1,8 @@
 """Tests that regrading, testing and extracting use the files that were graded."""
 
+import json
+import re
+import shlex
 import shutil
 import subprocess
 from dataclasses import replace
@@ -8,6 +11,7 @@ from typing import Any
 
 import pytest
 
+from grader.cli.parser import main
 from grader.common.students import Source
 from grader.intake.find_submissions import find_submissions
 from grader.legacy.old_submissions import read_submission
@@ -22,6 +26,7 @@ from grader.tests.support.course import (
     change_the_tests,
     grade,
 )
+from grader.tests.support.fake_backend import FakeBackend
 from labs.course.lab import lab_of
 from tests.support import write_files
 
@@ -128,6 +133,27 @@ def test_the_test_command_repeats_failures_and_keeps_the_grade(
     assert course.result("ada").tests[0].message.strip() in output  # the same seed
     assert "3 tests passed, 2 failed" in output
     assert {path: path.read_bytes() for path in course.out.rglob("*.json")} == before
+
+
+def test_staff_get_a_sandboxed_command_to_repeat_a_failure(
+    course: Course, workers: None, capsys: Any
+) -> None:
+    report = (
+        "  Seen      3\n  Again     make test-lab1 T=A\n  Debug     make debug-lab1\n"
+    )
+    course.add_submission(
+        "ada", f"Ring.Finds fail {json.dumps(report)}\nRing.Opens fail"
+    )
+    grade(course)
+    log = (course.out / "logs/ada.log").read_text()
+    (again,) = re.findall("Again +python3 -m grader (.*)", log)
+    words = shlex.split(again)
+    capsys.readouterr()
+    assert main([words[0], *course.flags(), *words[1:]], FakeBackend()) == 1
+    output = capsys.readouterr().out
+    assert again in output and "0 tests passed, 1 failed" in output
+    assert "make " not in log + output
+    assert course.result("ada").tests[1].message == report  # for the student
 
 
 def test_extract_never_overwrites_other_files(course: Course, capsys: Any) -> None:

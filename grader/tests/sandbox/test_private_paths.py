@@ -11,6 +11,7 @@ from pathlib import Path
 
 import pytest
 
+from grader.common.errors import NoSandbox
 from grader.run.backend import Backend
 from grader.sandbox.private_paths import made_private
 from grader.sandbox.slot import Level, Slot
@@ -110,10 +111,12 @@ def test_permissions_are_restored_after_a_hangup(
     assert checkout.stat().st_mode & 0o777 == 0o755
 
 
-def test_a_parent_of_the_sandbox_is_left_alone(
-    checkout: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+def test_a_path_that_cannot_be_hidden_stops_grading(
+    checkout: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(tempfile, "tempdir", str(checkout / "solution"))
-    with made_private([checkout]):
+    with pytest.raises(NoSandbox, match="cannot hide .*contains the sandbox"):
+        with made_private([checkout]):
+            pytest.fail("student code could run")
+    with made_private([checkout], required=False):
         assert checkout.stat().st_mode & 0o777 == 0o755
-    assert "cannot hide" in capsys.readouterr().out

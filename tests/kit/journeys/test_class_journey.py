@@ -164,16 +164,16 @@ def handle_extension(instructor, emailed):
     assert "kept 43" in instructor(overwrite.replace("marden", "icole"))
 
 
-def handle_appeal(instructor, kit):
+def handle_appeal(instructor):
     """Reproduces one of Quinn's test failures, as the instructor's manual describes for
     an appeal."""
     test, extract = (manual(f"dynamo-labs {name}") for name in ("test", "extract"))
     report = instructor(test, status=1)
     name = re.findall(r"FAILED ([\w.]+)", report)[0]
-    again = re.findall(r"make test-lab2 T=.*", report)[0]
-    instructor(extract)
-    output = Shell(instructor.home, kit)(f"{again} SRC=~/cs244b-fall/quinn", status=2)
-    assert re.search(rf"FAIL .*{name}", output), output
+    again = re.findall(r"Again +(dynamo-labs test .*)", report)[0]
+    assert "dynamo-labs test" in instructor(extract)
+    output = instructor(again, status=1)
+    assert f"FAILED {name}" in output and "make test-" not in report, output
     with (instructor.folder / "grades/lab2/adjustments.toml").open("a") as file:
         file.write('["quinn"]\nbonus = 5\n')
 
@@ -272,7 +272,7 @@ def test_a_class(tmp_path):
     output = instructor(manual("dynamo-labs checkoffs") + " --only icole")
     assert "Enter the marks in the check-off's own column" in output
     edit_on_platform(instructor)
-    handle_appeal(instructor, kit)
+    handle_appeal(instructor)
     handle_extension(instructor, student.folder / "build/handin-lab2.tar.gz")
 
     grades = instructor.folder / "grades"

@@ -18,7 +18,7 @@ from handouts.tools import package
 from labs.course.lab import all_labs
 from tests.builds import copy_objects
 from tests.kit.project.rendered_pages import rendering
-from tests.support import PYTHON, ROOT
+from tests.support import PYTHON, ROOT, TRUSTED_CODE
 
 CLEAN = {name: os.environ[name] for name in ("PATH", "HOME") if name in os.environ}
 
@@ -29,7 +29,7 @@ def run(
     return subprocess.run(
         command,
         cwd=cwd,
-        env=CLEAN | variables,
+        env=CLEAN | TRUSTED_CODE | variables,
         capture_output=True,
         text=True,
         check=False,
