@@ -37,6 +37,7 @@ from grader.results.folders import out_folder, work_folder
 from grader.results.reader import grades_in, results_in
 from grader.rosters import matching, stored_roster, teams
 from grader.run import scheduler, sharding
+from grader.run.plan import Plan
 from grader.run.progress import Tally, summary
 from grader.scores import class_results
 from grader.scores.running_score import scorer
@@ -86,7 +87,7 @@ def grade(args: argparse.Namespace) -> int:
     installed.build(args.course, labs, options)
     tallies = []
     for (lab, path), sources in zip(targets, queues):
-        plan = scheduler.Plan(
+        plan = Plan(
             lab=lab,
             submissions=Path(args.submissions),
             out=path,
@@ -193,7 +194,7 @@ def _setups(download: Download, args: argparse.Namespace, is_file: bool) -> list
     return setups
 
 
-def run(plan: scheduler.Plan, sources: list[Source], args: argparse.Namespace) -> Tally:
+def run(plan: Plan, sources: list[Source], args: argparse.Namespace) -> Tally:
     """Grades the sources and prints a summary."""
     students = [each.student for each in sources]
     score = scorer(plan.course, plan.lab, plan.out, students)
@@ -233,7 +234,7 @@ def _select(
 
 
 def _grade_shard(
-    plan: scheduler.Plan,
+    plan: Plan,
     sources: list[Source],
     share: sharding.Share,
     args: argparse.Namespace,

@@ -28,6 +28,7 @@ from grader.results.result import Result
 from grader.results.score import Scheme
 from grader.results.statuses import Fault
 from grader.run import reference_files, scheduler
+from grader.run.plan import Plan
 from grader.run.job import ADVICE_SHARE
 from grader.scores import class_results
 from grader.scores.entries import Entry, Row
@@ -138,7 +139,7 @@ def _grade(
 ) -> Result | None:
     folder, options = Path(args.folder), arguments.options(args)
     out = class_results.results_folder(labs, lab, folder / "grading")
-    plan = scheduler.Plan(
+    plan = Plan(
         lab=lab,
         submissions=folder,
         out=out,

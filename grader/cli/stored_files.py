@@ -27,6 +27,7 @@ from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
 from grader.rosters.directory import Directory
 from grader.run import scheduler
+from grader.run.plan import Plan
 from grader.run.staff_report import with_sandboxed_command
 from grader.scores import class_results
 from grader.scores.entries import LabResults
@@ -91,7 +92,7 @@ def _regrade_lab(old: outdated.Outdated, args: argparse.Namespace) -> bool:
     batches = _batches(out, previous)
     regraded: set[str] = set()
     for location, sources in batches.items():
-        plan = scheduler.Plan(
+        plan = Plan(
             lab=old.lab,
             submissions=location,
             out=out,
@@ -218,7 +219,7 @@ def test(args: argparse.Namespace) -> int:
     secret = seeds.of_class(args.course, lab, out, options.judges)
     with tempfile.TemporaryDirectory(prefix="dynamo-test-") as folder:
         seeds.save(Path(folder), replace(secret, grading=seeds.grading_seed_of(result)))
-        plan = scheduler.Plan(
+        plan = Plan(
             lab=lab,
             submissions=out,
             out=Path(folder),
@@ -241,7 +242,7 @@ def test(args: argparse.Namespace) -> int:
         for each in failed:
             label = lab.student_facing_name(lab.by_name[each.name])
             names = ", ".join(dict.fromkeys((each.name, label)))
-            command = scheduler.test_command(plan, result.student)
+            command = plan.test_command(result.student)
             message = with_sandboxed_command(each.message, each.name, command)
             print(f"\nFAILED {names}\n{visible(message).rstrip()}")
     print(

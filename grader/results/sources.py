@@ -27,6 +27,7 @@ _NOT_HASHED = (
     "report/",
     "rosters/",
     "run/fork_server.py",
+    "run/plan.py",
     "run/progress.py",
     "run/scheduler.py",
     "run/sharding.py",

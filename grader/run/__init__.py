@@ -1,6 +1,7 @@
 """Schedules, builds and judges submissions.
 
 scheduler        the queue of submissions and its worker threads
+plan             the parameters of one grading run
 sharding         divides a class among several machines
 progress         progress lines and the final summary
 job              the description of one submission to grade

@@ -17,26 +17,25 @@ import sys
 import threading
 import time
 from collections import deque
-from collections.abc import Callable, Mapping
 from contextlib import closing
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from grader.common import disk
 from grader.common.errors import GraderError, StoreError
 from grader.common.options import Options
-from grader.common.paths import COMMAND, IMPLICIT_COURSE, judge_path
-from grader.common.students import Source, Student
+from grader.common.paths import judge_path
+from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
 from grader.common.toolchain import require_recent_compiler
 from grader.legacy import migrate_names, old_scoring
 from grader.legacy.old_submissions import read_submission
 from grader.run import reference_files, written_work
-from grader.run.backend import Backend
 from grader.run.fork_server import ForkServer
 from grader.run.job import ADVICE_SHARE, Job
 from grader.run.kit_watch import KitWatch
+from grader.run.plan import Plan
 from grader.run.progress import Tally, format_score, remark
 from grader.run.sharding import StudentLocks
 from grader.intake import repositories
@@ -49,47 +48,12 @@ from grader.results.result import STARTER, Result
 from grader.results.score import Breakdown, Scheme, breakdown
 from grader.results.statuses import Chosen, Fault, Status
 from grader.sandbox.slot import Level, SlotConfig
-from labs.course.course_file import Course
-from labs.course.lab import ROOT, SUITES, Lab
+from labs.course.lab import SUITES, Lab
 from labs.course.syllabus import describe_selection
 
 INFRA_TRIES = 2
 # pytest's exit codes for success, failed tests, an interrupt and an empty selection.
 NORMAL_PYTEST_EXITS = (0, 1, 2, 5)
-
-
-@dataclass(frozen=True)
-class Plan:
-    """The parameters of one grading run."""
-
-    lab: Lab
-    submissions: Path
-    out: Path
-    options: Options = Options()
-    course: Course = IMPLICIT_COURSE
-    jobs: int = 1
-    # Store no result for a submission that contains none of the lab's files.
-    skip_absent: bool = False
-    shared: bool = False  # other machines also write to `out`
-    pytest_args: tuple[str, ...] = ()
-    backend: Backend = Backend()
-    # For a regrade, the result that each submission must match, by student file name.
-    previous: Mapping[str, Result] = field(default_factory=dict)
-    named: bool = False  # the instructor selected the students with --only
-    # Do not regrade unchanged files just because another kit graded them.
-    keeps_grades: bool = False
-    has_new_options: bool = False  # the command line sets an option that affects grades
-    inputs: tuple[Path, ...] = ()  # the download's files and the roster
-    # The options of the test command that select this class; see staff_report.py.
-    class_flags: tuple[str, ...] = ()
-    is_packaged: bool = False  # the lab comes from an autograder's package
-    # Maps result names to LogEntry.horizon, for results that may compete with another
-    # attempt by the same student.
-    contested: Mapping[str, float] = field(default_factory=dict)
-    # Additional reference files for individual results; see migrate_options.py.
-    exceptions: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
-    # Scores a grade with the instructor's decisions, for the progress lines.
-    score: Callable[[Result], Breakdown] | None = None
 
 
 @dataclass
@@ -103,11 +67,6 @@ class Task:
 
 def report_progress(text: str) -> None:
     print(text, flush=True)
-
-
-def test_command(plan: Plan, student: Student) -> tuple[str, ...]:
-    flags = plan.class_flags
-    return (*COMMAND, "test", student.file, *flags) if flags else ()
 
 
 class Grading:
@@ -456,7 +415,7 @@ class Grading:
             self.plan.pytest_args,
             self.plan.backend,
             self.kit_watch,
-            test_command(self.plan, task.source.student),
+            self.plan.test_command(task.source.student),
         )
         # The tests and their reruns each get twice the time limit on a busy machine.
         limit = (4 + ADVICE_SHARE) * job.total_s + 120
@@ -567,23 +526,10 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
         if level.warning:
             report_progress(f"Warning: {level.warning}")
         migrate_names.migrate(plan.out, [source.student for source in sources])
-        lab = plan.lab
         if plan.inputs and level.name == "reduced" and not level.hides_files:
             input_paths.add(plan.out, plan.inputs)
-        secrets = [
-            plan.submissions,
-            *plan.inputs,
-            *input_paths.load(plan.out),
-            ROOT,
-            lab.home,
-            lab.path,
-            options.judges,
-            options.reference,
-            plan.out,
-            *([] if plan.course.is_implicit else [plan.course.folder]),
-        ]
         try:
-            with plan.backend.hide(level, secrets):
+            with plan.backend.hide(level, plan.secrets()):
                 return grading.run(sources)
         finally:
             if not plan.previous:

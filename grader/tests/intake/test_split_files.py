@@ -16,6 +16,7 @@ from grader.intake.read_submission import read_submission
 from grader.intake.source_text import functions
 from grader.results.result import load
 from grader.run import scheduler
+from grader.run.plan import Plan
 from grader.scores.class_results import row
 from grader.scores.visibility import view
 from grader.tests.intake.downloads import submit
@@ -206,7 +207,7 @@ def test_the_result_lists_the_files_that_were_built(course: Course) -> None:
     for path in with_split(ROOT / "solution", lab.files).values():
         shutil.copy(path, folder)
     (folder / "ring_old.c").write_text("this does not compile\n")
-    plan = scheduler.Plan(lab, course.submissions, course.out, Options())
+    plan = Plan(lab, course.submissions, course.out, Options())
     plan = replace(plan, pytest_args=("-k", "LoadEfficiency or LoadImbalance"))
     scheduler.grade(plan, find_submissions(course.submissions).sources)
     ada = load(course.out / "results/ada.json")

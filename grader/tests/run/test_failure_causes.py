@@ -10,6 +10,7 @@ from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.results.statuses import Status
 from grader.run import scheduler, time_budget
+from grader.run.plan import Plan
 from grader.tests.support.real_submissions import broken
 from labs.course.lab import lab_of
 from tests.support import write_files
@@ -54,7 +55,7 @@ def test_real_judges_replay_a_failed_case_on_the_reference(tmp_path, shared_bug)
         assert workbench.build(lab, source, tmp_path / "host")[0] == 0
         shutil.copy(tmp_path / "host/ring.o", reference)
     options = Options(seed="0x0000000000000007", reference=reference)
-    plan = scheduler.Plan(lab, source.parent, tmp_path / "out", options)
+    plan = Plan(lab, source.parent, tmp_path / "out", options)
     tally = scheduler.grade(plan, find_submissions(source.parent).sources)
     (test,) = tally.results["ada"].tests
     assert not test.passed

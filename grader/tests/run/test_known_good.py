@@ -19,6 +19,7 @@ from grader.intake.find_submissions import find_submissions
 from grader.results.result import Result, load
 from grader.results.statuses import BuildStatus
 from grader.run import scheduler
+from grader.run.plan import Plan
 from grader.run.backend import Backend
 from grader.run.build import Built
 from grader.tests.support.folders import traversable_folder
@@ -86,7 +87,7 @@ class Machine:
     def grade(self, lab: Lab | None = None, **more: Any) -> None:
         lab = lab or lab_of("lab1")
         submissions = self.work / "in"
-        plan = scheduler.Plan(
+        plan = Plan(
             lab.with_tests(lab.tests[:1]), submissions, self.work / "out", **more
         )
         scheduler.grade(plan, find_submissions(submissions).sources)

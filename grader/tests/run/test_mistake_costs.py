@@ -16,6 +16,7 @@ from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.legacy import editions
 from grader.run import scheduler
+from grader.run.plan import Plan
 from grader.tests.support.real_backend import NeverBusyBackend
 from grader.tests.support.real_submissions import files_with
 from labs.course import frozen
@@ -44,7 +45,7 @@ def grade(tmp_path_factory):
         write_files(folder / "in/ada", files_with(lab, mistakes))
         lab = replace(lab, limits=replace(lab.limits, shrink_s=0))
         options = Options(seed="0x0000000000000001")
-        plan = scheduler.Plan(
+        plan = Plan(
             lab, folder / "in", folder / "out", options, backend=NeverBusyBackend()
         )
         result = scheduler.grade(plan, find_submissions(folder / "in").sources).results[

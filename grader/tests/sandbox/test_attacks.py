@@ -37,6 +37,7 @@ from grader.results.reader import everything
 from grader.results.result import Build, Result
 from grader.results.statuses import BuildStatus
 from grader.run import scheduler
+from grader.run.plan import Plan
 from grader.sandbox.slot import Level, detect
 from grader.tests.support.folders import is_traversable
 from grader.tests.support.real_backend import NeverBusyBackend
@@ -231,7 +232,7 @@ def grade(
             reference.mkdir()
             for file in with_split(ROOT / "solution", lab.files).values():
                 shutil.copy(file, reference)
-    plan = scheduler.Plan(
+    plan = Plan(
         lab=lab,
         submissions=submissions,
         out=grading / "out",

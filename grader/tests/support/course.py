@@ -14,6 +14,7 @@ from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.results.result import Result, load
 from grader.run import scheduler
+from grader.run.plan import Plan
 from grader.run.progress import Tally
 from grader.tests.support.fake_backend import FakeBackend
 from labs.course.lab import ROOT, Lab, load_lab
@@ -71,14 +72,14 @@ class Course:
         (folder / "ring.c").write_text(script)
         return folder
 
-    def plan(self, **more: Any) -> scheduler.Plan:
+    def plan(self, **more: Any) -> Plan:
         options = Options(
             kit=self.root / "kit",
             judges=self.root / "judge",
             confine=self.root / "confine",
         )
         given = {f.name: more.pop(f.name) for f in fields(options) if f.name in more}
-        plan = scheduler.Plan(
+        plan = Plan(
             lab=self.lab,
             submissions=self.submissions,
             out=self.out,

@@ -5,6 +5,7 @@ from dataclasses import replace
 from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.run import scheduler
+from grader.run.plan import Plan
 from grader.tests.support.real_backend import NeverBusyBackend
 from labs.course import course_file
 from labs.course.merged_source import whole
@@ -41,7 +42,7 @@ def grade(folder, lab, texts, total_s=None):
     lab = replace(lab, limits=replace(lab.limits, shrink_s=0))
     options = Options(seed="0x0000000000000001", total_s=total_s)
     out = folder / f"out{total_s}"
-    plan = scheduler.Plan(lab, folder / "in", out, options, backend=NeverBusyBackend())
+    plan = Plan(lab, folder / "in", out, options, backend=NeverBusyBackend())
     result = scheduler.grade(plan, find_submissions(folder / "in").sources).results[
         "ada"
     ]
