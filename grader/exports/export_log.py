@@ -20,7 +20,6 @@ from grader.common.students import Platform
 from grader.results import json_lines
 from grader.rosters import stored_roster
 from grader.rosters.roster import Roster
-from grader.rosters.roster_formats import format_of
 from labs.course.lab import Lab
 
 NAME = ".exports.jsonl"
@@ -94,10 +93,9 @@ def check(path: Path, roster: Roster, lab: Lab, out: Path) -> None:
     given = _describe(path, roster)
     if later := _successor(given, list(_known(given, roster, lab, out))):
         raise GraderError(
-            f"{path} is older than the export {later.name!r} that was used since, so "
-            "an import could undo later changes, such as a late penalty. Nothing was "
-            f"exported; {format_of(roster.platform).export} again, and pass the new "
-            "file to --roster"
+            f"{path} is older than the export {later.name!r}, which you have already "
+            "used. Its import file could undo later changes, such as a late penalty, "
+            "so nothing was written. Save a new export, and pass that to --roster"
         )
 
 

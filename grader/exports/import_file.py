@@ -408,6 +408,8 @@ class _Writer:
             has_record = self.export.cell(line, MOODLE_MODIFIED).strip("-")
             if new.value == "0" and has_record and shown in self.format.ungraded:
                 check.zeros.append(name)
+        elif line in self.filled.changed.get(index, ()):
+            check.replaced += 1
         else:
             check.matching += 1
             if new.grade.author.startswith("moodle-"):

@@ -19,6 +19,7 @@ class ImportCheck:
 
     matching: int = 0
     files: list[str] = field(default_factory=list)  # the Moodle uploads behind them
+    replaced: int = 0  # imported, but this import file has a newer grade
     skipped: int = 0  # accounting.summary() names these students
     unlisted: int = 0  # on none of the lab's worksheets, so they cannot be checked
     rewritten: list[str] = field(default_factory=list)
@@ -80,7 +81,7 @@ class ImportCheck:
             yield self._comparison(progress)
 
     def _skipped_rows(self) -> Iterator[str]:
-        if self.matching:
+        if self.matching or self.replaced:
             yield (
                 "The worksheet lacks these exported grades, so they were written "
                 f"again: {format_names(self.rewritten, limit=None)}."
