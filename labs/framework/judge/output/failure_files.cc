@@ -11,7 +11,9 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
+#include <sstream>
 #include <sys/stat.h>
+#include <unistd.h>
 
 namespace judge
 {
@@ -48,15 +50,38 @@ std::string DrawnLines(const std::string &test, const Outcome &outcome)
     return text;
 }
 
+// Returns false if the file cannot be written. An earlier failure's file is
+// then removed, so that it is not mistaken for this one's.
+bool SaveFile(const std::string &path, const std::string &text)
+{
+    CreateParentDirectories(path);
+    try {
+        WriteFile(path, text);
+    } catch (const InfraError &) {
+        std::remove(path.c_str());
+        return false;
+    }
+    return true;
+}
+
 } // namespace
 
 void WriteFile(const std::string &path, const std::string &text)
 {
-    std::ofstream file(path, std::ios::binary);
+    struct stat status = {};
+    // Links and devices, such as /dev/stdout, must survive.
+    const bool in_place =
+        lstat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode);
+    const std::string partial = path + ".partial" + std::to_string(getpid());
+    std::ofstream file(in_place ? path : partial, std::ios::binary);
 
     file << text;
-    if (!file.flush())
-        throw InfraError("cannot write " + path + ": " + std::strerror(errno));
+    file.close();
+    if (file && (in_place || std::rename(partial.c_str(), path.c_str()) == 0))
+        return;
+    const std::string reason = std::strerror(errno);
+    std::remove(partial.c_str());
+    throw InfraError("cannot write " + path + ": " + reason);
 }
 
 FailureFiles::FailureFiles(const std::string &test) : test_(test)
@@ -97,6 +122,7 @@ std::string FailureFiles::SaveTrace(const std::string &trace) const
         WriteFile(Path(".jsonl"), trace);
         WriteFile(page, TracePage(trace));
     } catch (const std::runtime_error &error) {
+        Remove(".html"); // it would show an earlier failure
         return std::string("  Picture   could not be generated: ") +
                error.what() + "\n";
     }
@@ -115,20 +141,13 @@ bool FailureFiles::SaveFaults(const Outcome &outcome, const std::string &origin,
     if (TheOptions().steps.empty() ||
         (LoadedFaultScript() != nullptr && LoadedFaultScript()->file == path))
         return false;
-    CreateParentDirectories(path);
-    try {
-        WriteFile(
-            path,
-            "# The faults injected in a failing run of " + test_ + "\n# (" +
-                origin + "). To replay them, run:\n#     " + command +
-                "\n# The \"drawn\" lines record the random choices that set "
-                "up the test, including its\n# clients. If you delete those "
-                "lines, SEED and CASE determine the choices.\n" +
-                DrawnLines(test_, outcome) + outcome.faults);
-    } catch (const InfraError &) {
-        return false; // the report must not mention a missing file
-    }
-    return true;
+    return SaveFile(
+        path, "# The faults injected in a failing run of " + test_ + "\n# (" +
+                  origin + "). To replay them, run:\n#     " + command +
+                  "\n# The \"drawn\" lines record the random choices that set "
+                  "up the test, including its\n# clients. If you delete those "
+                  "lines, SEED and CASE determine the choices.\n" +
+                  DrawnLines(test_, outcome) + outcome.faults);
 }
 
 bool FailureFiles::SaveCalls(const Session &session) const
@@ -141,11 +160,11 @@ bool FailureFiles::SaveCalls(const Session &session) const
     for (const Step &step : session.Steps())
         if (!step.function.empty())
             function = step.function;
-    CreateParentDirectories(Path(".steps"));
-    std::ofstream(Path(".steps"), std::ios::binary)
-        .write(reinterpret_cast<const char *>(script.data()),
-               static_cast<std::streamsize>(script.size()));
-    std::ofstream gdb(Path(".gdb"));
+    if (!SaveFile(Path(".steps"), std::string(script.begin(), script.end()))) {
+        Remove(".gdb");
+        return false;
+    }
+    std::ostringstream gdb;
     // These calls run a program's handlers, whose names are not known here.
     if (function.rfind("node_", 0) == 0) {
         const std::string event = function.substr(5);
@@ -155,7 +174,7 @@ bool FailureFiles::SaveCalls(const Session &session) const
             << "run-to-handler " << session.ScriptCalls()
             << (event == "open" || event == "close" ? " " : " on_") << event
             << "\n";
-        return static_cast<bool>(gdb);
+        return SaveFile(Path(".gdb"), gdb.str());
     }
     gdb << "source labs/framework/scripts/slices.gdb\n"
         << "set breakpoint pending on\n"
@@ -166,25 +185,18 @@ bool FailureFiles::SaveCalls(const Session &session) const
         << "run\n"
         << "tbreak " << function << "\n"
         << "continue\n";
-    return static_cast<bool>(gdb);
+    return SaveFile(Path(".gdb"), gdb.str());
 }
 
 void FailureFiles::SaveNodeCalls(const std::string &calls) const
 {
-    if (TheOptions().steps.empty() || calls.empty())
-        return;
-    CreateParentDirectories(Path(".calls"));
-    std::ofstream(Path(".calls")) << calls;
+    if (!TheOptions().steps.empty() && !calls.empty())
+        SaveFile(Path(".calls"), calls);
 }
 
 bool FailureFiles::SaveStepList(const std::string &text) const
 {
-    if (TheOptions().steps.empty())
-        return false;
-    CreateParentDirectories(Path(".txt"));
-    std::ofstream file(Path(".txt"));
-    file << text;
-    return static_cast<bool>(file.flush());
+    return !TheOptions().steps.empty() && SaveFile(Path(".txt"), text);
 }
 
 bool FailureFiles::SaveScenario(const std::string &scenario) const
@@ -192,10 +204,8 @@ bool FailureFiles::SaveScenario(const std::string &scenario) const
     Remove(".scenario");
     if (TheOptions().steps.empty() || scenario.empty())
         return false;
-    CreateParentDirectories(Path(".scenario"));
-    std::ofstream file(Path(".scenario"));
-    file << "# A failing run of " << test_ << ".\n" << scenario;
-    return static_cast<bool>(file.flush());
+    return SaveFile(Path(".scenario"),
+                    "# A failing run of " + test_ + ".\n" + scenario);
 }
 
 } // namespace judge

@@ -58,7 +58,8 @@ class FailureFiles
     std::string test_;
 };
 
-// Throws InfraError if the file cannot be written.
+// Replaces a regular file atomically. Throws InfraError if the file cannot be
+// written.
 void WriteFile(const std::string &path, const std::string &text);
 
 } // namespace judge
