@@ -21,15 +21,6 @@ from labs.course.lab import ROOT, Lab
 
 SCRIPTS = ROOT / "labs/framework/scripts"
 MARKER = ".self-study"
-# The files that the Next: line and the last page depend on. An update empties the rest
-# of build/.
-PROGRESS = (
-    "current-lab",
-    "hosts/*/finished/*",
-    "hosts/*/failures/last-run",
-    "measure/lab5/*",
-    "figures/lab5/bought/*",
-)
 WHILE_WAITING = """
 While the first lab compiles, open the course in a browser, and read the first handout:
 
@@ -64,20 +55,21 @@ def write_package(lab: Lab, out: Path) -> Path:
     return package.write(lab, build.package_documents(lab, page), out)
 
 
+def run_script(folder: Path, name: str, *arguments: str) -> None:
+    if subprocess.run(["sh", SCRIPTS / name, *arguments], cwd=folder).returncode != 0:
+        raise UserError(
+            f"{folder} is incomplete; fix the error above, and run make start again"
+        )
+
+
 def fill(folder: Path, labs: list[Lab]) -> None:
     print(f"Writing {len(labs)} labs to {folder}.", flush=True)
-    paths = (path for each in PROGRESS for path in (folder / "build").glob(each))
-    progress = {path: path.read_bytes() for path in paths}
     with tempfile.TemporaryDirectory() as scratch:
         with ThreadPoolExecutor(min(len(labs), default_jobs())) as pool:
             archives = list(pool.map(partial(write_package, out=Path(scratch)), labs))
         for each in reversed(archives):  # the last lab to be added is the current one
-            subprocess.run(["sh", SCRIPTS / "add-lab.sh", each], cwd=folder, check=True)
-    set_up = ["sh", str(SCRIPTS / "after-unpack.sh"), "build", "--quiet"]
-    subprocess.run(set_up, cwd=folder, check=True)
-    for path, data in progress.items():
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(data)
+            run_script(folder, "add-lab.sh", str(each))
+    run_script(folder, "after-unpack.sh", "build", "--quiet")
 
 
 def page_url(folder: Path, name: str) -> str:

@@ -162,12 +162,12 @@ def test_a_folder_of_binary_packages_is_updated(tmp_path: Path) -> None:
 
     with shortcuts():
         start.fill(home, [replace(lab, self_study=True)])
-        (home / "build/product").touch()
+        (home / "build/product.o").touch()
         start.fill(home, [replace(lab, self_study=True)])
 
     assert {(home / name).read_text() for name in work} == {"mine"}
     assert [path.read_text() for path in home.glob("older-package/*")] == ["mine"]
     assert "ring_open" in (home / "starter/ring.c").read_text()
     assert not (home / "labs/judges").exists()
-    assert (home / "build/product").exists()  # the second update changed nothing
+    assert (home / "build/product.o").exists()  # the second update changed nothing
     assert "folder of its own" in make(home, "add-lab", f"PACKAGE={add[2]}", status=2)

@@ -141,7 +141,8 @@ def test_adding_a_lab_keeps_cluster_data_and_handin_archives(packed, second, tmp
     home = unpack(packed, tmp_path)
     make(home, "help")
     (home / "build/cluster").mkdir()
-    kept = ["cluster/cluster.json", "handin-lab1.tar.gz"]
+    (home / "build/six").mkdir()
+    kept = ["cluster/cluster.json", "six/cluster.json", "handin-lab1.tar.gz"]
     files = [*kept, "stale.o"]
     for name in files:
         (home / "build" / name).touch()

@@ -131,7 +131,7 @@ class Figures(Generic[Numbers]):
             if not options.only:
                 known = ", ".join(self._select(""))
                 print(f"To rerun one experiment, add ONLY=name ({known}).")
-        except FiguresError as error:
+        except (FiguresError, OSError) as error:
             print(f"figures: {error}.", file=sys.stderr)
             return 1
         except (ValueError, KeyError):

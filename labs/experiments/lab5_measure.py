@@ -289,7 +289,7 @@ def main() -> int:
             signal.signal(number, interrupt)
     try:
         measure_and_draw(parse())
-    except (Failed, FiguresError) as error:
+    except (Failed, FiguresError, OSError) as error:
         clear = "\r\033[K" if sys.stderr.isatty() else ""
         print(f"{clear}measure-lab5: {str(error).rstrip('.')}.", file=sys.stderr)
         return 1

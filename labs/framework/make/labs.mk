@@ -14,10 +14,8 @@
 labs :=
 declared_programs :=
 added_files :=
-# Skip this for install and uninstall, so that sudo leaves no root-owned files in
-# build/.
-ifeq ($(filter install uninstall,$(MAKECMDGOALS)),)
--include $(B)/labs.mk
+ifeq ($(skips_setup),)
+include $(B)/labs.mk
 endif
 # make restarts after it has updated an included file. Ignore the timestamps after a restart,
 # because a lab.toml from the future would otherwise restart make forever.

@@ -6,12 +6,15 @@
 # Packages have no starter/ folder. If the student has edited any other file that the
 # package replaces, that file is first moved to older-package/. Unedited files that no
 # package has any more are deleted, and unedited starters are updated.
+#
+# The package is unpacked and verified in build/ before install-package.sh changes the folder.
 set -u
-package=$1
+package=$1 scripts=${0%/*}
 # shellcheck source=labs/framework/scripts/student-files.sh
-. "${0%/*}/student-files.sh"
+. "$scripts/student-files.sh"
 
 fail() { echo "$*" >&2; exit 1; }
+fail_to_write() { sh "$scripts/full-disk.sh"; fail "$@"; }
 
 case $package in '~'/*) package=$HOME/${package#*/} ;; esac
 downloads=${WSL_DISTRO_NAME:+/mnt/c/Users/NAME}
@@ -27,10 +30,18 @@ fi
 [ -n "$package" ] || fail "Name the downloaded package: $example"
 [ -f "$package" ] || fail "There is no file $package. Name the downloaded package, as in: $example"
 
-mkdir -p build && new=$(mktemp -d build/package.XXXXXX) || exit
-trap 'rm -rf "$new"' EXIT
-tar --force-local -xf "$package" -C "$new" --strip-components=1 --no-same-owner ||
+new=build/package/files
+unchanged='The package was not added, and nothing was changed.'
+mkdir -p build && lock build/.setup-lock || fail_to_write "$unchanged"
+sh "$scripts/install-package.sh" || fail_to_write "An earlier package is only partly added."
+trap 'rm -rf build/package' EXIT
+trap 'exit 130' HUP INT TERM
+rm -rf build/package && mkdir -p $new || fail_to_write "$unchanged"
+if ! errors=$(tar --force-local -xf "$package" -C $new --strip-components=1 --no-same-owner 2>&1); then
+    sh "$scripts/full-disk.sh" && fail "$unchanged"
+    printf '%s\n' "$errors" | head -n 3 >&2
     fail "Cannot unpack $package, so nothing was changed. Download it again."
+fi
 set -- "$new"/labs/*/checksums
 if [ $# != 1 ] || [ ! -f "$1" ] || [ -e "$new/starter" ]; then
     fail "$package is not a lab's package, or is too old to share a folder. Unpack it in a folder of its own."
@@ -48,29 +59,6 @@ if grep -qs labs/framework labs/*/framework-version && ! grep -q labs/framework 
         "Download it again from the course's website, or unpack it in a folder of its own."
 fi
 
-# An outdated starter would count as the student's work, and later labs would use its stubs.
-for template in labs/starter/* labs/*/answers.md.in; do
-    [ -f "$new/$template" ] && ! cmp -s "$template" "$new/$template" || continue
-    for file in "starter/${template##*/}.c" starter/answers*.md; do
-        [ ! -L "$file" ] && cmp -s "$template" "$file" || continue
-        cp "$new/$template" "$file" || exit
-        echo "$file was updated, because you had not edited it."
-    done
-done
-
-before=$(cat labs/*/checksums 2>/dev/null)
-unedited=$(cat "$1" labs/*/checksums older-package/labs/*/checksums 2>/dev/null | cut -d ' ' -f 1 | sort -u)
-packaged_files "$1" | xargs sha256sum 2>/dev/null | while read -r sum file; do
-    case $unedited in *"$sum"*) continue ;; esac
-    set_aside "$file" || exit
-    echo "Your version of $file was moved to older-package/."
-done || exit
-cp -R --remove-destination "$new"/. . || exit
-
-packaged_files labs/*/checksums >"$new/current"
-echo "$before" | packaged_files | grep -vxFf "$new/current" | sort -u | xargs -r sha256sum 2>/dev/null |
-    while read -r sum file; do
-        case $unedited in *"$sum"*) ;; *) continue ;; esac
-        rm "$file" && rmdir -p "$(dirname "$file")" 2>/dev/null
-    done
-exit 0
+cat labs/*/checksums 2>/dev/null | cat >build/package/old-checksums && cp "$1" build/package/new-checksums &&
+    mv build/package build/pending-package || fail_to_write "$unchanged"
+sh "$scripts/install-package.sh" || fail_to_write 'The package is only partly added. The next make adds the rest.'

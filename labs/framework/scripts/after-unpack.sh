@@ -7,36 +7,53 @@
 # A package ships its starter files in labs/starter so that unpacking never overwrites
 # the student's work in starter/. This script copies only the files that starter/ lacks.
 # With --quiet, it does not list them. It does nothing in the full repository.
+#
+# Every step can be repeated, and BUILD/packed is written only after the package has been
+# set up, so the next run completes one that failed or was killed.
 set -u
-build=$1 quiet=${2:-}
+build=$1 quiet=${2:-} scripts=${0%/*}
 [ -f labs/packed ] || exit 0
 # shellcheck source=labs/framework/scripts/student-files.sh
-. "${0%/*}/student-files.sh"
+. "$scripts/student-files.sh"
 # shellcheck source=labs/framework/scripts/package-versions.sh
-. "${0%/*}/package-versions.sh"
+. "$scripts/package-versions.sh"
+
+# On a full disk, tar leaves empty files. The last line of labs/packed is a checksum.
+check_unpacked() {
+    # shellcheck disable=SC2046 # a package's paths have no spaces
+    tail -n 1 labs/packed | grep -qE '^[0-9a-f]{64}' &&
+        ! find $(grep -E '^(labs|tests)/' labs/packed) -maxdepth 0 -empty -exec sha256sum {} + 2>/dev/null |
+        grep -qvxF "$(grep -h "^$(sha256sum </dev/null | cut -c 1-64)" labs/*/checksums || echo none)" && return
+    echo 'The package was not unpacked completely. Unpack it again over this folder, which keeps your work.' >&2
+    return 1
+}
 
 # Disables the labs whose code the latest package has replaced with another version.
 disable_incompatible_labs() {
     for toml in labs/*/lab.toml; do
         home=${toml%/*}
         is_compatible "$home/framework-version" "$(latest_manifest)" && continue
-        touch "$home/framework-version" # the earliest packages had no manifest
-        set_aside "$toml" "$home/checksums" "$home/lab.mk" "$home/answers.md.in" || exit
+        touch "$home/framework-version" || return # the earliest packages had no manifest
+        set_aside "$home/checksums" "$home/lab.mk" "$home/answers.md.in" "$toml" || return
     done
 }
 
 # Moves away the sources in the kit's folders that belong to no current package, so that
 # make does not compile them. Names each one that may contain the student's work.
 set_aside_obsolete_sources() {
-    packaged_files labs/*/checksums >"$build/packaged-files"
-    find labs tests/lab*/ -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf "$build/packaged-files" |
+    packaged_files labs/*/checksums >"$build/packaged-files" || return
+    moved=$(find labs tests/lab*/ -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf "$build/packaged-files" |
         while IFS= read -r file; do
+            sum=$(sha256sum "$file")
+            set_aside "$file" || exit
             case $earlier in
-            *"$(sha256sum "$file")"*) echo 'Moved obsolete files from the old package to older-package/.' ;;
+            *"$sum"*) echo 'Moved obsolete files from the old package to older-package/.' ;;
             *) echo "$file is not part of this package, and was moved to older-package/." ;;
             esac
-            set_aside "$file"
-        done | sort -u
+        done)
+    status=$?
+    [ -z "$moved" ] || printf '%s\n' "$moved" | sort -u
+    return $status
 }
 
 # Identifies the contents of all packages in the folder.
@@ -50,14 +67,14 @@ installed() {
 record_older_files() {
     [ -f "$build/packed" ] && ! grep -q missing-returns.awk "$build/packed" &&
         grep -qs 'Package edition' labs/starter/* || return 0
-    files_before_edition_6 starter >labs/older-files
+    write_file labs/older-files files_before_edition_6 starter
 }
 
 # create TEMPLATE FILE NOUN copies TEMPLATE to FILE, unless FILE exists. NOUN describes
 # the contents in the message to the student.
 create() {
     if [ ! -e "$2" ] && [ ! -L "$2" ]; then
-        mkdir -p starter && cp "$1" "$2" || exit
+        mkdir -p starter && write_file "$2" cat "$1" || exit
         if [ -n "$quiet" ]; then
             return
         elif [ -n "$unpacked" ]; then
@@ -68,20 +85,30 @@ create() {
     fi
 }
 
+# All files in a package have the same fixed timestamp, so make cannot detect changes.
+# Deleting the build products forces a rebuild. In a class, the new lab becomes the current one.
+reset_build() {
+    sh "$scripts/clean.sh" "$build" >/dev/null && rm -rf "$build/original" &&
+        { [ -e .self-study ] || rm -f "$build/current-lab"; }
+}
+
+trap '[ $? = 0 ] || sh "$scripts/full-disk.sh"' EXIT
+mkdir -p "$build" || exit
+# Another user's folder can still be read.
+[ ! -w "$build" ] || lock "$build/.setup-lock" || exit
+if [ -d build/pending-package ]; then
+    echo 'Completing an interrupted make add-lab.'
+    sh "$scripts/install-package.sh" || exit
+fi
+
 unpacked=
 if ! installed | cmp -s - "$build/packed"; then
     unpacked=yes
     earlier=$(cat "$build/packed" labs/*/checksums 2>/dev/null)
-    record_older_files
-    # All files in a package have the same fixed timestamp, so make cannot detect
-    # changes. Delete the build outputs to force a rebuild, but keep the student's data.
-    mkdir -p "$build" || exit
-    find "$build" -mindepth 1 -maxdepth 1 ! -name grades ! -name 'cluster*' \
-        ! -name 'handin-*.tar.gz' ! -name figures ! -name measure ! -name shop -exec rm -rf {} +
-    disable_incompatible_labs
-    set_aside_obsolete_sources
+    check_unpacked && record_older_files && reset_build && disable_incompatible_labs &&
+        set_aside_obsolete_sources || exit
     # A .gitignore inside the build directory avoids overwriting the student's own.
-    echo '*' >"$build/.gitignore" && installed >"$build/packed"
+    write_file "$build/.gitignore" echo '*' && write_file "$build/packed" installed || exit
 fi
 
 for file in labs/starter/*; do
@@ -90,15 +117,14 @@ done
 for file in labs/lab*/answers.md.in; do
     [ ! -f "$file" ] || create "$file" "$(answers_file starter "$(lab_in "$file")")" answers
 done
-[ -e starter/Makefile ] || printf '%s\n' '# Lets you run make in this folder too.' \
-    'include ../labs/framework/make/starter.mk' >starter/Makefile
+[ -e starter/Makefile ] || write_file starter/Makefile printf '%s\n' '# Lets you run make in this folder too.' \
+    'include ../labs/framework/make/starter.mk' || exit
 
 # If the folder has several labs, replace the lab-specific documents with the
 # course-wide versions.
 if has_several_labs && [ -d labs/all-labs ]; then
     find labs/all-labs -name '*.in' -printf '%P\n' | while read -r file; do
-        mv "labs/all-labs/$file" "${file%.in}"
-    done
-    rm -r labs/all-labs
+        mv "labs/all-labs/$file" "${file%.in}" || exit
+    done && rm -r labs/all-labs || exit
 fi
 [ -z "$unpacked" ] || print_advice

@@ -25,7 +25,7 @@ is_in() { echo "$2" | grep -qxF "$1"; }
 edited=$(changed_in .)
 unsaved=$(changed_in "$originals")
 for file in $unsaved; do
-    is_in "$file" "$edited" || cp --parents "$file" "$originals"
+    is_in "$file" "$edited" || cp --parents "$file" "$originals" || { sh "${0%/*}/full-disk.sh"; exit 1; }
 done
 
 for file in $edited; do

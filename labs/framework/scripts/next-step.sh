@@ -261,6 +261,10 @@ suggest_rest_of_step() {
 
 # The handout runs this day on the starter, only to look at its latencies.
 if [ "$ended-${DAY:-}" = missed-stalls ] && is_starter "$folder/shop.c"; then ended=stalls; fi
+if [ "$status" != 0 ] && sh "$scripts/full-disk.sh"; then
+    case $ended in test | selection | case) record ;; esac
+    exit "$status"
+fi
 record
 suggest_rest_of_step
 suggest_stops

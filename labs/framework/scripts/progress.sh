@@ -9,6 +9,7 @@
 set -u
 folder=$1 check=$2
 shift 2
+unset GTEST_FILTER
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "${0%/*}/student-files.sh"
 
@@ -47,6 +48,9 @@ show_tests() {
         else
             echo ' all tests pass'
         fi
+    elif full=$(sh "${0%/*}/full-disk.sh" 2>&1); then
+        printf '\n%s\n' "$full" >&2
+        exit 1
     else
         echo " not finished; make test-$lab shows why"
         failed=yes unfinished=yes

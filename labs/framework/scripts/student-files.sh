@@ -58,6 +58,34 @@ is_started() {
     return 1
 }
 
+# write_file FILE COMMAND... replaces FILE with the command's output, or fails and leaves it
+# unchanged.
+write_file() (
+    file=$1
+    shift
+    "$@" >"$file.partial" && mv -f -- "$file.partial" "$file" && exit
+    rm -f -- "$file.partial"
+    exit 1
+)
+
+# Waits until no other script holds the lock file $1, and holds it until this one exits.
+lock() {
+    command exec 8>>"$1" && flock 8
+}
+
+# Prints the text file $1 in UTF-8 with LF line endings. Editors on Windows also save
+# UTF-16 and Windows-1252.
+as_utf8() {
+    case $(od -An -tx1 -N4 -- "$1" | tr -d ' ') in
+    fffe0000 | 0000feff) encoding=UTF-32 ;;
+    fffe* | feff*) encoding=UTF-16 ;;
+    ??00*) encoding=UTF-16LE ;;
+    00*) encoding=UTF-16BE ;;
+    *) iconv -f UTF-8 -t UTF-8 <"$1" >/dev/null 2>&1 && encoding=UTF-8 || encoding=CP1252 ;;
+    esac
+    iconv -c -f $encoding -t UTF-8 <"$1" | LC_ALL=C sed '1s/^\xef\xbb\xbf//; s/\r$//; s/\r/\n/g; s/\x00//g'
+}
+
 # Moves files to older-package/, without overwriting anything there.
 set_aside() {
     for old in "$@"; do
@@ -70,7 +98,8 @@ set_aside() {
 # Prints the path of lab $2's answers file in folder $1. The file name includes the lab
 # ID if the folder also contains answers for other labs.
 answers_file() {
-    owner=$(sed -n 's/.*# Written answers for \(lab[0-9a-z]*\).*/\1/p' "$1/answers.md" 2>/dev/null | head -n 1)
+    owner=$(LC_ALL=C sed -n 's/\x00//g; s/.*# Written answers for \(lab[0-9a-z]*\).*/\1/p' "$1/answers.md" 2>/dev/null |
+        head -n 1)
     if [ -z "$owner" ] && { [ -e "$1/answers.md" ] || ! has_several_labs; }; then
         owner=$(lab_in labs/*/lab.toml) # the first lab
     fi
