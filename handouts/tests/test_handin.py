@@ -43,7 +43,7 @@ def test_changes_to_the_kit_are_not_available_to_the_archive(tmp_path: Path) -> 
 
     shutil.rmtree(home / "build/original")
     assert "could not be checked" in make(home, "handin", status=2)
-    assert (home / "build/handin-lab1.tar.gz").exists()
+    assert (home / "build/handin-lab1-failed.tar.gz").exists()
 
 
 def attach(home: Path, files: dict[str, bytes], *links: str) -> None:
@@ -83,6 +83,13 @@ def test_approved_archives_are_graded(tmp_path: Path) -> None:
     warnings = re.findall(r"Warning: .* (\S+), ", hand_in("odd"))
     assert warnings == ["lost.png", "empty.png"]
 
+    # Linked C files are only attachments, even if they have the names of graded files.
+    programs = {"experiment.c": b"main", "old/ring.c": b"no", "old/ring_a.c": b"C"}
+    attach(home, programs | {"Zo\xeb": b"z", "../../outside.h": b"out"})
+    answers = home / "starter/answers.md"
+    answers.write_text(answers.read_text("utf-8"), "utf-16")
+    assert "outside.h from outside this folder" in hand_in("programs")
+
     append(home / "starter/ring.c", "/* \0 */")
     assert "NUL bytes" in cached_make(home, "handin", status=2)
 
@@ -91,12 +98,13 @@ def test_approved_archives_are_graded(tmp_path: Path) -> None:
     paths = tmp_path.glob("out/results/*.json")
     results = {path.stem: json.loads(path.read_bytes()) for path in paths}
     scores = {name: each["score"] / each["max"] for name, each in results.items()}
-    assert scores == dict.fromkeys(("large", "zipped", "odd"), 1)
+    assert scores == dict.fromkeys(("large", "zipped", "odd", "programs"), 1)
     remarks = {name: " ".join(each["remarks"]) for name, each in results.items()}
     assert re.search("Not kept for the marker: .*'scan.pdf'", remarks["large"])
     assert "not found in this submission: 'lost.png'" in remarks["odd"]
     stored = {path.read_bytes() for path in tmp_path.glob("out/files/*")}
-    assert stored >= {b"j", b"k", *map(str.encode, names)}
+    assert stored >= {b"j", b"k", b"z", b"out", *map(str.encode, names)}
+    assert stored >= set(programs.values())
 
 
 def test_files_beyond_the_limits_are_not_approved(tmp_path: Path) -> None:

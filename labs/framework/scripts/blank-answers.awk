@@ -1,9 +1,10 @@
 # blank-answers.awk: warns about the unanswered questions in an answers.md.
 #
+# The variable ANSWERS names the file in the warnings.
 # labs/course/questions.py defines the format of that file.
 function finish() {
     if (blank != "")
-        print "Warning: " blank " has no answer in " FILENAME "."
+        print "Warning: " blank " has no answer in " ENVIRON["ANSWERS"] "."
     blank = ""
 }
 /^## Question [0-9]/ { finish(); number = $3 + 0; next }

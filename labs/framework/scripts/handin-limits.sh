@@ -45,7 +45,7 @@ check_total() {
 } >&2
 
 check_total files "$(sizes)" "$(limit handin_kb)"
-check_total 'C files' "$(sizes -name '*.[ch]')" "$(limit code_kb)"
+check_total 'C files' "$(sizes -name '*.[ch]' ! -path '*/for-markers/*')" "$(limit code_kb)"
 # One entry is reserved for the archive itself, in case it is zipped again.
 if [ "$(find "$folder" | wc -l)" -ge "$(limit entries)" ]; then
     echo "No archive was written, because it must have fewer than $(limit entries) files." \

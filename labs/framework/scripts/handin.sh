@@ -5,12 +5,16 @@
 #
 # FILE names the lab's own files, and EARLIER those that it uses from earlier labs.
 # HOST is the folder in which make builds the lab's host.
+#
+# Only an archive that has passed every check replaces the previous one. If the files do
+# not build, they can still earn points, so they are written to an archive of another name.
 set -u
 lab=$1 folder=$2 files=$3 earlier=$4 host=$5
 scripts=${0%/*}
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "$scripts/student-files.sh"
 archive=build/handin-$lab.tar.gz
+failed_archive=build/handin-$lab-failed.tar.gz
 stage=build/handin
 answers=$(answers_file "$folder" "$lab")
 
@@ -59,26 +63,15 @@ warn_about_stubs() {
     done
 }
 
-# Prints the local files in links such as [a](b.png), [a](<b (1).png>), [a]: b.png,
-# src="b.png" and ![[b.png]].
-linked_files() {
-    start='(\]\(<?|^ *\[[^]^]+\]: +<?|(src|href)=["'\'']|!\[\[)'
-    name='(?!<|https?:|//|www[.]|data:|mailto:)([^][()"<>]|\([^()]*\)|\[[^][]*\]){1,300}?'
-    extension='\.[A-Za-z][A-Za-z0-9]{1,7}(?=[])>"'\''#?|]|\s+["'\''=]|\s*$)'
-    LC_ALL=C grep -aoP "$start\K$name$extension" "$answers" | LC_ALL=C sort -u
-}
-
 # The grader passes any file in for-markers/ on to the markers, except for hidden files.
 add_linked() {
-    decoded=$(env printf %b "$(printf %s "$1" | LC_ALL=C sed -E 's/\\/\//g; s/%([0-9A-Fa-f]{2})/\\x\1/g')")
-    for path in "$folder/$1" "$folder/$decoded" "$1" "$decoded"; do
-        [ -f "$path" ] || continue
-        name=${path##*/}
-        cmp -s -- "$path" "$stage/$lab/$name" || add_as "$path" "for-markers/${name#.}"
-        return
-    done
-    case $1 in *.??) return ;; esac # probably code, such as handlers[i](op.id)
-    printf 'Warning: %s links to %s, which does not exist.\n' "$answers" "$1"
+    name=${1##*/}
+    ! cmp -s -- "$1" "$stage/$lab/$name" || return 0
+    add_as "$1" "for-markers/${name#"${name%%[!.]*}"}"
+    case $(realpath -- "$1") in
+    "$(pwd -P)"/* | "$(realpath -- "$folder")"/*) ;;
+    *) printf 'The archive includes %s from outside this folder, because your answers link to it.\n' "$(realpath -- "$1")" ;;
+    esac
 }
 
 # Also adds answers.pdf and the like, and the files that the answers link to.
@@ -88,8 +81,11 @@ add_answers() {
     done
     [ -f "$answers" ] || { echo "Warning: $answers is missing."; return; }
     add_as "$answers" answers.md
-    awk -f "$scripts/blank-answers.awk" "$answers"
-    linked_files | while IFS= read -r link; do add_linked "$link"; done || exit
+    as_utf8 "$answers" >"$stage/answers" || exit
+    ANSWERS=$answers awk -f "$scripts/blank-answers.awk" "$stage/answers"
+    sh "$scripts/linked-files.sh" "$stage/answers" "$answers" | sort -u | while IFS= read -r path; do
+        add_linked "$path"
+    done || exit
 }
 
 add_puzzles() {
@@ -108,13 +104,12 @@ builds() {
     make -s handin-host LAB="$lab" SRC="$folder" || return
     warn_about_stubs
     if ! sh "$scripts/original-kit.sh" "$lab" "$stage/kit"; then
-        echo "$archive was written, but could not be checked." >&2
-        exit 1
+        reject 'Your files could not be checked.'
     elif [ -d "$stage/kit" ]; then
         cp -R "$stage/$lab" "$stage/kit/starter" && make -s -C "$stage/kit" handin-host SRC=starter >/dev/null
         return
     fi
-    packaged_files "labs/$lab"-*/checksums | grep '^labs/provided/' | xargs -r cp -t "$stage/provided"
+    packaged_files "labs/$lab"-*/checksums | grep '^labs/provided/' | xargs -r cp -t "$stage/provided" || return
     make -s handin-host LAB="$lab" SRC="$stage/$lab" provided="$stage/provided" >"$stage/log" 2>&1 ||
         { cat "$stage/log" >&2; return 1; }
 }
@@ -131,25 +126,49 @@ warn_about_starter() {
     done
 }
 
-rm -rf "$stage" "$archive" "$host/culprits"
-trap 'rm -rf "$stage"' EXIT
+# Writes the archive to $1. The same files always give the same bytes.
+write_archive() {
+    tar --sort=name --mtime=2026-01-01T00:00Z --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX,a-s \
+        -czf "$stage/archive" -C "$stage" "$lab" && sync "$stage/archive" && mv "$stage/archive" "$1" || exit
+}
+
+# Exits with the message $1, unless a full disk is to blame.
+reject() {
+    if ! sh "$scripts/full-disk.sh"; then
+        warn_about_starter >&2
+        write_archive "$failed_archive"
+        printf '%s\n' "$1" "To submit the files as they are, upload $failed_archive." >&2
+    fi
+    is_explained=yes
+    exit 1
+}
+
+finish() {
+    if [ $? != 0 ]; then
+        [ -n "$is_explained" ] || sh "$scripts/full-disk.sh"
+        [ ! -f "$archive" ] || echo "$archive was not updated. It has your files of $(date -r "$archive" '+%F %R')." >&2
+    fi
+    rm -rf "$stage"
+}
+
+is_explained=
+lock build/.handin-lock || { sh "$scripts/full-disk.sh"; exit 1; }
+trap finish EXIT
+trap 'exit 130' HUP INT TERM
+rm -rf "$stage" "$host/culprits"
 mkdir -p "$stage/$lab" "$stage/provided" || exit
 add_code
 add_puzzles
 set -- "labs/$lab"-*/answers.md.in
 [ ! -f "$1" ] || add_answers
 sh "$scripts/handin-limits.sh" "$lab" "$stage/$lab" || exit
-tar --sort=name -czf "$stage/archive" -C "$stage" "$lab" && mv "$stage/archive" "$archive" || exit
-if ! builds; then
-    warn_about_starter >&2
-    echo "$archive was written, but its files do not build. Fix the errors above, and run make handin again." >&2
-    exit 1
-fi
+builds || reject 'Your files do not build. Fix the errors above, and run make handin again.'
 # The compiler allows NUL bytes in comments, but the grader treats such a file as binary.
 if binary=$(cd "$stage/$lab" && LC_ALL=C grep -laP '\x00' -- *.[ch]); then
-    echo "$archive was written, but the grader cannot read files with NUL bytes. Remove those bytes from: $binary" >&2
-    exit 1
+    reject "The grader cannot read files with NUL bytes. Remove those bytes from: $binary"
 fi
+write_archive "$archive"
+rm -f "$failed_archive"
 [ -e .self-study ] && verb=Wrote || verb=Upload
 echo "$verb $archive. Its files build:"
 (cd "$stage/$lab" && find . -type f -printf '%P\0' | xargs -0 ls -m --) | sed 's/^/  /'
