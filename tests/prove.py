@@ -334,6 +334,28 @@ def slow_steps(all_steps: list[Step]) -> list[Step]:
     ]
 
 
+def with_reports(chosen: list[Step], output: str) -> list[Step]:
+    """Returns the steps, in which each lab writes the report that GTEST_OUTPUT=`output`
+    requests. Raises ValueError if there would be no report."""
+    labs = [step.name for step in chosen if step.name in {lab.id for lab in LABS}]
+    others = f"The JUnit reports of other steps are in {os.path.relpath(LOGS, ROOT)}/"
+    if not labs:
+        raise ValueError(f"GTEST_OUTPUT needs a lab's step, as in STEPS=lab1. {others}")
+    command = ["sh", "labs/framework/scripts/report-file.sh", output, *labs]
+    done = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, text=True)
+    if done.returncode != 0:
+        raise ValueError(done.stdout.strip())
+    if len(labs) < len(chosen):
+        print(f"GTEST_OUTPUT covers the labs' steps. {others}.", flush=True)
+    reports = dict(zip(labs, done.stdout.splitlines()))
+    return [
+        replace(step, command=["env", f"RUN_REPORT={report}", *step.command])
+        if (report := reports.get(step.name))
+        else step
+        for step in chosen
+    ]
+
+
 def print_times(outcomes: list[Outcome]) -> None:
     """A test's time includes any shared fixture that it was the first to need."""
     tests = [
@@ -354,6 +376,7 @@ def main() -> int:
     parser.add_argument("--jobs", type=int, default=default_jobs())
     parser.add_argument("--steps", help="run only these comma-separated steps")
     parser.add_argument("--skip", help="omit these comma-separated steps")
+    parser.add_argument("--report", help="the labs' reports, as in GTEST_OUTPUT")
     options = parser.parse_args()
     # Each worker sets up its own fixtures, so a full run is faster with two steps at a
     # time, each using half of the cores.
@@ -368,9 +391,11 @@ def main() -> int:
         else:
             chosen = [step for step in all_steps if not step.on_request]
         skipped = named(all_steps, options.skip) if options.skip else []
+        chosen = [step for step in chosen if step.name not in {s.name for s in skipped}]
+        if options.report:
+            chosen = with_reports(chosen, options.report)
     except ValueError as error:
         parser.error(str(error))
-    chosen = [step for step in chosen if step.name not in {s.name for s in skipped}]
     LOGS.mkdir(parents=True, exist_ok=True)
     run_folder()  # before the steps start, so that they all share it
     outcomes = run_all(chosen, max(1, options.jobs))

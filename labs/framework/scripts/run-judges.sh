@@ -3,8 +3,8 @@
 #
 #     sh run-judges.sh TEST JUDGE... -- FLAG...
 #
-# If TEST is not empty, only the judges that contain a matching test are run. Exits with
-# the highest exit status of any judge, or with 4 if only a scenario failed.
+# If TEST or GTEST_FILTER is not empty, only the judges that contain a matching test are run.
+# Exits with the highest exit status of any judge, or with 4 if only a scenario failed.
 #
 # Optional environment variables:
 #     JUDGE_BRIEF     see judge/output/verdict_printer.h
@@ -12,7 +12,7 @@
 #     RUN_SCENARIOS   the command that tests the student's saved scenarios
 #     RUN_BLAME       the command that looks for a failure's cause in earlier labs
 set -u
-test=$1
+test=${1:-${GTEST_FILTER-}}
 shift
 judges=
 while [ "$1" != -- ]; do
@@ -53,6 +53,7 @@ fi
 if [ -n "$report" ] && [ $worst -lt 3 ]; then
     file=${report#*:}
     if ! { mkdir -p -- "$(dirname -- "$file")" && cat "$run/report" >"$file"; } 2>/dev/null; then
+        if [ -f "$file" ] && [ ! -L "$file" ]; then rm -f -- "$file"; fi
         printf 'Cannot write the test report to %s. Set GTEST_OUTPUT to a writable path.\n' "$file" >&2
         worst=3
     fi

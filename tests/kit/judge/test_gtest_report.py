@@ -173,6 +173,17 @@ def test_make_rejects_unusable_values(make, tmp_path: Path) -> None:
     assert "Use a folder" in make(f"xml:{tmp_path}/a.xml", "test-lab1", "test-lab2")
 
 
+def test_make_test_writes_the_reports_of_the_labs(judge_built, tmp_path: Path) -> None:
+    """Only the public judge has a test that matches the filter."""
+    environment = minimal_environment(GTEST_FILTER="RingPosition.*")
+    command = "make", "test", f"GTEST_OUTPUT=xml:{tmp_path}/", "--old-file=ready-basic"
+    run(*command, "STEPS=lab1", env=environment)
+    assert {name.split(".")[0] for name in read_report(tmp_path / "lab1.xml")} == {
+        "RingPosition"
+    }
+    assert "needs a lab's step" in run(*command, "STEPS=points", status=2)
+
+
 def test_a_format_alone_selects_the_default_file(tmp_path: Path) -> None:
     script = ROOT / "labs/framework/scripts/report-file.sh"
     assert run("sh", script, "xml", "lab1", cwd=tmp_path) == "xml:test_detail.xml\n"
