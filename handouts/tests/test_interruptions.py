@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from grader.tests.support.small_disk import with_mounts
 from handouts.tests.course_packages import append, class_folder, solve
 from handouts.tests.disturbed_runs import killed, on_small_disk, snapshot
 from handouts.tools import package
@@ -192,3 +193,14 @@ def test_clean_keeps_what_cannot_be_rebuilt(handin: Command) -> None:
     assert {(home / "build" / name).read_bytes() for name in kept} == {b"mine"}
     assert not list(home.glob("build/**/*.o"))
     assert (home / ARCHIVE).read_bytes() == handin.before[ARCHIVE]
+
+
+def test_a_full_disk_does_not_damage_a_saved_scenario(tmp_path: Path) -> None:
+    script = """mount -t tmpfs -o size=4k tmpfs "$1" && echo earlier >"$1/a.scenario"
+        { yes "put tea $2" | head -n 50; echo "save $1/a overwrite"; } |
+            build/judge/dynamo-cluster --simulated=1 --lab=labs/lab1-ring/lab.toml \\
+            --host=lab1=build/hosts/solution/lab1/host 2>&1 | tail -n 3
+        ls "$1"; cat "$1/a.scenario"
+    """
+    output = with_mounts(script, tmp_path, "x" * 100)
+    assert "No space left" in output and output.endswith("\na.scenario\nearlier\n")

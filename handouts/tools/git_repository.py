@@ -77,7 +77,8 @@ def create(folder: Path) -> None:
     if os.path.lexists(folder / ".git"):
         return
     if not os.path.lexists(folder / ".gitignore"):
-        (folder / ".gitignore").write_text(GITIGNORE, "utf-8")
+        (partial := folder / ".gitignore.partial").write_text(GITIGNORE, "utf-8")
+        partial.rename(folder / ".gitignore")
     warning = f"Warning: {folder} is not a git repository, because git"
     if shutil.which("git") is None:
         print(f"{warning} is missing. Install it, and run make start again.")

@@ -34,6 +34,11 @@ def _build(folder: Path, files: dict[str, bytes]) -> None:
         if not path.is_file() or path.read_bytes() != data:
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(data)
+    # A compiler that was killed leaves a partial object, which make would reuse.
+    marker = folder / "unfinished"
+    if marker.exists():
+        shutil.rmtree(folder / "build", ignore_errors=True)
+    marker.touch()
     environment = os.environ | {"MAKEFLAGS": ""}
     environment.pop("CFLAGS", None)  # make has replaced the user's with the kit's
     done = subprocess.run(
@@ -46,6 +51,7 @@ def _build(folder: Path, files: dict[str, bytes]) -> None:
     )
     if done.returncode != 0:
         raise UserError(f"the node does not build:\n{done.stderr}Fix these errors")
+    marker.unlink()
 
 
 def _free_ports() -> int | None:

@@ -14,8 +14,12 @@
 labs :=
 declared_programs :=
 added_files :=
-ifeq ($(skips_setup),)
+ifneq ($(skips_setup),)
+else ifneq ($(writing_goals),)
 include $(B)/labs.mk
+else
+# In another user's folder, an outdated file cannot be updated, but still serves.
+-include $(B)/labs.mk
 endif
 # make restarts after it has updated an included file. Ignore the timestamps after a restart,
 # because a lab.toml from the future would otherwise restart make forever.

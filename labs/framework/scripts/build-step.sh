@@ -26,7 +26,7 @@ if [ "$mode" = recover ]; then
         [ -w "$marker" ] || continue
         {
             flock -n 9 || continue
-            ! read -r target <"$marker" || expire "$target" || exit
+            ! read -r target 2>/dev/null <"$marker" || expire "$target" || exit
             rm -f -- "$marker"
         } 9>>"$marker"
     done
@@ -42,11 +42,12 @@ if ! mark 2>/dev/null && sh "${0%/*}/full-disk.sh"; then
     rm -f -- "$marker"
     exit 1
 fi
-sh -c "$command"
+(set +u && eval "$command")
 status=$?
 [ $status -le 128 ] || exit $status # the command was killed, so keep the marker
 if [ $status != 0 ]; then
     sh "${0%/*}/full-disk.sh"
+    rm -f -- "$target.$$" # the usual name of a recipe's temporary file
     [ ! -f "${target%.o}.d" ] || expire "$target" || exit $status
 fi
 rm -f -- "$marker"

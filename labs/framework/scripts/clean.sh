@@ -12,8 +12,8 @@ cd -- "$1" || exit
 shift
 
 for product in "$@" *.[ao] *.stamp compile_commands.json confine cross deb deps-* diagrams dynamo-load \
-    dynamo-node examples export-* failures former-includes fuzz handin handouts install-failed-* judge \
-    judge-compiled kit labs.mk labs.mk.* linked package packaged-files plain practice progress-*.log* \
+    dynamo-node examples export export-* failures former-includes fuzz handin handouts install-failed-* \
+    judge judge-compiled kit labs.mk labs.mk.* linked package packaged-files plain practice progress-*.log* \
     progress-failures provided puzzles pycache reference starter unfinished; do
     [ ! -e "$product" ] || [ -e "$product/cluster.json" ] || rm -rf "./$product" || exit
 done
