@@ -21,7 +21,7 @@
 #endif
 
 enum {
-    STORE_MB = 256,
+    STORE_MB = 512,
     STORE_MB_MAX = 1 << 20,
     LOG_MB_MAX = 64,
     TOKENS = 8,
@@ -122,7 +122,7 @@ static const struct argp_option other_options[] = {
     {"store", KEY_STORE, "memory|lmdb:FOLDER", 0,
      "storage engine (default: memory)", CHILD},
     {"store-mb", KEY_STORE_MB, "MB", 0,
-     "maximum size of the store (default: 256)", NODE},
+     "maximum size of the store (default: 512)", NODE},
     {"log-mb", KEY_LOG_MB, "MB", 0,
      "size of the write-ahead log; with a smaller log, a node starts faster "
      "but needs more checkpoints (default: 8)",
