@@ -58,6 +58,23 @@ def test_following_the_instruction_restores_the_value(cluster):
     wait_until(lambda: holds(cluster.client("a"), "price", b"euros=700"))
 
 
+def test_a_damaged_value_is_not_replicated(cluster):
+    """Node c is new, so a hint or anti-entropy must send it the value."""
+    cluster.text = cluster.text.replace("register", "dynamo") + "r 1\nw 1\n"
+    a = cluster.start("a")
+    # A small value would share a page with other entries, and any write to those
+    # makes the node use its own copy of that page instead of the file's.
+    cluster.client("a").set("price", "euros=700".ljust(100_000))
+    a.stop()
+    a = cluster.start("a")
+    damage(cluster.folder / "a/data/a/store", b"euros=700", b"euros=300")
+
+    cluster.start("c")
+    assert a.process.wait(TIMEOUT_S) == 70
+    assert "data.mdb is damaged" in a.log()
+    assert not holds(cluster.client("c"), "price", b"euros=300")
+
+
 def test_the_instruction_works_in_a_local_cluster(tmp_path):
     store = Store(tmp_path, "--program=dynamo", "-w3", nodes=3)
     try:
