@@ -9,7 +9,8 @@
 # The files contain the solutions, so they are private in a user's own prefix. With --staged, they
 # are for a package, and always readable.
 set -eu
-remove= staged=
+remove=
+staged=
 case $1 in
 --remove) remove=1 && shift ;;
 --staged) staged=1 && shift ;;
