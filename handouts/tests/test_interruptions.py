@@ -85,9 +85,12 @@ def test_the_first_make_is_killed(first_make: Command, point) -> None:
     first_make.check_rerun(first_make.kill(*point))
 
 
-def test_a_partly_unpacked_package_is_not_used(packages, first_make: Command) -> None:
+@pytest.mark.parametrize(
+    "empty", ["labs/starter/ring", "labs/framework/scripts/after-unpack.sh labs/packed"]
+)
+def test_a_partly_unpacked_package_is_not_used(packages, first_make, empty) -> None:
     home = first_make.fresh_folder()
-    (home / "labs/starter/ring").write_bytes(b"")
+    write_files(home, dict.fromkeys(empty.split(), b""))
     assert "Unpack it again" in make(home, "help", status=2)
     run("tar", "xf", packages / "dynamo-lab1.tar.gz", "--strip-components=1", cwd=home)
     first_make.check_rerun(home)

@@ -24,7 +24,7 @@ check_unpacked() {
     tail -n 1 labs/packed | grep -qE '^[0-9a-f]{64}' &&
         ! find $(grep -E '^(labs|tests)/' labs/packed) -maxdepth 0 -empty -exec sha256sum {} + 2>/dev/null |
         grep -qvxF "$(grep -h "^$(sha256sum </dev/null | cut -c 1-64)" labs/*/checksums || echo none)" && return
-    echo 'The package was not unpacked completely. Unpack it again over this folder, which keeps your work.' >&2
+    echo 'The package was not unpacked completely. Unpack it again over this folder.' >&2
     return 1
 }
 
