@@ -20,11 +20,10 @@ class work_folder:
     removes stale folders left by killed runs."""
 
     def __enter__(self) -> Path:
-        for old in disk.temporary_folder().glob("dynamo-grade-*"):
-            with suppress(OSError):  # another run may have removed it first
-                _remove_if_stale(old)
+        _remove_stale_folders(disk.temporary_folder())  # they may have filled the disk
         disk.require_work_space()
         parent = Path(tempfile.gettempdir())
+        _remove_stale_folders(parent)
         try:
             new = Path(tempfile.mkdtemp(prefix="dynamo-new-"))
             new.chmod(0o711)
@@ -42,6 +41,12 @@ class work_folder:
         remove_tree(self.path)
         if self.lock is not None:
             os.close(self.lock)
+
+
+def _remove_stale_folders(parent: Path) -> None:
+    for old in parent.glob("dynamo-grade-*"):
+        with suppress(OSError):  # another run may have removed it first
+            _remove_if_stale(old)
 
 
 def _remove_if_stale(folder: Path) -> None:
