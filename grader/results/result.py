@@ -527,12 +527,19 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
 def read_json(path: Path) -> dict[str, Any] | None:
     """Returns the JSON object in a result file, or None if the file does not exist."""
     try:
-        table = json.loads(path.read_bytes())
+        data = path.read_bytes()
+        table = json.loads(data)
     except FileNotFoundError:
         return None
     except OSError as error:
         raise StoreError(f"cannot read {path}: {error.strerror}") from None
     except (ValueError, RecursionError):
+        if re.search(rb"(?m)^<{7} ", data):
+            raise GraderError(
+                f"{path} has a git conflict, because two people graded at the same "
+                "time. Resolve the conflicts with git checkout --theirs, and then "
+                "repeat your own grade commands"
+            ) from None
         raise GraderError(
             f"{path} is not valid JSON; move it away and grade again"
         ) from None

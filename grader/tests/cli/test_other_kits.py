@@ -170,3 +170,10 @@ def test_a_kit_that_is_rebuilt_during_grading_stores_nothing(course):
     assert not course.result("ada").complete
     course.grade()
     assert course.result("ada").score == 70
+
+
+def test_a_git_conflict_in_a_result_is_explained(run, fall):
+    grade(run, {MIA: GOOD})
+    conflict = '<<<<<<< HEAD\n "lab": "lab1",\n=======\n>>>>>>> theirs\n "lab"'
+    edit(OUT / "results/canvas-11.json", ' "lab"', conflict)
+    assert "git checkout --theirs" in run("collect", status=2)
