@@ -144,7 +144,7 @@ def test_the_suggested_command_packages_for_the_assignment(
     files = {"submission/ring.c": whole("ring.c").encode()}
     box = write_files(tmp_path / "box", files | {"submission_metadata.json": metadata})
     assert main(["gradescope-run", "--lab=lab1", f"--folder={box}"]) == 2
-    command = re.search("dynamo-labs (.*)", capsys.readouterr().out)[1]
+    command = re.findall("dynamo-labs (.*)", capsys.readouterr().out)[0]
     assert main(["init", f"{tmp_path}/fall", "--course=six-weeks"]) == 0
     monkeypatch.chdir(tmp_path / "fall")
     umask = os.umask(0o022)

@@ -119,14 +119,14 @@ OLD_GCC = f"""case $1 in
 
 
 def test_a_newer_compiler_replaces_an_old_default(home, folder):
-    if int(run(GCC, "-dumpversion").split(".")[0]) < toolchain.MIN_GCC:
+    if int(run(str(GCC), "-dumpversion").split(".")[0]) < toolchain.MIN_GCC:
         pytest.skip(f"requires gcc {toolchain.MIN_GCC}")
     install(home, {"bin/gcc": OLD_GCC, "bin/gcc-12": f"{LINK}{GCC}"})
     toolchain.require_recent_compiler()
     with Slot(Options.confine, detect(Options.confine), 0, folder) as slot:
         argv = [*toolchain.compiler_launcher(), "gcc", "-dumpversion"]
         done = slot.run_build(argv, kit=Options.confine, files={}, out=Path("out"))
-    assert done.output.decode() == run(GCC, "-dumpversion")
+    assert done.output.decode() == run(str(GCC), "-dumpversion")
 
 
 def test_an_old_compiler_grades_nothing(home, course, monkeypatch):

@@ -315,7 +315,7 @@ def test_fractional_points_add_up_exactly(course: Course) -> None:
 
 def test_the_gradebook_is_never_replaced_by_an_import_file(course: Course) -> None:
     submit(course, 0)
-    before = (course.out / "gradebook.csv").read_bytes()
     collect(course, "70")
+    before = (course.out / "gradebook.csv").read_bytes()
     assert call(course, "collect", f"--roster={course.root / 'canvas.csv'}") == 0
     assert (course.out / "gradebook.csv").read_bytes() == before
