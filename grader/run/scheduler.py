@@ -292,16 +292,18 @@ class Grading:
         return stored if stored.submission != submission.hash else None
 
     def _as_graded_before(self, fresh: Result, path: Path) -> Result:
-        """If only the kit distinguishes `fresh` from the stored grade, returns it with
-        that grade's key, so that the grade is kept."""
+        """Returns `fresh` with the versions and seed of the stored grade, so that this
+        grade is kept if the files are unchanged. New points or options still regrade
+        them, unless that would undo a correction."""
         old = load_lazily(path) if self.plan.keeps_grades else None
-        if old is None or not old.has_points_of(self.lab):
+        if old is None:
             return fresh
         if old.provenance is None:  # earlier releases did not record their options
-            same_options = not self.plan.has_new_options
+            is_current = not self.plan.has_new_options
         else:
-            same_options = old.provenance.options == self.provenance.options
-        if not (same_options and seeds.is_same_choice(old, fresh)):
+            is_current = old.provenance.options == self.provenance.options
+        is_current &= old.has_points_of(self.lab) and seeds.is_same_choice(old, fresh)
+        if not (is_current or old.is_undone_by(self.provenance)):
             return fresh
         return replace(
             fresh, grader=old.grader, lab_version=old.lab_version, seed=old.seed

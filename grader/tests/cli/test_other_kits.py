@@ -145,6 +145,14 @@ def test_an_option_still_regrades(run, use_kit, option):
     assert "previously" not in grade(run, {MIA: GOOD}, option)
 
 
+def test_an_option_does_not_undo_a_correction(run, use_kit):
+    use_kit(tests="corrected")
+    grade(run, {MIA: DEVIATES})
+    use_kit(release="2.9.0")
+    assert "pull or copy the kit" in grade(run, {MIA: DEVIATES}, "--total-s=99")
+    assert result()["score"] == 100
+
+
 def test_a_merge_keeps_the_corrected_grade(run, use_kit, fall, monkeypatch):
     theirs = shutil.copytree(fall, fall.with_name("theirs"))
     use_kit(tests="corrected")
