@@ -214,6 +214,12 @@ class _Writer:
 
     def add_column(self, title: str, points: str) -> int:
         roster = self.roster
+        if roster.platform == Platform.BLACKBOARD:
+            raise GraderError(
+                f"the export has no column {title!r}, and Blackboard would import a "
+                "new one as text worth 0 points. Create the column there and export "
+                "again, or pass its exact title to --column"
+            )
         index = len(roster.header) - (roster.platform == Platform.BRIGHTSPACE)
         roster.header.insert(
             index, self.format.new_column.format(title=title, points=points)

@@ -264,6 +264,8 @@ def test_blackboard_gets_tabs_only_in_an_xls_file(course: Course) -> None:
         assert done.text.endswith(f'"iferro"{delimiter}"7"\r\n')
     with pytest.raises(GraderError, match="does not hold points"):
         filled(course, text.replace("Score", "Percentage"))
+    with pytest.raises(GraderError, match="Create the column there"):
+        filled(course, text.replace("Lab 1", "Quiz"), result(course, "iferro"))
 
 
 @pytest.mark.parametrize(
