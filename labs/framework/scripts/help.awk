@@ -35,8 +35,6 @@ self_study && /^(handin|add-lab):/ { next }
     target = $0
     text = $0
     sub(/.*## /, "", text)
-    if (!project)
-        sub(/, except grades$/, "", text)
     of = "lab"
     if (text ~ /^\[[a-z]+\] /) {
         of = substr(text, 2, index(text, "]") - 2)
