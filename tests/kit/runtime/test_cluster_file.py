@@ -35,6 +35,7 @@ def error_of(file: Path, *flags: str) -> str:
         ("members 1,2", ":4: unknown setting"),
         ("trace file", ":4: unknown setting"),
         ("program ring", ":4: program is set twice"),
+        ("private ja", ":4: private must be yes or no"),
         ("weights 1,2", "conf: weights needs one number per member"),
         pytest.param("語" * 40 + " 1", f"setting '{'語' * 26}';", id="long-name"),
         pytest.param("n " + "語" * 400, f"not '{'語' * 26}'", id="long-number"),
