@@ -45,10 +45,13 @@ class Recipients:
         self.groups = Groups(self.roster)
         self.by_participant = self.uses_participant_numbers(lab_results)
         self.current_members: dict[str, list[Entry]] = {}  # by the roster's group
+        self.canvas_teams: dict[str, str] = {}  # by Canvas user ID
         for entry in entries:
             if self.roster and entry.lines:
                 team = self.roster.current_team(entry.lines[0])
                 self.current_members.setdefault(team, []).append(entry)
+                if canvas := self.roster.students[entry.lines[0]].canvas:
+                    self.canvas_teams[canvas] = team
         self.shared_ids = canvas_groups.shared_file_ids(lab_results.results)
         self.shared_paths: dict[float, str] = {}  # by Canvas file ID
         worksheet = moodle_progress.load(lab_results.folder).worksheet
@@ -103,17 +106,10 @@ class Recipients:
             return own._replace(path=path, recipients=2)
         if _is_own(upload.student, row.student, self.platform == Platform.CANVAS):
             return own
-        group = self.canvas_team(upload)
+        # Canvas delivers it to the current team of the member whose ID it bears.
+        group = upload.receipt.team and self.canvas_teams.get(upload.student.canvas)
         is_safe = not group or self.has_one_work(group, entry.result)
         return own._replace(recipients=2, is_safe=is_safe)
-
-    def canvas_team(self, upload: Result) -> str:
-        """Returns the current team of the member whose ID is in a team's file name."""
-        if not (self.roster and upload.student.canvas and upload.receipt.team):
-            return ""
-        students = self.roster.students.items()
-        lines = (line for line, s in students if s.canvas == upload.student.canvas)
-        return next(map(self.roster.current_team, lines), "")
 
     def address(self, row: Row, entry: Entry) -> Address:
         listed = self.roster.students[entry.lines[0]] if self.roster else None

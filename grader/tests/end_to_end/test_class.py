@@ -170,10 +170,11 @@ def test_every_gradebook_cell_is_correct(
         text = lab_results.read_text("utf-8-sig")
         wanted = expected(students, cells, solutions)
         assert cells_of(text, students) == {
-            number: float(cell) if cell not in ("", "EX") else cell
+            number: float(cell)
             for number, cell in wanted.items()
+            if cell != (old := cells.get(number, ""))
+            if old in ("", "EX") or float(cell) != float(old)
         }, output
-        assert len(text.splitlines()) == len(roster.read_text("utf-8").splitlines())
         return output
 
     output = grade("first")

@@ -303,7 +303,8 @@ def write_roster(
 
 
 def read_cells(text: str, students: list[FakeStudent]) -> dict[int, str]:
-    """Returns the lab's cell for each student, looking up rows by Canvas ID."""
+    """Returns the lab's cell for each student who has a row, found by Canvas ID."""
     rows = list(csv.DictReader(io.StringIO(text.removeprefix("\ufeff"), newline="")))
     by_id = {row["ID"]: row for row in rows if row["ID"]}
-    return {student.number: by_id[str(student.canvas)][COLUMN] for student in students}
+    listed = (student for student in students if str(student.canvas) in by_id)
+    return {student.number: by_id[str(student.canvas)][COLUMN] for student in listed}
