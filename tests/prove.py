@@ -335,8 +335,8 @@ def slow_steps(all_steps: list[Step]) -> list[Step]:
 
 
 def with_reports(chosen: list[Step], output: str) -> list[Step]:
-    """Returns the steps, in which each lab writes the report that GTEST_OUTPUT=`output`
-    requests. Raises ValueError if there would be no report."""
+    """Returns the steps, set up so that each lab writes the report requested by
+    GTEST_OUTPUT=`output`. Raises ValueError if no report would be written."""
     labs = [step.name for step in chosen if step.name in {lab.id for lab in LABS}]
     others = f"The JUnit reports of other steps are in {os.path.relpath(LOGS, ROOT)}/"
     if not labs:

@@ -1,8 +1,9 @@
 """Protects everything that a command stores, from other users and from git clean.
 
 New files are private because of the umask (see common/privacy.py). This module decides
-which existing files and folders are the kit's own, and closes them too: git does not
-preserve permissions, earlier releases set none, and a default ACL overrides the umask.
+which existing files and folders are the kit's own, and restricts their permissions too:
+git does not preserve permissions, earlier releases set none, and a default ACL
+overrides the umask.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from labs.course import frozen
 from labs.course.course_file import Course
 
 # Glob patterns for the contents of a results folder. A folder that the user has chosen
-# may hold other files too, so only these are closed.
+# may hold other files too, so only these are made private.
 RESULTS = """results logs files students attachments checkoffs marks extracted shards
     gradescope/*/results.json similarity/submissions similarity/joined
     frozen.toml frozen-*.toml.bak adjustments.toml settings.json unfinished.json

@@ -22,9 +22,9 @@ def add_commands(commands: Commands) -> None:
         "grade:grade",
         "grade a folder of submissions",
         "Submissions that already have a grade are skipped, so you can rerun the "
-        "command after an interruption or when new submissions arrive. To apply a "
-        "change of the tests or the kit to them, use regrade. Arguments after -- "
-        "are passed to pytest, for example: -- -k Placement",
+        "command after an interruption or when new submissions arrive. To update their "
+        "grades after the tests or the kit have changed, use regrade. Arguments after "
+        "-- are passed to pytest, for example: -- -k Placement",
         out=True,
     )
     add_class_options(sub)

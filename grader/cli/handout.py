@@ -13,7 +13,7 @@ from dataclasses import replace
 from hashlib import sha256
 from pathlib import Path
 
-from grader.cli import arguments, class_setup, installed
+from grader.cli import arguments, class_setup, installed, kit_check
 from grader.cli.class_setup import Setup
 from grader.common import privacy
 from grader.common.errors import GraderError
@@ -56,6 +56,7 @@ def _setups(args: argparse.Namespace) -> list[Setup]:
 def freeze(args: argparse.Namespace) -> list[Setup]:
     """Freezes the selected labs of a course, unless they are frozen already."""
     setups = _setups(args)
+    kit_check.before_publishing(args.course, (setup.lab for setup in setups))
     arguments.remember(args, setups)
     for setup in setups:
         adjustments.create(args.course, setup.out)
@@ -227,6 +228,7 @@ def _release(args: argparse.Namespace, draft: Draft) -> None:
     selected = {lab.id for lab in labs}
     _withdraw(course.labs.keys() - {*released, *selected}, draft)
     labs += _stale(set(released) - selected, course, draft)
+    kit_check.before_publishing(course, labs)
     planned = _planned_course(course, setups, draft.folder / "course")
     installed.packages(labs, draft, f"COURSE={planned.folder}")
     draft.check()

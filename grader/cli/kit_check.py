@@ -24,6 +24,16 @@ def keep_corrections(lab: Lab, results: Iterable[Result], override: str = "") ->
         raise GraderError(f"{problem} Nothing was changed.{override}")
 
 
+def before_publishing(course: Course, labs: Iterable[Lab]) -> None:
+    """Keeps uncorrected tests out of a class's packages and autograders."""
+    for lab in labs:
+        out = course.results(lab.id)
+        flags = [*class_results.flags(course, [lab], out), "--update", "tests"]
+        command = shlex.join([*COMMAND, "regrade", *flags])
+        override = f" To discard those corrections instead, first run: {command}"
+        keep_corrections(lab, results_in(out), override)
+
+
 def before_grading(course: Course, lab: Lab, out: Path, again: bool) -> None:
     """Requires that all of a class's grades from this release have the same tests."""
     results, own = list(results_in(out)), version.provenance(lab)

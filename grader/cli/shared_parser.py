@@ -62,7 +62,7 @@ def add_course(sub: argparse.ArgumentParser) -> None:
 
 
 def add_update(sub: argparse.ArgumentParser, with_tests: bool = False) -> None:
-    tests = f". With {TESTS}, use this kit even if the class's had corrections"
+    tests = f". With {TESTS}, discard any corrections that this kit lacks"
     sub.add_argument(
         "--update",
         action="append",

@@ -1,4 +1,4 @@
-"""Words the command that runs student code without a sandbox on purpose."""
+"""Formats the command for explicitly running student code without a sandbox."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Detects a full disk or a read-only folder, and words the one message for each.
+"""Detects a full disk or a read-only folder, and formats the message for each.
 
 main() passes every error to explain(), so a command only has to let the OSError
 propagate, or raise its own error while it handles the OSError.

@@ -10,5 +10,5 @@ class StoreError(GraderError):
 
 
 class NoSandbox(GraderError):
-    """Raised if student code cannot be isolated. The command line adds how to run the
-    code anyway."""
+    """Raised if student code cannot be isolated. main() appends instructions for
+    running the code anyway."""

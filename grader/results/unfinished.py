@@ -84,6 +84,6 @@ def remove(out: Path, sources: Sequence[Source], download: Path) -> None:
 
 
 def report_marker(out: Path, file: str) -> Path:
-    """Returns a file that exists until a student's log and failure reports are
-    complete, which is later than the grade is stored."""
+    """Returns the path of the marker for a student's unfinished log and failure
+    reports, which are written after the grade has been stored."""
     return out / "logs" / f".{file}.unfinished"

@@ -51,7 +51,7 @@ class Grade(NamedTuple):
     waivers: str
     adjustment: list[float | None]
     marks: list[float | None]  # each mark, followed by its maximum
-    # How the tests were run, by the keys of REGRADES. Empty up to release 2.7.0.
+    # The grading inputs, keyed as in REGRADES. Older records lack them.
     run: dict[str, str] = {}
 
     @property

@@ -68,7 +68,7 @@ def _may_be_copy(one: Document, other: Document) -> bool:
 
 
 def _estimates(*comparisons: sim.Comparison) -> dict[tuple[int, int], float]:
-    """Returns the estimated share of each pair, highest first."""
+    """Returns the estimated fraction of common code for each pair, highest first."""
     shares: dict[tuple[int, int], float] = defaultdict(float)
     for found in comparisons:
         for run in found.runs:

@@ -26,7 +26,7 @@ mount -o remount,size=$((used_kb + free_kb))k "$disk"
 rm -rf "$home"
 cp -a "$disk/home" "$home"
 """
-# Counts the calls of a tool, and signals the process group in place of the chosen call.
+# Counts a tool's invocations. On the chosen one, it signals the process group instead.
 # A compiler or objcopy is killed just after it has created its output.
 SHIM = """#!/bin/sh
 echo "${{0##*/}} $*" | head -n 1 >>{log}

@@ -38,8 +38,8 @@ OFFERED_BEFORE = (
 REDACTED = "omits personal adjustments and marks from these students' shared reports"
 WITHHELD = "omits these students' reports, because of withhold = true"
 STILL_VISIBLE = (
-    "omits these students' reports because of withhold = true, but cannot remove an "
-    "earlier one, so delete that on your platform if you uploaded it"
+    "omits these students' reports, because of withhold = true. If you have already "
+    "uploaded their reports, delete those on your platform"
 )
 REPLACED = (
     "replaces these students' earlier reports with a short notice, because of withhold "

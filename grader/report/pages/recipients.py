@@ -106,7 +106,7 @@ class Recipients:
             return own._replace(path=path, recipients=2)
         if _is_own(upload.student, row.student, self.platform == Platform.CANVAS):
             return own
-        # Canvas delivers it to the current team of the member whose ID it bears.
+        # Canvas delivers the report to the current team of the uploader.
         group = upload.receipt.team and self.canvas_teams.get(upload.student.canvas)
         is_safe = not group or self.has_one_work(group, entry.result)
         return own._replace(recipients=2, is_safe=is_safe)

@@ -74,6 +74,8 @@ def test_an_unedited_kit_cannot_undo_a_correction(run, use_kit, was_graded_befor
         grade(run, {MIA: DEVIATES}, "--again", status=2),
         run("test", "canvas-11", "--lab=lab1", status=2),
         run("regrade", "--total-s=99", status=2),
+        run("handout", "--lab=lab1", status=2),
+        run("package-gradescope", "--lab=lab1", status=2),
     ):
         assert "prints 2.8.0+corrected, and yours 2.8.0+released" in output
     assert stored_files() == before and result()["score"] == 100

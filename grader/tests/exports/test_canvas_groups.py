@@ -126,7 +126,7 @@ def test_one_members_withheld_report_is_withheld_from_all(class_):
     class_.store(*REPEATED)
     class_.run("collect", canvas())
     class_.adjust('["Bo Berg"]\nwithhold = true')
-    assert "delete that on your platform" in class_.run("collect", canvas())
+    assert "delete those on your platform" in class_.run("collect", canvas())
     assert class_.reports().keys() == {3, 4}
 
 

@@ -15,8 +15,8 @@ struct connection_limits {
     size_t senders, peer_guests;   /* on the peer port */
 };
 
-/* Divides the descriptors that this process has not opened yet. Returns 0, or
- * the limit on open files that the node needs if the current one is too low. */
+/* Splits the unused file descriptors among the four limits. Returns 0 on
+ * success, or the required open-file limit if the current one is too low. */
 size_t connection_limits_init(struct connection_limits *limits,
                               size_t peer_count, bool has_password);
 

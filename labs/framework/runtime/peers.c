@@ -47,8 +47,8 @@ enum {
     LOOKUP_BACKOFF_MAX_MS = 1280, /* limits the load on the name server */
     ONE_WAY_MS = 3000,            /* time for a peer to connect back */
     STABLE_MS = 1000,             /* uptime after which the backoff is reset */
-    /* At startup, a peer counts as down if it has not accepted the connection
-     * by the first time, or has not completed the handshake by the second. */
+    /* Startup timeouts for the connection and the handshake. A peer that misses
+     * either one is considered down. */
     START_CONNECT_MS = 300,
     START_HANDSHAKE_MS = 1500,
 };
