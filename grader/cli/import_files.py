@@ -23,7 +23,8 @@ from grader.exports import (
     written_cells,
 )
 from grader.exports.freshness import FEEDBACK_ZIP, IMPORT_FILE, Freshness
-from grader.exports.import_file import Filled, ImportFile
+from grader.exports.import_file import Filled
+from grader.exports.import_format import ImportFile
 from grader.report import attention
 from grader.rosters import departures, stored_roster
 from grader.rosters.roster import Roster

@@ -2,7 +2,7 @@
 
 gradebook            writes the table of all scores as CSV
 import_file          fills the grades into a platform's gradebook
-import_format        formats that gradebook as a file for the platform to import
+import_format        formats that gradebook as files for the platform to import
 export_log           detects an export that a later one has superseded
 written_cells        remembers which gradebook cells the grader wrote
 cell_basis           explains why an exported cell changes

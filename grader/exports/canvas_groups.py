@@ -8,7 +8,7 @@ re-uploaded report to the whole group, whatever the setting is.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from grader.common.students import Student
@@ -21,6 +21,11 @@ from grader.rosters.roster import Roster
 from grader.scores.entries import Entry, LabResults, Reason, Row
 
 SETTING = "Assign Grades to Each Student Individually"
+
+
+class Cell(NamedTuple):
+    now: str
+    imported: str  # the value after the import
 
 
 class Group(NamedTuple):
@@ -44,7 +49,7 @@ def is_named_after(submitter: Student, student: Student, on_canvas: bool) -> boo
     return not (on_canvas and is_comparable and extra)
 
 
-def uploads(entry: Entry) -> list[Result]:
+def _uploads(entry: Entry) -> list[Result]:
     """Returns all of a student's results from Canvas, whether or not they count."""
     results = (entry.newer, entry.result, *entry.others, *entry.overruled)
     return [each for each in results if each and each.student.canvas]
@@ -61,7 +66,7 @@ def shared_file_ids(results: Sequence[Result]) -> set[float]:
     return {file_id for file_id, count in counts.items() if count > 1}
 
 
-def groups(
+def _groups(
     lab_results: LabResults, roster: Roster, entries: Sequence[tuple[Row, Entry]]
 ) -> Iterator[Group]:
     """Yields each set of students who may share their grade in Canvas. A student can be
@@ -78,7 +83,7 @@ def groups(
 
     found: dict[object, list[tuple[Row, Entry]]] = {}
     for row, entry in listed:
-        for key in {key for result in uploads(entry) for key in keys(result)}:
+        for key in {key for result in _uploads(entry) for key in keys(result)}:
             found.setdefault(key, []).append((row, entry))
     teams: dict[str, list[tuple[Row, Entry]]] = {}
     # The roster's groups are teams only if a submission is named after one of them.
@@ -98,6 +103,23 @@ def _has_personal_grade(entry: Entry) -> bool:
     own = entry.adjustment
     has_mark = any(not mark.shared and mark.typed is not None for mark in entry.marks)
     return own.score is not None or bool(own.bonus) or own.excused or has_mark
+
+
+def held_rows(
+    lab_results: LabResults,
+    entries: Sequence[tuple[Row, Entry]],
+    cell: Callable[[Row, Entry], Cell],
+) -> set[int]:
+    """Returns the roster's rows whose new grades Canvas could also apply to teammates
+    who should have other ones."""
+    assert lab_results.roster is not None
+    held: set[int] = set()
+    for group in _groups(lab_results, lab_results.roster, entries):
+        cells = [cell(*member) for member in group.members]
+        if len({each.imported for each in cells}) > 1 or group.hides_personal_grade:
+            for (_, entry), each in zip(group.members, cells):
+                held.update(entry.lines if each.imported != each.now else ())
+    return held
 
 
 def reason(lab_results: LabResults, export: str) -> Reason:

@@ -12,7 +12,6 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from decimal import ROUND_HALF_UP, Decimal
 from functools import partial
-from typing import NamedTuple
 
 from grader.common.errors import GraderError
 from grader.common.students import Platform
@@ -29,6 +28,7 @@ from grader.exports import (
 )
 from grader.exports.accounting import without_score
 from grader.exports.cell_basis import Basis, Inputs
+from grader.exports.import_format import ImportFile
 from grader.exports.moodle_import_check import ImportCheck
 from grader.exports.written_cells import WrittenCells
 from grader.results.score import scaled
@@ -71,13 +71,6 @@ class Choices:
     overwrite: Sequence[str] = ()  # students whose cells may always be overwritten
     tabs: bool = False  # separate cells with tabs, for a file named .xls
     export: str = ""  # the path that was passed to --roster
-
-
-class ImportFile(NamedTuple):
-    text: str
-    grades: int
-    students: int
-    lab: str = ""  # the ID of its lab, if each lab has its own file
 
 
 @dataclass
@@ -423,15 +416,6 @@ class _Writer:
             if moodle_rows.is_unreleased(self.export, line):
                 check.unreleased.append(name)
 
-    def imported_value(
-        self, line: int, index: int, new: str, written: WrittenCells
-    ) -> str:
-        """Returns the value that a cell would have after the import."""
-        shown = _canonical(self.roster.rows[line][index])
-        is_ours = bool(self.previous(line, index, written) or line in self.forced)
-        may_change = not shown or (is_ours and not self.choices.keep_scores)
-        return new if new and may_change else shown
-
     def held_in_groups(
         self,
         lab_results: LabResults,
@@ -440,27 +424,24 @@ class _Writer:
         index: int,
         written: WrittenCells,
     ) -> set[int]:
-        """Returns the rows whose new grades Canvas could also apply to teammates who
-        should have other ones. `exported` maps stored rows to those of the export."""
-        lab, maximum, held = lab_results.lab, self.roster.maximum(index), set()
-        if self.roster.platform != Platform.CANVAS or not lab_results.roster:
+        """Returns the stored rows that must wait for --individual-grades. `exported`
+        maps them to the rows of the export."""
+        is_confirmed = self.options(lab_results.lab).individual_grades
+        if self.roster.platform != Platform.CANVAS or is_confirmed:
             return set()
-        if self.options(lab).individual_grades:
-            return set()
-        for group in canvas_groups.groups(lab_results, lab_results.roster, entries):
-            values, changing = set(), set()
-            for row, entry in group.members:
-                is_held = holds.reason(entry, lab_results)
-                value = "" if is_held else self.new_value(entry, row.name, maximum)
-                for line in filter(exported.__contains__, entry.lines):
-                    own = exported[line]
-                    value = self.imported_value(own, index, value, written)
-                    if value != _canonical(self.roster.rows[own][index]):
-                        changing.add(own)
-                values.add(value)
-            if len(values) > 1 or group.hides_personal_grade:
-                held |= changing
-        return held
+        maximum = self.roster.maximum(index)
+
+        def cell(row: Row, entry: Entry) -> canvas_groups.Cell:
+            is_held = holds.reason(entry, lab_results)
+            new = "" if is_held else self.new_value(entry, row.name, maximum)
+            if (line := exported.get(entry.lines[0])) is None:  # in another section
+                return canvas_groups.Cell(new, new)
+            shown = _canonical(self.roster.rows[line][index])
+            is_ours = self.previous(line, index, written) or line in self.forced
+            may_change = not shown or (is_ours and not self.choices.keep_scores)
+            return canvas_groups.Cell(shown, new if new and may_change else shown)
+
+        return canvas_groups.held_rows(lab_results, entries, cell)
 
     def follow_moodle(
         self, stored: Roster, index: int, scale: bool, written: WrittenCells
@@ -517,7 +498,7 @@ class _Writer:
         for row, entry in entries:
             lines = [line for line in entry.lines if line in exported]
             omission = holds.reason(entry, lab_results)
-            if not held.isdisjoint(exported[line] for line in lines):
+            if not held.isdisjoint(lines):
                 omission = canvas_groups.reason(lab_results, self.choices.export)
                 detail = self.new_value(entry, row.name, maximum)
                 omission = omission._replace(detail=detail)
@@ -545,29 +526,6 @@ class _Writer:
                     self.current += 1
         self.filled.notes += notes if index in self.filled.changed else []
 
-    def files(self) -> list[ImportFile]:
-        """Returns one file for all labs if the same rows change in each. Otherwise some
-        cells would be empty or stale, so each lab gets its own file."""
-        changed, tabs = self.filled.changed, self.choices.tabs
-        is_uniform = len({frozenset(rows) for rows in changed.values()}) <= 1
-        if not (is_uniform or self.roster.is_hand_made):
-            return [
-                ImportFile(
-                    import_format.text(self.roster, [index], rows, tabs),
-                    len(rows),
-                    len(rows),
-                    self.filled_columns[index].id,
-                )
-                for index, rows in changed.items()
-            ]
-        rows = set().union(*changed.values())
-        text = import_format.text(
-            self.roster, changed or self.filled_columns, rows, tabs
-        )
-        if self.roster.is_hand_made:
-            return [ImportFile(text, self.current, len(self.roster.students))]
-        return [ImportFile(text, len(rows) * len(changed), len(rows))]
-
 
 def fill(
     roster: Roster,
@@ -590,7 +548,10 @@ def fill(
             f"them on purpose, add --overwrite STUDENT or --overwrite {EVERYBODY}"
         )
     filled = writer.filled
-    filled.files = writer.files()
+    labs = {index: lab.id for index, lab in writer.filled_columns.items()}
+    filled.files = import_format.files(
+        writer.roster, labs, filled.changed, writer.current, choices.tabs
+    )
     filled.warnings += [
         f"{warning}: {format_names(names, limit=None)}"
         for warning, names in writer.listed.items()

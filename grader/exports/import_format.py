@@ -11,7 +11,8 @@ from __future__ import annotations
 import csv
 import io
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
+from typing import NamedTuple
 
 from grader.common.students import Platform
 from grader.common.text import FORMULA_STARTS
@@ -36,6 +37,13 @@ from grader.rosters.roster_formats import (
 )
 
 Table = list[list[str]]  # the header, followed by the rows
+
+
+class ImportFile(NamedTuple):
+    text: str
+    grades: int
+    students: int
+    lab: str = ""  # the ID of its lab, if each lab has its own file
 
 
 def _escaped_row(roster: Roster, line: int) -> list[str]:
@@ -107,7 +115,7 @@ def _delimiter(roster: Roster, tabs: bool) -> str:
     return ";" if semicolons and like_canvas else ","
 
 
-def text(
+def _text(
     roster: Roster, filled: Collection[int], changed: Collection[int], tabs: bool
 ) -> str:
     """Returns the CSV text. `filled` and `changed` are the indexes of the labs' columns
@@ -127,3 +135,26 @@ def text(
     ).writerows(table)
     # Canvas does not accept a byte order mark before LastName.
     return ("\ufeff" if roster.bom and table[0][0] != LAST else "") + out.getvalue()
+
+
+def files(
+    roster: Roster,
+    labs: Mapping[int, str],
+    changed: Mapping[int, set[int]],
+    grades: int,
+    tabs: bool,
+) -> list[ImportFile]:
+    """Returns one file for all labs if the same rows change in each. Otherwise some
+    cells would be empty or stale, so each lab gets its own file. `labs` and `changed`
+    are keyed by column. `grades` counts all current grades, whether or not they change.
+    """
+    if roster.is_hand_made:
+        return [ImportFile(_text(roster, labs, (), tabs), grades, len(roster.students))]
+    if len({frozenset(rows) for rows in changed.values()}) > 1:
+        return [
+            ImportFile(_text(roster, [i], rows, tabs), len(rows), len(rows), labs[i])
+            for i, rows in changed.items()
+        ]
+    rows = set().union(*changed.values())
+    text = _text(roster, changed or labs, rows, tabs)
+    return [ImportFile(text, len(rows) * len(changed), len(rows))]
