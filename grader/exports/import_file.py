@@ -427,7 +427,8 @@ class _Writer:
         """Returns the stored rows that must wait for --individual-grades. `exported`
         maps them to the rows of the export."""
         is_confirmed = self.options(lab_results.lab).individual_grades
-        if self.roster.platform != Platform.CANVAS or is_confirmed:
+        may_be_canvas = self.roster.platform in (Platform.CANVAS, Platform.UNKNOWN)
+        if is_confirmed or self.roster.is_hand_made or not may_be_canvas:
             return set()
         maximum = self.roster.maximum(index)
 

@@ -84,6 +84,8 @@ def _required_columns(roster: Roster) -> set[int]:
         return set(range(len(roster.header)))
     if roster.platform == Platform.CANVAS:  # all later columns are editable
         return set(range(roster.columns[SECTION] + 1))
+    if roster.platform == Platform.UNKNOWN:
+        return set(roster.columns.values())
     identifying = {NAME, LAST, FIRST, SIS, LOGIN, EMAIL}
     if roster.platform == Platform.BRIGHTSPACE and {SIS, LOGIN} & roster.columns.keys():
         identifying = {SIS, LOGIN}  # its help says not to import names or addresses

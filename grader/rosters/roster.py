@@ -94,8 +94,10 @@ class Roster:
 
     @property
     def is_hand_made(self) -> bool:
-        """Whether this is the instructor's own list, which no platform imports."""
-        return not (self.platform or is_moodle_gradebook(self.header))
+        """Whether this is the instructor's own list, which no platform imports. A row
+        of points indicates an edited export from Canvas."""
+        is_export = self.platform or self.points is not None
+        return not (is_export or is_moodle_gradebook(self.header))
 
     def number(self, text: str) -> str:
         # Always write a decimal point for Moodle. It accepts one in every locale,

@@ -70,6 +70,13 @@ def test_other_grades_need_no_confirmation(class_, files, decisions):
     assert exported(class_).keys() == set(NAMES)
 
 
+def test_an_edited_export_is_treated_alike(class_):
+    class_.store(*TEAM[:2])
+    class_.adjust(PARTNER + "score = 0")
+    assert HELD in class_.run("collect", canvas().replace("Student,", "Student Name,"))
+    assert exported(class_) == {3: "70"}
+
+
 def test_a_teammates_late_penalty_is_not_overwritten(class_):
     class_.store(*TEAM)
     class_.adjust(PARTNER)

@@ -209,7 +209,7 @@ def test_a_hand_made_list_can_be_filled_in_place(course: Course, capsys: Any) ->
     call(course, "grade", str(course.submissions))
     roster = course.root / "canvas.csv"
     roster.write_text(
-        "Name,ID,Login,Section,Lab 1 (7)\nPoints Possible,,,,70\n"
+        "Name,ID,Login,Section,Lab 1 (7)\n"
         '"Ferro, Iva",1,iferro,S1,\n"Tan, Wei",2,wtan,S1,EX\n'
     )
     capsys.readouterr()
@@ -220,7 +220,7 @@ def test_a_hand_made_list_can_be_filled_in_place(course: Course, capsys: Any) ->
         assert "1 refused: Tan, Wei." in output.err
         warnings = re.findall("Warning.*", output.err)
         assert all(re.search("sim_c|cannot import", each) for each in warnings)
-    assert roster.read_text("utf-8").splitlines()[2:] == [
+    assert roster.read_text("utf-8").splitlines()[1:] == [
         '"Ferro, Iva",1,iferro,S1,60',
         '"Tan, Wei",2,wtan,S1,EX',
     ]
