@@ -191,9 +191,10 @@ def test_two_copies_may_grade_the_same_attempt(run, fall):
 def test_changes_of_the_export_options_are_explained(run, fall):
     grade(run, {MIA: GOOD})
     cells(run)
-    output = run("collect", roster(imported()), "--no-scale")
+    export = roster(imported())
+    output = run("collect", export, "--no-scale")
     assert "--no-scale changed): Arden, Mia (20 to 100)" in output
-    output = run("collect", roster(imported()), "--column=Project")
+    output = run("collect", export, "--column=Project")
     assert "clear the grades for lab1 from 'Lab 1 (701)': Arden" in output
 
 

@@ -148,9 +148,9 @@ def edit_on_platform(instructor):
     text = (instructor.folder / "grades/import.csv").read_text()
     imported = {row[3]: row[5:] for row in csv.reader(text.splitlines())}
     # The check-off's column is omitted, and so is Ivy, who has no grade.
-    assert imported["marden"] == ["50"] and "icole" not in imported
+    assert imported["marden"] == ["20", "50"] and "icole" not in imported
     *_, mia, quinn, ivy = rows = list(csv.reader(EXPORT.splitlines()))
-    (quinn[6],) = imported["quinn"]
+    mia[5:7], quinn[5:7] = imported["marden"], imported["quinn"]
     mia[6], mia[7], quinn[7], ivy[6] = "43", "40", "25", "0"
     with (instructor.folder / "export.csv").open("w", newline="") as file:
         csv.writer(file).writerows(rows)
