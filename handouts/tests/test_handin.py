@@ -43,7 +43,7 @@ def test_changes_to_the_kit_are_not_available_to_the_archive(tmp_path: Path) -> 
 
     shutil.rmtree(home / "build/original")
     assert "could not be checked" in make(home, "handin", status=2)
-    assert (home / "build/handin-lab1-failed.tar.gz").exists()
+    assert (home / "build/handin-lab1.tar.gz").exists()
 
 
 def attach(home: Path, files: dict[str, bytes], *links: str) -> None:

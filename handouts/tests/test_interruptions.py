@@ -174,14 +174,12 @@ def test_a_killed_compiler_leaves_no_finished_object(handin: Command) -> None:
     handin.check_rerun(home)
 
 
-def test_files_that_do_not_build_get_an_archive_of_their_own(handin: Command) -> None:
+def test_files_that_do_not_build_replace_the_old_archive(handin: Command) -> None:
     home = handin.fresh_folder()
     append(home / "starter/ring.c", "oops")
     output = make(home, "handin", status=2)
-    assert f"{ARCHIVE} was not updated" in output
-    assert (home / ARCHIVE).read_bytes() == handin.before[ARCHIVE]
-    failed = "build/handin-lab1-failed.tar.gz"
-    assert f"upload {failed}" in output and "oops" in run("tar", "xOf", home / failed)
+    assert f"{ARCHIVE} was written, but" in output and "not updated" not in output
+    assert "oops" in run("tar", "xOf", home / ARCHIVE)
     shutil.copy(handin.start / "starter/ring.c", home / "starter")
     handin.check_rerun(home)
 

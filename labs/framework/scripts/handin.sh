@@ -6,15 +6,14 @@
 # FILE names the lab's own files, and EARLIER those that it uses from earlier labs.
 # HOST is the folder in which make builds the lab's host.
 #
-# Only an archive that has passed every check replaces the previous one. If the files do
-# not build, they can still earn points, so they are written to an archive of another name.
+# The archive is replaced atomically. Files that do not build can still earn points, so they
+# are archived too.
 set -u
 lab=$1 folder=$2 files=$3 earlier=$4 host=$5
 scripts=${0%/*}
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "$scripts/student-files.sh"
 archive=build/handin-$lab.tar.gz
-failed_archive=build/handin-$lab-failed.tar.gz
 stage=build/handin
 answers=$(answers_file "$folder" "$lab")
 
@@ -104,7 +103,7 @@ builds() {
     make -s handin-host LAB="$lab" SRC="$folder" || return
     warn_about_stubs
     if ! sh "$scripts/original-kit.sh" "$lab" "$stage/kit"; then
-        reject 'Your files could not be checked.'
+        reject 'could not be checked.'
     elif [ -d "$stage/kit" ]; then
         cp -R "$stage/$lab" "$stage/kit/starter" && make -s -C "$stage/kit" handin-host SRC=starter >/dev/null
         return
@@ -126,32 +125,33 @@ warn_about_starter() {
     done
 }
 
-# Writes the archive to $1. The same files always give the same bytes.
+# The same files always give the same bytes.
 write_archive() {
     tar --sort=name --mtime=2026-01-01T00:00Z --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX,a-s \
-        -czf "$stage/archive" -C "$stage" "$lab" && sync "$stage/archive" && mv "$stage/archive" "$1" || exit
+        -czf "$stage/archive" -C "$stage" "$lab" && sync "$stage/archive" && mv "$stage/archive" "$archive" || exit
+    is_written=yes
 }
 
-# Exits with the message $1, unless a full disk is to blame.
+# Writes the archive, and exits with the problem $1, unless a full disk is to blame.
 reject() {
     if ! sh "$scripts/full-disk.sh"; then
         warn_about_starter >&2
-        write_archive "$failed_archive"
-        printf '%s\n' "$1" "To submit the files as they are, upload $failed_archive." >&2
+        write_archive
+        printf '%s\n' "$archive was written, but $1" >&2
     fi
     is_explained=yes
     exit 1
 }
 
 finish() {
-    if [ $? != 0 ]; then
+    if [ $? != 0 ] && [ -z "$is_written" ]; then
         [ -n "$is_explained" ] || sh "$scripts/full-disk.sh"
         [ ! -f "$archive" ] || echo "$archive was not updated. It has your files of $(date -r "$archive" '+%F %R')." >&2
     fi
     rm -rf "$stage"
 }
 
-is_explained=
+is_explained='' is_written=''
 lock build/.handin-lock || { sh "$scripts/full-disk.sh"; exit 1; }
 trap finish EXIT
 trap 'exit 130' HUP INT TERM
@@ -162,13 +162,12 @@ add_puzzles
 set -- "labs/$lab"-*/answers.md.in
 [ ! -f "$1" ] || add_answers
 sh "$scripts/handin-limits.sh" "$lab" "$stage/$lab" || exit
-builds || reject 'Your files do not build. Fix the errors above, and run make handin again.'
+builds || reject 'its files do not build. Fix the errors above, and run make handin again.'
 # The compiler allows NUL bytes in comments, but the grader treats such a file as binary.
 if binary=$(cd "$stage/$lab" && LC_ALL=C grep -laP '\x00' -- *.[ch]); then
-    reject "The grader cannot read files with NUL bytes. Remove those bytes from: $binary"
+    reject "the grader cannot read files with NUL bytes. Remove those bytes from: $binary"
 fi
-write_archive "$archive"
-rm -f "$failed_archive"
+write_archive
 [ -e .self-study ] && verb=Wrote || verb=Upload
 echo "$verb $archive. Its files build:"
 (cd "$stage/$lab" && find . -type f -printf '%P\0' | xargs -0 ls -m --) | sed 's/^/  /'
