@@ -27,7 +27,7 @@ __attribute__((weak)) int stat(const char *path, void *status)
     return fstatat(AT_FDCWD, path, status, 0);
 }
 
-__attribute__((weak)) int lstat64(const char *path, void *status)
+__attribute__((weak)) int lstat(const char *path, void *status)
 {
     return fstatat(AT_FDCWD, path, status, AT_SYMLINK_NOFOLLOW);
 }
@@ -38,6 +38,7 @@ __attribute__((weak)) int fstat(int fd, void *status)
 }
 
 __attribute__((weak, alias("stat"))) int stat64(const char *, void *);
+__attribute__((weak, alias("lstat"))) int lstat64(const char *, void *);
 __attribute__((weak, alias("fstat"))) int fstat64(int, void *);
 
 // std::exception_ptr::_M_release. This version leaks the exception, which
