@@ -11,6 +11,7 @@ import shlex
 from collections.abc import Sequence
 
 _MAKE_COMMAND = re.compile(r"(?m)^  ([A-Z][a-z]+) +make .*(?:\n {12}.*)*\n?")
+_FAULT_REPLAY = re.compile(r"(?m)^ {12}\(make .*\n +replays these faults\)\n?")
 
 
 def with_sandboxed_command(message: str, test: str, command: Sequence[str]) -> str:
@@ -18,4 +19,5 @@ def with_sandboxed_command(message: str, test: str, command: Sequence[str]) -> s
     if not command:
         return message
     again = f"  Again     {shlex.join([*command, '--', '-k', test])}\n"
+    message = _FAULT_REPLAY.sub("", message)
     return _MAKE_COMMAND.sub(lambda m: again if m[1] == "Again" else "", message)

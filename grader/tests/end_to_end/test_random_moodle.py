@@ -107,6 +107,9 @@ class Term:
                 key = LAB, member.number
                 if key not in self.site.cells and key not in self.site.gradebook:
                     self.typed.pop(member, None)  # it was never released
+                if key not in {*self.site.cells, *self.site.overridden}:
+                    if member in self.zeroed:  # the score also fills a new attempt
+                        self.typed.pop(member, None)
 
     def remove(self, _):
         if not self.site.groups:  # the worksheet would keep the group's date
@@ -261,7 +264,8 @@ class Term:
         self.site.hidden = set()
 
     def follow_the_manual(self, person):
-        site, before = self.site, dict(self.site.gradebook)
+        # A release also publishes the grades that were imported earlier.
+        site, before = self.site, (dict(self.site.gradebook), dict(self.site.cells))
         site.teacher_offset = timedelta(0)
         self.grade()
         output = self.collect()
@@ -279,7 +283,7 @@ class Term:
             assert NEXT_STEP in output or CONFIRMATION in output, output
             assert CONFIRMATION in self.grade() + self.collect()
         for each in CLASS:
-            self.check(each, before.get((LAB, each.number)), output)
+            self.check(each, [b.get((LAB, each.number)) for b in before], output)
 
     def follow_advice(self, output):
         """Returns whether anything was left to do."""
@@ -299,7 +303,7 @@ class Term:
         right, key = self.right_grade(person), (LAB, person.number)
         is_held = self.site.has_workflow and key not in self.site.released
         if right is None:
-            assert self.site.gradebook.get(key) == before, output
+            assert self.site.gradebook.get(key) in before, output
         elif not (is_held and person in self.typed):
             assert self.has_grade(person, right), output
         if person in self.typed or right is None:
