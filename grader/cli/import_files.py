@@ -73,9 +73,8 @@ def write(
     _remove_superseded(args, course_results, out, list(targets))
     output.refresh(fresh, out, warnings)
     for target, file in targets.items():
-        grades, students = counted(file.grades, "grade"), counted(
-            file.students, "student"
-        )
+        grades = counted(file.grades, "grade")
+        students = counted(file.students, "student")
         count = f"{grades} for {students}" if file.grades else "0 grades to change"
         output.write_table(target, folders[file.lab], fresh, file.text, count)
     if args.to != "-" and export.platform in FORMATS:

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterable
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.paths import COMMAND
 from grader.report import outdated
 from grader.results import file_store, version
 from grader.results.reader import results_in
@@ -28,8 +26,9 @@ def before_publishing(course: Course, labs: Iterable[Lab]) -> None:
     """Keeps uncorrected tests out of a class's packages and autograders."""
     for lab in labs:
         out = course.results(lab.id)
-        flags = [*class_results.flags(course, [lab], out), "--update", "tests"]
-        command = shlex.join([*COMMAND, "regrade", *flags])
+        command = class_results.command(
+            course, lab, out, "regrade", "--update", "tests"
+        )
         override = f" To discard those corrections instead, first run: {command}"
         keep_corrections(lab, results_in(out), override)
 
@@ -48,9 +47,9 @@ def before_grading(course: Course, lab: Lab, out: Path, again: bool) -> None:
     for result, theirs in others:
         # Only a download can restore lost files, which a regrade then needs.
         if file_store.has_files(out, result):
-            regrade = [*COMMAND, "regrade", *class_results.flags(course, [lab], out)]
+            regrade = class_results.command(course, lab, out, "regrade")
             raise GraderError(
                 f"{lab.id} has grades from other tests than this kit's, so nothing was "
                 "graded. If you have corrected the tests, first run: "
-                f"{shlex.join(regrade)}\nOtherwise, {outdated.how_to_get(theirs)}."
+                f"{regrade}\nOtherwise, {outdated.how_to_get(theirs)}."
             )

@@ -12,12 +12,12 @@ from collections.abc import Callable, Iterator, Sequence
 from typing import NamedTuple
 
 from grader.common.students import Student
-from grader.exports import holds
 from grader.results import attempt_log
 from grader.results.result import Result
 from grader.rosters.identity import flatten_name
 from grader.rosters.matching import looks_like_a_group
 from grader.rosters.roster import Roster
+from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults, Reason, Row
 
 SETTING = "Assign Grades to Each Student Individually"
@@ -124,9 +124,10 @@ def held_rows(
 
 def reason(lab_results: LabResults, export: str) -> Reason:
     """`export` is the path of the file that was passed to --roster."""
+    course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
     options = "--roster", export, "--individual-grades"
     return Reason(
         "held back, because Canvas would give one grade to their whole group",
         f"In the assignment's settings, select '{SETTING}'. Then run: "
-        + holds.command(lab_results, "collect", *options),
+        + class_results.command(course, lab, out, "collect", *options),
     )

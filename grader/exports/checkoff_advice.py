@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator
 from contextlib import suppress
 
 from grader.common.errors import GraderError
-from grader.common.paths import COMMAND
 from grader.common.students import Platform
 from grader.common.text import Advice, number
 from grader.decisions import adjustments
@@ -24,8 +22,8 @@ LOW_SHARE = 0.25
 def next_steps(lab_results: LabResults) -> Iterator[str]:
     lab, typed = lab_results.lab, lab_results.adjustments
     if typed.checkoff and typed.checkoff.blank.upcoming:
-        flags = class_results.flags(lab_results.course, [lab], lab_results.folder)
-        command = shlex.join([*COMMAND, "checkoffs", *flags])
+        course, out = lab_results.course, lab_results.folder
+        command = class_results.command(course, lab, out, "checkoffs")
         yield Advice(
             f"If you have not held the check-off of {lab.id} yet, run {command}, and "
             "print the sheets and keys.",

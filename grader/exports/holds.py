@@ -3,9 +3,6 @@ tell whether they are right."""
 
 from __future__ import annotations
 
-import shlex
-
-from grader.common.paths import COMMAND
 from grader.common.text import Advice, number
 from grader.exports import moodle_rows
 from grader.results import settings
@@ -13,17 +10,11 @@ from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults, Reason
 
 
-def command(lab_results: LabResults, name: str, *options: str) -> str:
-    """Returns the command line that runs a command on one lab."""
-    lab, out = lab_results.lab, lab_results.folder
-    flags = class_results.flags(lab_results.course, [lab], out)
-    return shlex.join([*COMMAND, name, *flags, *options])
-
-
 def out_of_time(lab_results: LabResults) -> Reason:
-    options = settings.load(lab_results.folder).options
-    seconds = 2 * max(options and options.total_s or 0, lab_results.lab.limits.total_s)
-    regrade = command(lab_results, "regrade", "--total-s", str(seconds))
+    course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
+    options = settings.load(out).options
+    seconds = str(2 * max(options and options.total_s or 0, lab.limits.total_s))
+    regrade = class_results.command(course, lab, out, "regrade", "--total-s", seconds)
     advice = (
         "Their tests or reruns were cut short, so their grades and reports are held "
         f"back. To regrade with more time, run: {regrade}. If their code is simply too "

@@ -392,10 +392,8 @@ class _Writer:
         for it. `new` is the cell's current grade, or None if the cell was skipped."""
         check, shown = self.filled.check, _canonical(self.export.rows[line][index])
         if moodle_rows.is_resubmitted(self.export, line):
-            key, time = self.export.students[line].key, self.export.cell(
-                line, SUBMITTED
-            )
-            check.resubmitted[f"{key} {time}"] = name
+            time = self.export.cell(line, SUBMITTED)
+            check.resubmitted[f"{self.export.students[line].key} {time}"] = name
         if new is None:
             check.skipped += bool(history)
         elif not history:

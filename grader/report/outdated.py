@@ -142,7 +142,7 @@ def find(lab_results: LabResults, options: Options) -> Outdated:
 
 def _regrade_command(lab_results: LabResults) -> str:
     course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
-    return shlex.join([*COMMAND, "regrade", *class_results.flags(course, [lab], out)])
+    return class_results.command(course, lab, out, "regrade")
 
 
 def note(old: Outdated, command: str) -> str | None:

@@ -3,13 +3,14 @@ exports are generated from the rows that this module returns."""
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.paths import IMPLICIT_COURSE, enclosing_course
+from grader.common.paths import COMMAND, IMPLICIT_COURSE, enclosing_course
 from grader.common.text import format_names
 from grader.decisions import adjustments as adjustments_file
 from grader.decisions import confirmations, waivers
@@ -58,6 +59,11 @@ def flags(course: Course, labs: Sequence[Lab], out_dir: Path) -> list[str]:
         args += ["--course", str(course.folder)]
     default = out_dir.resolve() == folder(course, labs, None).resolve()
     return args if default else [*args, "--out", str(out_dir)]
+
+
+def command(course: Course, lab: Lab, out: Path, name: str, *options: str) -> str:
+    """Returns the command line that runs a command on one lab's results."""
+    return shlex.join([*COMMAND, name, *flags(course, [lab], out), *options])
 
 
 def results_folder(labs: Sequence[Lab], lab: Lab, out_dir: Path) -> Path:

@@ -31,9 +31,9 @@ struct sync_position {
     uint8_t disk[4], syncs[8], run[8];
 };
 
-/* What a node knows about the position of one node. In its own entry, `direct`
- * is its current position, and `relayed` is unknown unless a peer has reported
- * a position that is not part of its history. */
+/* The latest known positions of one node. In this node's own entry, `direct` is
+ * its current position, and `relayed` is unknown unless a peer has reported a
+ * position that is not part of its history. */
 struct known_positions {
     struct sync_position direct, relayed;
 };
