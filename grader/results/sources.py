@@ -69,8 +69,8 @@ _HASHED_COURSE_MODULES = (
     "syllabus.py",
 )
 # The folders of labs/framework/ that are compiled into the judges and the hosts.
-_JUDGE_FOLDERS = """base cluster consistency env host judge lib runtime scenario shop
-    simulator store trace wire""".split()
+_JUDGE_FOLDERS = """base cluster consistency env host judge launcher lib runner runtime
+    scenario shop simulator store trace wire""".split()
 _C_SUFFIXES = (".c", ".cc", ".h", ".def")
 _SUFFIXES = (*_C_SUFFIXES, ".awk", ".mk", ".py", ".sh", ".syms", ".toml", ".txt")
 _INCLUDE = re.compile(rb'(?m)^#include [<"]([\w./-]+)')

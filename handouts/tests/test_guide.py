@@ -137,7 +137,7 @@ def test_anchors_linked_from_tests_exist(lab: Lab) -> None:
     tests = "".join(path.read_text() for path in ROOT.glob(f"tests/{lab.slug}/*.cc"))
     named = set(re.findall(rf"{lab.id}\.html#([\w-]+)", tests))
     named |= set(re.findall(r'^HUNT\([^"]*"([\w-]+)"', tests, re.MULTILINE))
-    report = (ROOT / "labs/framework/judge/output/failure_report.cc").read_text()
+    report = (ROOT / "labs/framework/runner/output/failure_report.cc").read_text()
     if '"rules-of-the-house"' in report:
         named.add("rules-of-the-house")
     assert named <= anchors

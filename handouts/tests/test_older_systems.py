@@ -3,7 +3,7 @@ Ubuntu 22.04, and with the glibc 2.28 of the conda environment.
 
 The judges are statically linked, but the explorers and the program of `make shop` are
 linked on the student's machine. Their objects may use only symbols that those
-libraries export, or that labs/framework/judge/linking/debian11_shims.cc defines.
+libraries export, or that labs/framework/runner/linking/debian11_shims.cc defines.
 """
 
 from __future__ import annotations

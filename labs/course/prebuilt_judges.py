@@ -17,9 +17,9 @@ from labs.course.lab import Lab
 FOLDER = "labs/judges"
 SOURCES = f"{FOLDER}/sources"
 # The folders of labs/framework/ that contain the judges' C++ sources.
-CXX_FOLDERS = """cluster cluster/launcher cluster/soak cluster/stage consistency
-    judge/api judge/calls judge/cases judge/linking judge/output judge/runner
-    judge/support scenario scenario/interpreter shop shop/program simulator
+CXX_FOLDERS = """cluster cluster/soak cluster/stage consistency
+    judge/api judge/calls judge/cases judge/support launcher launcher/interpreter
+    runner runner/linking runner/output scenario shop shop/program simulator
     simulator/engine simulator/messages simulator/monitors simulator/node_hosts
     simulator/replay simulator/single_node simulator/test_support simulator/tracing
     trace""".split()
@@ -47,7 +47,7 @@ def tools(lab: Lab) -> list[str]:
     if (tests / "hunts_test.cc").is_file():
         names.append(f"{lab.id}-hunts")
     if lab.has_nodes:
-        names += ["judge/runner/main.o", f"{lab.id}-direct.o"]
+        names += ["runner/main.o", f"{lab.id}-direct.o"]
     if (lab.home / "shop.mk").is_file() and lab.store_lab is not None:
         names.append(f"{lab.id}-shop.o")
         names += [f"reference/{Path(name).stem}.o" for name in lab.store_lab.sources]

@@ -12,7 +12,7 @@
 //
 // The exit status is 1 if a put is lost unexpectedly, or if the expected loss
 // is not found.
-#include "judge/runner/stress.h"
+#include "runner/stress.h"
 #include "judge/cases/case_sequence.h"
 #include "judge/support/options.h"
 #include "lab3-vclock/store_fixture.h"

@@ -12,7 +12,7 @@
 // acknowledged put must be present. In the last two configurations, the
 // replicas must also converge before the final gets. Exits with status 1 if a
 // check fails.
-#include "judge/runner/stress.h"
+#include "runner/stress.h"
 #include "judge/support/options.h"
 #include "lab4-failure/final_reads_fixture.h"
 #include "lab4-failure/gossip_fixture.h"

@@ -12,8 +12,8 @@
 // student's code run in one process.
 #include "judge/api/graded_test.h"
 #include "judge/calls/host_pool.h"
-#include "judge/runner/cpu_affinity.h"
 #include "judge/support/options.h"
+#include "runner/cpu_affinity.h"
 #include "simulator/world.h"
 #include "trace/reader.h"
 

@@ -205,7 +205,7 @@ def link_explorer(lab: Lab, out: Path) -> Path:
         raise FileNotFoundError(
             f"{explorer_of(lab).relative_to(ROOT)} is missing; run 'make ready' first."
         )
-    objects: list[Path] = [explorer_of(lab), ROOT / "build/judge/judge/runner/main.o"]
+    objects: list[Path] = [explorer_of(lab), ROOT / "build/judge/runner/main.o"]
     lab_objects = KIT.glob(f"obj/{lab.id}-*/*.o")
     objects += sorted(path for path in lab_objects if not path.name.startswith("calls"))
     objects += map(Path, (out / "objects").read_text().split())

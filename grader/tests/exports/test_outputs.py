@@ -351,7 +351,7 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
         "Makefile",
         "labs/packages.txt",
         "labs/lab1-ring/lab.toml",
-        "labs/framework/judge/runner/main.cc",
+        "labs/framework/runner/main.cc",
         "tests/lab1-ring/hidden_test.cc",
         "grader/cli/parser.py",
         "grader/tests/x.py",

@@ -1,7 +1,7 @@
 """Runs function calls and simulated scenarios on one solution.
 
 The solution runs in a host process, behind the queries of dynamo-cluster (see
-labs/framework/cluster/launcher/commands.h). Everything that it returns is untrusted.
+labs/framework/launcher/commands.h). Everything that it returns is untrusted.
 """
 
 from __future__ import annotations

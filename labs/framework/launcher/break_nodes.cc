@@ -1,9 +1,9 @@
 // break_nodes.cc: implements `make break-nodes`, which injects random faults
 // into real nodes under load (soak/random_fault_run.h).
-#include "cluster/launcher/commands.h"
-#include "cluster/launcher/console.h"
 #include "cluster/soak/random_fault_run.h"
-#include "judge/output/failure_files.h"
+#include "launcher/commands.h"
+#include "launcher/console.h"
+#include "runner/output/failure_files.h"
 
 #include <algorithm>
 #include <chrono>

@@ -2,8 +2,8 @@
 // exit status.
 #pragma once
 
-#include "cluster/launcher/data_folder.h"
-#include "cluster/launcher/launch_options.h"
+#include "launcher/data_folder.h"
+#include "launcher/launch_options.h"
 #include "simulator/world.h"
 
 namespace judge

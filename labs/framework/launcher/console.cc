@@ -1,10 +1,10 @@
-#include "cluster/launcher/console.h"
+#include "launcher/console.h"
 
-#include "cluster/launcher/launch_options.h"
-#include "judge/output/failure_files.h"
-#include "judge/output/stub_finder.h"
 #include "judge/support/file_url.h"
 #include "judge/support/printable.h"
+#include "launcher/launch_options.h"
+#include "runner/output/failure_files.h"
+#include "runner/output/stub_finder.h"
 #include "trace/html_page.h"
 
 #include <csignal>

@@ -1,7 +1,7 @@
-#include "cluster/launcher/data_folder.h"
+#include "launcher/data_folder.h"
 
-#include "cluster/launcher/launch_options.h"
 #include "judge/support/options.h"
+#include "launcher/launch_options.h"
 #include "scenario/line_reader.h"
 
 extern "C" {

@@ -1,4 +1,4 @@
-#include "cluster/launcher/keyboard.h"
+#include "launcher/keyboard.h"
 
 #include <cerrno>
 #include <csignal>

@@ -1,4 +1,4 @@
-#include "cluster/launcher/launch_options.h"
+#include "launcher/launch_options.h"
 
 #include "consistency/history.h"
 #include "judge/support/lab_file.h"

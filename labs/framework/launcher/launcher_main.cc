@@ -2,12 +2,12 @@
 // scenario` and `make break-nodes`.
 #include "base/version.h"
 #include "cluster/hosted_node.h"
-#include "cluster/launcher/commands.h"
-#include "cluster/launcher/console.h"
-#include "cluster/launcher/keyboard.h"
-#include "cluster/launcher/persistent_stage.h"
 #include "cluster/stage/replicas.h"
 #include "judge/calls/host_pool.h"
+#include "launcher/commands.h"
+#include "launcher/console.h"
+#include "launcher/keyboard.h"
+#include "launcher/persistent_stage.h"
 
 #include <csignal>
 #include <cstdio>

@@ -1,7 +1,7 @@
-#include "cluster/launcher/line_editor.h"
+#include "launcher/line_editor.h"
 
-#include "cluster/launcher/console.h"
 #include "judge/support/printable.h"
+#include "launcher/console.h"
 
 #include <clocale>
 #include <cstdio>

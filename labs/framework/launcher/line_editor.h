@@ -2,7 +2,7 @@
 // editing and history.
 #pragma once
 
-#include "cluster/launcher/keyboard.h"
+#include "launcher/keyboard.h"
 
 #include <functional>
 #include <histedit.h>

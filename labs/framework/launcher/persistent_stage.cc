@@ -1,8 +1,8 @@
-#include "cluster/launcher/persistent_stage.h"
+#include "launcher/persistent_stage.h"
 
-#include "cluster/launcher/console.h"
-#include "cluster/launcher/launch_options.h"
 #include "cluster/stage/replicas.h"
+#include "launcher/console.h"
+#include "launcher/launch_options.h"
 
 #include <arpa/inet.h>
 #include <csignal>

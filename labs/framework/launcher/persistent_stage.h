@@ -3,8 +3,8 @@
 // running.
 #pragma once
 
-#include "cluster/launcher/data_folder.h"
 #include "cluster/stage/real_stage.h"
+#include "launcher/data_folder.h"
 
 #include <functional>
 

@@ -1,16 +1,16 @@
 // prompt.cc: the interactive prompt of `make cluster`. It adds help, save,
 // page, reload, reset and quit to the commands of the interpreter.
-#include "cluster/launcher/commands.h"
-#include "cluster/launcher/console.h"
-#include "cluster/launcher/line_editor.h"
-#include "cluster/launcher/persistent_stage.h"
-#include "cluster/launcher/running_code.h"
-#include "cluster/launcher/saved_session.h"
 #include "cluster/stage/replicas.h"
 #include "cluster/stage/simulated_stage.h"
-#include "judge/output/failure_files.h"
 #include "judge/support/printable.h"
-#include "scenario/interpreter/interpreter.h"
+#include "launcher/commands.h"
+#include "launcher/console.h"
+#include "launcher/interpreter/interpreter.h"
+#include "launcher/line_editor.h"
+#include "launcher/persistent_stage.h"
+#include "launcher/running_code.h"
+#include "launcher/saved_session.h"
+#include "runner/output/failure_files.h"
 
 #include <algorithm>
 #include <poll.h>

@@ -1,14 +1,14 @@
 // queries.cc: runs function calls or a simulated scenario on a host, and prints
 // the outcome as JSON. Check-off sheets (labs/framework/checkoff_questions) use
 // these commands to find out what a student's code does.
-#include "cluster/launcher/commands.h"
-#include "cluster/launcher/console.h"
 #include "cluster/stage/replicas.h"
 #include "cluster/stage/simulated_stage.h"
 #include "judge/calls/session.h"
 #include "judge/support/json_text.h"
 #include "judge/support/lab_file.h"
-#include "scenario/interpreter/interpreter.h"
+#include "launcher/commands.h"
+#include "launcher/console.h"
+#include "launcher/interpreter/interpreter.h"
 #include "shop/shop_instance.h"
 #include "simulator/monitors/monitor_list.h"
 

@@ -1,14 +1,14 @@
 // run_scenario.cc: implements `make scenario`, which runs a scenario file in
 // the simulator or on real nodes.
-#include "cluster/launcher/commands.h"
-#include "cluster/launcher/console.h"
-#include "cluster/launcher/simulated_run.h"
 #include "cluster/stage/lockstep_stage.h"
 #include "cluster/stage/replicas.h"
 #include "cluster/stage/simulated_stage.h"
-#include "judge/output/failure_files.h"
 #include "judge/support/json_text.h"
-#include "scenario/interpreter/interpreter.h"
+#include "launcher/commands.h"
+#include "launcher/console.h"
+#include "launcher/interpreter/interpreter.h"
+#include "launcher/simulated_run.h"
+#include "runner/output/failure_files.h"
 #include "simulator/node_hosts/call_recorder.h"
 
 namespace judge

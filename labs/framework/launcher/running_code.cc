@@ -1,4 +1,4 @@
-#include "cluster/launcher/running_code.h"
+#include "launcher/running_code.h"
 
 #include "judge/calls/fork_server.h"
 #include "judge/calls/host_pool.h"

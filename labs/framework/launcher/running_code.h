@@ -2,7 +2,7 @@
 // source changes and rebuilds on request.
 #pragma once
 
-#include "cluster/launcher/launch_options.h"
+#include "launcher/launch_options.h"
 
 #include <functional>
 

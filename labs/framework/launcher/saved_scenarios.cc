@@ -1,10 +1,10 @@
 // saved_scenarios.cc: runs a student's own scenarios as ungraded tests.
-#include "cluster/launcher/commands.h"
-#include "cluster/launcher/console.h"
-#include "cluster/launcher/simulated_run.h"
-#include "judge/output/verdict.h"
 #include "judge/support/columns.h"
 #include "judge/support/printable.h"
+#include "launcher/commands.h"
+#include "launcher/console.h"
+#include "launcher/simulated_run.h"
+#include "runner/output/verdict.h"
 
 #include <set>
 #include <sstream>

@@ -1,10 +1,10 @@
-#include "cluster/launcher/saved_session.h"
+#include "launcher/saved_session.h"
 
-#include "cluster/launcher/commands.h"
-#include "cluster/launcher/console.h"
 #include "cluster/stage/replicas.h"
 #include "cluster/stage/simulated_stage.h"
-#include "judge/output/failure_files.h"
+#include "launcher/commands.h"
+#include "launcher/console.h"
+#include "runner/output/failure_files.h"
 
 #include <fstream>
 

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "cluster/real_cluster.h"
-#include "scenario/interpreter/interpreter.h"
+#include "launcher/interpreter/interpreter.h"
 
 namespace judge
 {

@@ -1,4 +1,4 @@
-#include "cluster/launcher/session_state.h"
+#include "launcher/session_state.h"
 
 #include "cluster/stage/replicas.h"
 

@@ -1,7 +1,7 @@
 // session_state.h: serializes the state of a run as JSON (see session.md).
 #pragma once
 
-#include "cluster/launcher/simulated_run.h"
+#include "launcher/simulated_run.h"
 
 #include <nlohmann/json.hpp>
 

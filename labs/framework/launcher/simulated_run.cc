@@ -1,10 +1,10 @@
-#include "cluster/launcher/simulated_run.h"
+#include "launcher/simulated_run.h"
 
-#include "cluster/launcher/commands.h"
-#include "cluster/launcher/console.h"
 #include "cluster/stage/replicas.h"
 #include "judge/calls/host_pool.h"
 #include "judge/support/options.h"
+#include "launcher/commands.h"
+#include "launcher/console.h"
 #include "simulator/replay/replay_settings.h"
 
 namespace judge

@@ -1,9 +1,9 @@
 // simulated_run.h: a scenario's simulated cluster, with its interpreter.
 #pragma once
 
-#include "cluster/launcher/launch_options.h"
 #include "cluster/stage/simulated_stage.h"
-#include "scenario/interpreter/interpreter.h"
+#include "launcher/interpreter/interpreter.h"
+#include "launcher/launch_options.h"
 
 namespace judge
 {

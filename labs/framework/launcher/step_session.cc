@@ -1,9 +1,9 @@
 // step_session.cc: reads scenario commands from standard input, and writes a
 // one-line JSON response for each. session.md describes the protocol.
-#include "cluster/launcher/commands.h"
-#include "cluster/launcher/console.h"
-#include "cluster/launcher/session_state.h"
 #include "judge/support/json_text.h"
+#include "launcher/commands.h"
+#include "launcher/console.h"
+#include "launcher/session_state.h"
 #include "scenario/commands.h"
 
 #include <iostream>

@@ -1,8 +1,8 @@
 // supervisor.cc: runs `make cluster` when there is no terminal.
-#include "cluster/launcher/commands.h"
-#include "cluster/launcher/console.h"
-#include "cluster/launcher/keyboard.h"
-#include "cluster/launcher/persistent_stage.h"
+#include "launcher/commands.h"
+#include "launcher/console.h"
+#include "launcher/keyboard.h"
+#include "launcher/persistent_stage.h"
 
 #include <algorithm>
 #include <cstdlib>

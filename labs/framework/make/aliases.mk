@@ -16,11 +16,11 @@ $(foreach a,$(aliases),$(eval $a)$(eval .PHONY: $(firstword $(subst :, ,$a))))
 # Headers and folders that instructors' own tests may include, as OLD:CURRENT. Each becomes a
 # symbolic link.
 header_aliases := check:consistency $(addprefix harness/,api:judge/api base:judge/support cases:judge/cases \
-    cluster:cluster host:judge/calls interpreter:scenario/interpreter launcher:cluster/launcher linking:judge/linking \
-    runner:judge/runner scenario:cluster/stage script:scenario soak:cluster/soak \
+    cluster:cluster host:judge/calls interpreter:launcher/interpreter launcher:launcher linking:runner/linking \
+    runner:runner scenario:cluster/stage script:scenario soak:cluster/soak \
     world:simulator contract.h:judge/support/contract.h host_process.h:judge/calls/host_process.h \
     refusals.h:judge/api/common_checks.h trial.h:judge/api/graded_test.h)
-header_aliases += $(foreach h,$(notdir $(wildcard $(F)/judge/output/*.h)),harness/report/$h:judge/output/$h) \
+header_aliases += $(foreach h,$(notdir $(wildcard $(F)/runner/output/*.h)),harness/report/$h:runner/output/$h) \
     $(foreach h,$(notdir $(wildcard $(F)/trace/*.h)),harness/trace/$h:trace/$h) \
     $(addprefix harness/,report/failure_timeline.h:trace/timeline.h report/timeline_lines.h:trace/timeline_lines.h \
     trace/terminal_text.h:trace/timeline.h)

@@ -1,4 +1,4 @@
-#include "judge/runner/cpu_affinity.h"
+#include "runner/cpu_affinity.h"
 
 #include <cstddef>
 #include <cstring>

@@ -1,4 +1,4 @@
-#include "judge/runner/explore.h"
+#include "runner/explore.h"
 
 #include "judge/cases/shrink.h"
 #include "judge/support/child_reaper.h"

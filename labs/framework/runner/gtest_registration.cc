@@ -1,10 +1,10 @@
 // gtest_registration.cc: registers graded tests with GoogleTest.
 #include "judge/api/graded_test.h"
-#include "judge/output/verdict_printer.h"
-#include "judge/runner/gtest_report.h"
-#include "judge/runner/runner.h"
-#include "judge/runner/workers.h"
 #include "judge/support/options.h"
+#include "runner/gtest_report.h"
+#include "runner/output/verdict_printer.h"
+#include "runner/runner.h"
+#include "runner/workers.h"
 
 #include <gtest/gtest.h>
 

@@ -1,9 +1,9 @@
-#include "judge/runner/gtest_report.h"
+#include "runner/gtest_report.h"
 
-#include "judge/output/verdict_printer.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
+#include "runner/output/verdict_printer.h"
 
 #include <cstdio>
 #include <cstdlib>

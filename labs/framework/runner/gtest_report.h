@@ -6,7 +6,7 @@
 // pass that only replays the recorded verdicts.
 #pragma once
 
-#include "judge/output/verdict.h"
+#include "runner/output/verdict.h"
 
 #include <string>
 

@@ -4,13 +4,13 @@
 #include "judge/api/graded_test.h"
 #include "judge/calls/host_pool.h"
 #include "judge/calls/shell_limits.h"
-#include "judge/output/verdict_printer.h"
-#include "judge/runner/cpu_affinity.h"
-#include "judge/runner/gtest_report.h"
-#include "judge/runner/workers.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "judge/support/violation.h"
+#include "runner/cpu_affinity.h"
+#include "runner/gtest_report.h"
+#include "runner/output/verdict_printer.h"
+#include "runner/workers.h"
 #include "scenario/fault_script.h"
 
 #include <cinttypes>

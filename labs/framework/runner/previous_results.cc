@@ -1,4 +1,4 @@
-#include "judge/runner/previous_results.h"
+#include "runner/previous_results.h"
 
 #include "judge/support/options.h"
 

@@ -2,7 +2,7 @@
 // stored in a file in the --steps directory.
 #pragma once
 
-#include "judge/output/verdict.h"
+#include "runner/output/verdict.h"
 
 #include <string>
 

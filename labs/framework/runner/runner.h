@@ -2,7 +2,7 @@
 #pragma once
 
 #include "judge/api/graded_test.h"
-#include "judge/output/verdict.h"
+#include "runner/output/verdict.h"
 
 namespace judge
 {

@@ -1,4 +1,4 @@
-#include "judge/runner/stress.h"
+#include "runner/stress.h"
 
 #include "judge/support/options.h"
 

@@ -1,13 +1,13 @@
-#include "judge/runner/workers.h"
+#include "runner/workers.h"
 
 #include "judge/calls/host_pool.h"
-#include "judge/output/verdict_printer.h"
-#include "judge/runner/cpu_affinity.h"
-#include "judge/runner/gtest_report.h"
-#include "judge/runner/previous_results.h"
-#include "judge/runner/runner.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
+#include "runner/cpu_affinity.h"
+#include "runner/gtest_report.h"
+#include "runner/output/verdict_printer.h"
+#include "runner/previous_results.h"
+#include "runner/runner.h"
 
 #include <algorithm>
 #include <atomic>

@@ -7,7 +7,7 @@
 # Exits with the highest exit status of any judge, or with 4 if only a scenario failed.
 #
 # Optional environment variables:
-#     JUDGE_BRIEF     see judge/output/verdict_printer.h
+#     JUDGE_BRIEF     see runner/output/verdict_printer.h
 #     RUN_REPORT      FORMAT:FILE, for one GoogleTest report on the tests of all judges
 #     RUN_SCENARIOS   the command that tests the student's saved scenarios
 #     RUN_BLAME       the command that looks for a failure's cause in earlier labs

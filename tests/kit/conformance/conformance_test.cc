@@ -1,10 +1,10 @@
 // conformance_test.cc: checks that the same operations and faults produce the
 // same replies on isolated, direct and real clusters.
 #include "cluster/stage/lockstep_stage.h"
-#include "judge/runner/stress.h"
 #include "judge/support/options.h"
 #include "kit/conformance/scenario_run.h"
 #include "kit/runtime/cluster_options.h"
+#include "runner/stress.h"
 
 #include <cstdio>
 #include <gmock/gmock.h>

@@ -2,8 +2,8 @@
 // leave the lab 4 store.
 #include "consistency/causal.h"
 #include "judge/api/graded_test.h"
-#include "judge/runner/stress.h"
 #include "judge/support/options.h"
+#include "runner/stress.h"
 #include "simulator/test_helpers.h"
 
 #include <gtest/gtest.h>

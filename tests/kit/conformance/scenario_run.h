@@ -2,7 +2,7 @@
 // replies that its clients receive.
 #pragma once
 
-#include "scenario/interpreter/interpreter.h"
+#include "launcher/interpreter/interpreter.h"
 #include "simulator/setup.h"
 
 namespace judge

@@ -1,6 +1,6 @@
 // cpu_affinity_test.cc: tests that concurrent judges are pinned to different
 // cores.
-#include "judge/runner/cpu_affinity.h"
+#include "runner/cpu_affinity.h"
 
 #include <csignal>
 #include <gtest/gtest.h>

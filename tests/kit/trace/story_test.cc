@@ -1,9 +1,9 @@
 // story_test.cc: tests the selection and wording of story steps.
 #include "trace/story.h"
 
-#include "judge/output/failure_summary.h"
 #include "judge/support/columns.h"
 #include "kit/trace/sample.h"
+#include "runner/output/failure_summary.h"
 #include "trace/message_roles.h"
 
 #include <gtest/gtest.h>

@@ -80,7 +80,7 @@ def test_a_long_case_shrinks_to_small_values(tmp_path: Path) -> None:
 
 
 def test_only_read_only_calls_are_omitted() -> None:
-    source = (ROOT / "labs/framework/judge/output/relevant_steps.cc").read_text()
+    source = (ROOT / "labs/framework/runner/output/relevant_steps.cc").read_text()
     functions = re.findall(r'"([a-z]+_\w+)"', source)
     assert functions
     for function in functions:

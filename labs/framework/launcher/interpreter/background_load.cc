@@ -1,4 +1,4 @@
-#include "scenario/interpreter/background_load.h"
+#include "launcher/interpreter/background_load.h"
 
 #include "scenario/line_reader.h"
 

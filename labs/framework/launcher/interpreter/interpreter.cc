@@ -1,5 +1,5 @@
 // interpreter.cc: validates, schedules and dispatches script commands.
-#include "scenario/interpreter/interpreter.h"
+#include "launcher/interpreter/interpreter.h"
 
 #include "judge/support/printable.h"
 #include "scenario/fault_interpreter.h"

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "cluster/stage/stage.h"
+#include "launcher/interpreter/background_load.h"
 #include "scenario/commands.h"
-#include "scenario/interpreter/background_load.h"
 #include "simulator/step_control.h"
 #include "trace/violation_event.h"
 

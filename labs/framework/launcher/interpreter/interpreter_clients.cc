@@ -1,10 +1,10 @@
 // interpreter_clients.cc: named clients, their gets and puts, `expect` and
 // `load`.
 #include "cluster/stage/replicas.h"
-#include "judge/output/stub_finder.h"
 #include "judge/support/printable.h"
-#include "scenario/interpreter/interpreter.h"
-#include "scenario/interpreter/show.h"
+#include "launcher/interpreter/interpreter.h"
+#include "launcher/interpreter/show.h"
+#include "runner/output/stub_finder.h"
 #include "simulator/node_host.h"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 // interpreter_guarantees.cc: checks the lab's guarantees (`check`, `verify`).
 #include "cluster/stage/replicas.h"
 #include "consistency/value_tracking.h"
-#include "scenario/interpreter/interpreter.h"
+#include "launcher/interpreter/interpreter.h"
 #include "simulator/monitors/guarantees.h"
 
 #include <algorithm>

@@ -2,9 +2,9 @@
 #include "cluster/stage/replicas.h"
 #include "judge/support/columns.h"
 #include "judge/support/encoding_text.h"
+#include "launcher/interpreter/interpreter.h"
+#include "launcher/interpreter/show.h"
 #include "scenario/fault_interpreter.h"
-#include "scenario/interpreter/interpreter.h"
-#include "scenario/interpreter/show.h"
 
 #include <algorithm>
 

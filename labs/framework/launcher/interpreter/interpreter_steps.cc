@@ -1,5 +1,5 @@
 // interpreter_steps.cc: the commands that choose the simulator's next event.
-#include "scenario/interpreter/interpreter.h"
+#include "launcher/interpreter/interpreter.h"
 
 namespace judge
 {

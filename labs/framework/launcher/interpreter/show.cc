@@ -1,4 +1,4 @@
-#include "scenario/interpreter/show.h"
+#include "launcher/interpreter/show.h"
 
 #include "cluster/stage/replicas.h"
 #include "judge/support/columns.h"

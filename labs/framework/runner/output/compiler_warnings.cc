@@ -1,4 +1,4 @@
-#include "judge/output/compiler_warnings.h"
+#include "runner/output/compiler_warnings.h"
 
 #include <algorithm>
 #include <fstream>

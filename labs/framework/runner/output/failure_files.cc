@@ -1,4 +1,4 @@
-#include "judge/output/failure_files.h"
+#include "runner/output/failure_files.h"
 
 #include "judge/support/file_url.h"
 #include "judge/support/options.h"

@@ -12,7 +12,7 @@
 // files are written.
 #pragma once
 
-#include "judge/output/outcome.h"
+#include "runner/output/outcome.h"
 
 #include <string>
 

@@ -1,4 +1,4 @@
-#include "judge/output/failure_list.h"
+#include "runner/output/failure_list.h"
 
 #include "judge/support/lab_file.h"
 #include "judge/support/regex.h"

@@ -1,7 +1,7 @@
 // failure_list.h: groups similar failures, and selects the one to show.
 #pragma once
 
-#include "judge/output/verdict.h"
+#include "runner/output/verdict.h"
 
 #include <functional>
 #include <string>

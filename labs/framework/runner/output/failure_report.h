@@ -4,9 +4,9 @@
 #pragma once
 
 #include "judge/api/graded_test.h"
-#include "judge/output/failure_files.h"
-#include "judge/output/outcome.h"
-#include "judge/output/report_fields.h"
+#include "runner/output/failure_files.h"
+#include "runner/output/outcome.h"
+#include "runner/output/report_fields.h"
 
 #include <cstdint>
 #include <string>

@@ -1,4 +1,4 @@
-#include "judge/output/failure_summary.h"
+#include "runner/output/failure_summary.h"
 
 #include "judge/support/columns.h"
 

@@ -1,4 +1,4 @@
-#include "judge/output/relevant_steps.h"
+#include "runner/output/relevant_steps.h"
 
 #include <algorithm>
 #include <cctype>

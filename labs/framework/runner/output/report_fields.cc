@@ -1,4 +1,4 @@
-#include "judge/output/report_fields.h"
+#include "runner/output/report_fields.h"
 
 #include "judge/support/json_text.h"
 #include "judge/support/printable.h"

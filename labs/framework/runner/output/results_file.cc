@@ -1,4 +1,4 @@
-#include "judge/output/results_file.h"
+#include "runner/output/results_file.h"
 
 #include "judge/support/json_text.h"
 #include "judge/support/options.h"

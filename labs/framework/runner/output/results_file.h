@@ -1,7 +1,7 @@
 // results_file.h: writes verdicts as JSON Lines, for the grader.
 #pragma once
 
-#include "judge/output/verdict.h"
+#include "runner/output/verdict.h"
 
 namespace judge
 {

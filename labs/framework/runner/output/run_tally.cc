@@ -1,4 +1,4 @@
-#include "judge/output/run_tally.h"
+#include "runner/output/run_tally.h"
 
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"

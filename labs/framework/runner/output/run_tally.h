@@ -2,11 +2,11 @@
 // printed.
 #pragma once
 
-#include "judge/output/failure_list.h"
-#include "judge/output/score_summary.h"
-#include "judge/output/step_progress.h"
-#include "judge/output/todo_list.h"
-#include "judge/output/verdict.h"
+#include "runner/output/failure_list.h"
+#include "runner/output/score_summary.h"
+#include "runner/output/step_progress.h"
+#include "runner/output/todo_list.h"
+#include "runner/output/verdict.h"
 
 #include <string>
 

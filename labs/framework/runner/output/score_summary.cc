@@ -1,4 +1,4 @@
-#include "judge/output/score_summary.h"
+#include "runner/output/score_summary.h"
 
 #include "judge/support/edition_rules.h"
 

@@ -1,8 +1,8 @@
 // score_summary.h: the table of parts that is printed at the end of a run.
 #pragma once
 
-#include "judge/output/verdict.h"
 #include "judge/support/lab_file.h"
+#include "runner/output/verdict.h"
 
 #include <map>
 #include <set>

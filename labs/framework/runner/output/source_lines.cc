@@ -1,4 +1,4 @@
-#include "judge/output/source_lines.h"
+#include "runner/output/source_lines.h"
 
 #include "judge/calls/allocation_stacks.h"
 #include "judge/calls/crash_diagnosis.h"

@@ -1,4 +1,4 @@
-#include "judge/output/step_progress.h"
+#include "runner/output/step_progress.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 // step_progress.h: tracks how far a student has come in the handout's steps.
 #pragma once
 
-#include "judge/output/verdict.h"
 #include "judge/support/lab_file.h"
+#include "runner/output/verdict.h"
 
 #include <map>
 #include <string>

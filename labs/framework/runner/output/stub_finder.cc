@@ -1,4 +1,4 @@
-#include "judge/output/stub_finder.h"
+#include "runner/output/stub_finder.h"
 
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"

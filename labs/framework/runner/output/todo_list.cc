@@ -1,4 +1,4 @@
-#include "judge/output/todo_list.h"
+#include "runner/output/todo_list.h"
 
 #include "judge/support/columns.h"
 #include "judge/support/options.h"

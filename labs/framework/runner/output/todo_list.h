@@ -2,8 +2,8 @@
 // suggests what to do next.
 #pragma once
 
-#include "judge/output/verdict.h"
 #include "judge/support/lab_file.h"
+#include "runner/output/verdict.h"
 
 #include <map>
 #include <string>

@@ -1,4 +1,4 @@
-#include "judge/output/verdict.h"
+#include "runner/output/verdict.h"
 
 #include "judge/support/json_text.h"
 

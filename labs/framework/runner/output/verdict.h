@@ -1,9 +1,9 @@
 // verdict.h: the result of one graded test.
 #pragma once
 
-#include "judge/output/stub_finder.h"
 #include "judge/support/metric.h"
 #include "judge/support/violation.h"
+#include "runner/output/stub_finder.h"
 
 #include <cstdint>
 #include <optional>

@@ -1,12 +1,12 @@
-#include "judge/output/verdict_printer.h"
+#include "runner/output/verdict_printer.h"
 
-#include "judge/output/compiler_warnings.h"
-#include "judge/output/results_file.h"
-#include "judge/output/run_tally.h"
 #include "judge/support/columns.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
+#include "runner/output/compiler_warnings.h"
+#include "runner/output/results_file.h"
+#include "runner/output/run_tally.h"
 
 #include <cerrno>
 #include <cstdio>

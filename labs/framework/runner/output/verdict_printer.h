@@ -11,7 +11,7 @@
 //   marks a hang.
 #pragma once
 
-#include "judge/output/verdict.h"
+#include "runner/output/verdict.h"
 
 #include <string>
 #include <vector>

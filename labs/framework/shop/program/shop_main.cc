@@ -13,10 +13,10 @@
 #include "base/version.h"
 #include "cluster/hosted_node.h"
 #include "judge/calls/host_pool.h"
-#include "judge/runner/cpu_affinity.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
+#include "runner/cpu_affinity.h"
 #include "shop/play_day.h"
 #include "shop/program/scorecard_json.h"
 
