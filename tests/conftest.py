@@ -9,7 +9,7 @@ from tests.run_folder import run_folder
 MOVED = {
     "grader/tests/test_attacks.py": "grader/tests/sandbox/test_attacks.py",
     "grader/tests/test_earlier_packages.py": (
-        "grader/tests/legacy/test_earlier_packages.py"
+        "grader/tests/migrations/test_earlier_packages.py"
     ),
     "tests/solutions/courses": "tests/kit/courses",
     "tests/solutions": "tests/verdicts",

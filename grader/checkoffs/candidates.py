@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from functools import cache
 
 from grader.intake.split_files import parent_file
-from grader.legacy import old_starters
-from grader.legacy.old_submissions import has_inline_provided_code
+from grader.migrations import old_starters
+from grader.migrations.old_submissions import has_inline_provided_code
 from labs.course.lab import Lab
 from labs.course.merged_source import whole
 from labs.course.starter import provided_files, starter_of

@@ -11,8 +11,8 @@ from grader.checkoffs.workbench import Workbench
 from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.common.text import one_line
-from grader.legacy import old_scoring
-from grader.legacy.old_submissions import read_submission
+from grader.migrations import old_scoring
+from grader.migrations.old_submissions import read_submission
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
 from grader.run import reference_files

@@ -16,7 +16,7 @@ from grader.common.options import Options, parse_options
 from grader.common.students import Platform, Student
 from grader.decisions import waivers
 from grader.exports import checkoff_column, export_log, own_files
-from grader.legacy import lab_copies
+from grader.migrations import lab_copies
 from grader.results import seeds
 from grader.results.statuses import Waiver
 from grader.rosters import (

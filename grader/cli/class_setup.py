@@ -21,7 +21,7 @@ from grader.cli.constants import POINTS, QUESTIONS
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.text import number
-from grader.legacy import class_edition, editions, migrate_options, migrate_points
+from grader.migrations import class_edition, editions, migrate_options, migrate_points
 from grader.results import settings
 from grader.results.reader import results_in
 from grader.results.result import write_shared

@@ -15,7 +15,7 @@ from grader.cli.class_setup import Setup
 from grader.cli.survey import Contents
 from grader.common.errors import GraderError
 from grader.common.students import Source
-from grader.legacy import class_edition, editions
+from grader.migrations import class_edition, editions
 from grader.results import file_store
 from grader.results.reader import grades_in
 from grader.sandbox.slot import SlotConfig

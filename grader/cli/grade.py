@@ -30,8 +30,8 @@ from grader.intake.find_submissions import FoundSubmissions, find_submissions
 from grader.intake.platforms import without_other_labs
 from grader.intake.repositories import with_known_authors
 from grader.intake.single_submission import is_loose_file
-from grader.legacy.migrate_names import with_stored_names
-from grader.legacy.migrate_options import reference_exceptions
+from grader.migrations.migrate_names import with_stored_names
+from grader.migrations.migrate_options import reference_exceptions
 from grader.results import shard_log, unfinished, version
 from grader.results.folders import out_folder, work_folder
 from grader.results.reader import grades_in, results_in

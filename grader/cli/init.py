@@ -14,7 +14,7 @@ from grader.cli.folder_guard import protect_course
 from grader.common import git_clean, privacy
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED, enclosing_course
-from grader.legacy import migrate_points
+from grader.migrations import migrate_points
 from grader.results import course_secret, settings
 from grader.results.result import write_shared
 from grader.scores import class_results

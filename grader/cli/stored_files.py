@@ -16,8 +16,8 @@ from grader.common.paths import COMMAND
 from grader.common.students import Source
 from grader.common.text import counted, format_names, one_line, visible
 from grader.intake.find_submissions import find_by_file_name, find_submissions
-from grader.legacy.migrate_names import with_stored_names
-from grader.legacy.migrate_options import reference_exceptions
+from grader.migrations.migrate_names import with_stored_names
+from grader.migrations.migrate_options import reference_exceptions
 from grader.report import outdated
 from grader.results import file_store, input_paths
 from grader.results import result as results

@@ -11,7 +11,7 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.decisions import waivers
-from grader.legacy import migrate_options
+from grader.migrations import migrate_options
 from grader.results import seeds
 from grader.results.settings import Settings, StoredOptions
 from labs.course.lab import Lab

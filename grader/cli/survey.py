@@ -16,7 +16,7 @@ from grader.intake.read_submission import uploads_of
 from grader.intake.select_files import Choice, choose
 from grader.intake.source_text import quoted_strings
 from grader.intake.split_files import parent_file, reference_helpers
-from grader.legacy import old_starters, old_submissions
+from grader.migrations import old_starters, old_submissions
 from grader.sandbox.slot import SlotConfig
 from labs.course import questions
 from labs.course.lab import Lab

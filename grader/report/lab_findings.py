@@ -11,8 +11,8 @@ from grader.decisions import decision_files
 from grader.exports import holds, moodle_findings
 from grader.exports.accounting import ZEROED
 from grader.exports.moodle_findings import Entries
-from grader.legacy import editions
-from grader.legacy.migrate_names import is_anonymous
+from grader.migrations import editions
+from grader.migrations.migrate_names import is_anonymous
 from grader.results.result import Result
 from grader.rosters.matching import looks_like_a_group
 from grader.scores import attempt_list, stale_marks

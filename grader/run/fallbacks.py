@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from functools import cached_property
 
-from grader.legacy import old_builds
+from grader.migrations import old_builds
 from grader.results.result import Build
 from grader.results.statuses import BuildStatus
 from grader.run.build import Built

@@ -6,7 +6,7 @@ import time
 from contextlib import suppress
 from dataclasses import replace
 
-from grader.legacy import old_builds, old_scoring
+from grader.migrations import old_builds, old_scoring
 from grader.results import grouping
 from grader.results.result import Result, TestResult
 from grader.results.statuses import BuildStatus, Fault, Kind

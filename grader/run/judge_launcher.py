@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from grader.common.paths import judge_path
-from grader.legacy.editions import judge_flags
+from grader.migrations.editions import judge_flags
 from grader.run.job import Job
 from grader.run.judge_process import Judge, judge_memory_mb
 

@@ -16,7 +16,7 @@ from grader.common.errors import GraderError
 from grader.common.students import Source, person
 from grader.common.text import one_line
 from grader.common.toolchain import require_recent_compiler
-from grader.legacy.old_submissions import read_submission
+from grader.migrations.old_submissions import read_submission
 from grader.run.backend import Backend
 from grader.run.job import Job, unpacked
 from grader.run.pytest_items import RUN, LabFile, LabItem, remaining_tests

@@ -11,7 +11,7 @@ import pytest
 
 from grader.common.errors import StoreError
 from grader.common.text import one_line
-from grader.legacy import old_scoring
+from grader.migrations import old_scoring
 from grader.run import follow_up
 from grader.run.job import EXIT_STORE
 from grader.run.judge_process import TestOutcome

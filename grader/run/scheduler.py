@@ -29,8 +29,8 @@ from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
 from grader.common.toolchain import require_recent_compiler
-from grader.legacy import migrate_names, old_scoring
-from grader.legacy.old_submissions import read_submission
+from grader.migrations import migrate_names, old_scoring
+from grader.migrations.old_submissions import read_submission
 from grader.run import reference_files, written_work
 from grader.run.fork_server import ForkServer
 from grader.run.job import ADVICE_SHARE, Job

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from grader.legacy import old_scoring
+from grader.migrations import old_scoring
 from grader.results.result import Result
 from grader.run.faulty_files import (
     Search,

@@ -14,7 +14,7 @@ from grader.common.paths import COMMAND, IMPLICIT_COURSE, enclosing_course
 from grader.common.text import format_names
 from grader.decisions import adjustments as adjustments_file
 from grader.decisions import confirmations, waivers
-from grader.legacy.migrate_names import superseded
+from grader.migrations.migrate_names import superseded
 from grader.results import settings
 from grader.results.reader import everything, results_in
 from grader.results.result import Result

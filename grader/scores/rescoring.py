@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from grader.legacy import old_scoring
+from grader.migrations import old_scoring
 from grader.results.result import Result, parse_rerun
 from grader.results.score import Breakdown, Decisions, Outcome, Scheme, breakdown
 from labs.course.lab import Test

@@ -18,7 +18,7 @@ from typing import NamedTuple
 
 from grader.common.string_enum import StringEnum
 from grader.common.text import cut, number, visible
-from grader.legacy import old_reports
+from grader.migrations import old_reports
 from grader.results.grouping import GroupKey, GroupKind, key_of
 from grader.results.result import Need, Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict, Waiver

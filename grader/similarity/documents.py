@@ -14,7 +14,7 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.intake.split_files import parent_file
-from grader.legacy import old_starters
+from grader.migrations import old_starters
 from grader.results import file_store
 from grader.results.reader import everything
 from grader.results.result import Result

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.legacy import editions
+from grader.migrations import editions
 from handouts import build
 from handouts.tests.course_packages import shortcuts
 from handouts.tools import directives, omitted_parts, package, steps

@@ -12,7 +12,7 @@ from contextlib import closing, contextmanager
 
 import pytest
 
-from grader.legacy import old_starters
+from grader.migrations import old_starters
 from handouts.tests.sessions import TIMEOUT_S, Terminal, free_ports
 from labs.course import marked
 from labs.course.lab import lab_of, with_split

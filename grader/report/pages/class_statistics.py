@@ -12,7 +12,7 @@ from typing import Iterable, Sequence
 from markupsafe import Markup
 
 from grader.common.text import number
-from grader.legacy import old_reports
+from grader.migrations import old_reports
 from grader.report.pages.templating import render
 from grader.results.result import Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from grader.checkoffs import candidates, class_sheets, folder, printouts, records
-from grader.legacy import old_starters
+from grader.migrations import old_starters
 from grader.results.statuses import Kind
 from grader.run.judge_process import Judge
 from grader.scores import class_results

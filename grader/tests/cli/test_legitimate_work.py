@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.legacy import old_starters
+from grader.migrations import old_starters
 from grader.tests.support.classes import zipped
 from grader.tests.support.course_folder import (
     BROKEN,

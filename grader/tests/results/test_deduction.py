@@ -8,7 +8,7 @@ from dataclasses import replace
 
 import pytest
 
-from grader.legacy import editions
+from grader.migrations import editions
 from grader.results.reader import results_in
 from grader.results.score import Deduction, Outcome, Scheme, breakdown
 from grader.tests.support.course import HIDDEN, Course, call

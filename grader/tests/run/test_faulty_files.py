@@ -13,7 +13,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from grader.legacy.lab_copies import completed
+from grader.migrations.lab_copies import completed
 from grader.report.pages.class_statistics import costly_errors, review_reasons
 from grader.report.pages.student_page import student_page
 from grader.results.reader import load_lazily

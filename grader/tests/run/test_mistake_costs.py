@@ -14,7 +14,7 @@ import pytest
 from grader.cli.parser import main
 from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
-from grader.legacy import editions
+from grader.migrations import editions
 from grader.run import scheduler
 from grader.run.plan import Plan
 from grader.tests.support.real_backend import NeverBusyBackend

@@ -14,7 +14,7 @@ import pytest
 from grader.common.errors import GraderError
 from grader.common.submission import Submission
 from grader.intake.gradescope_export import METADATA
-from grader.legacy.old_submissions import read_submission
+from grader.migrations.old_submissions import read_submission
 from grader.results.folders import out_folder
 from grader.results.reader import everything
 from grader.results.result import load, next_path

@@ -15,8 +15,8 @@ import pytest
 
 from grader.common.submission import Submission
 from grader.intake.find_submissions import find_submissions
-from grader.legacy import old_starters
-from grader.legacy.old_submissions import read_submission
+from grader.migrations import old_starters
+from grader.migrations.old_submissions import read_submission
 from labs.course import marked
 from labs.course.lab import ROOT, all_labs, lab_of
 from labs.course.merged_source import whole

@@ -53,7 +53,7 @@ LAYERS = (
     ("grader/common/",),
     ("grader/sandbox/", "grader/results/"),
     ("grader/intake/",),
-    ("grader/legacy/",),
+    ("grader/migrations/",),
     ("grader/run/", "grader/decisions/"),
     ("grader/rosters/",),
     ("grader/scores/",),

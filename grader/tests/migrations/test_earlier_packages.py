@@ -17,8 +17,8 @@ from grader.cli.parser import main
 from grader.common.students import Source, person
 from grader.intake.select_files import released_starters
 from grader.intake.source_text import canonical_form
-from grader.legacy import editions
-from grader.legacy.old_submissions import read_submission
+from grader.migrations import editions
+from grader.migrations.old_submissions import read_submission
 from grader.results.statuses import Kind
 from grader.tests.support.course import Course, call
 from grader.tests.support.fake_backend import FakeBackend

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from grader.legacy import editions
+from grader.migrations import editions
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, Lab, load_lab
 

@@ -20,8 +20,8 @@ from grader.intake.select_files import Candidate, Choice, candidate
 from grader.intake.source_text import quoted_strings
 from grader.intake.split_files import parent_file
 from grader.intake.submission_contents import select_from_uploads
-from grader.legacy import old_starters
-from grader.legacy.editions import NEW_FILES_EDITION, latest_like, new_files
+from grader.migrations import old_starters
+from grader.migrations.editions import NEW_FILES_EDITION, latest_like, new_files
 from grader.sandbox.slot import SlotConfig
 from labs.course.history import FIRST
 from labs.course.lab import EDITION, ROOT, Lab, history_files

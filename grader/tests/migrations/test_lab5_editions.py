@@ -17,7 +17,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.legacy import editions, old_starters
+from grader.migrations import editions, old_starters
 from grader.tests.support import real_commands
 from grader.tests.support.course_folder import download
 from grader.tests.support.golden import GOLDEN

@@ -10,7 +10,7 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from grader.legacy import editions
+from grader.migrations import editions
 from grader.results import settings
 from grader.results.reader import results_in
 from grader.results.result import Result

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable
 
-from grader.legacy.editions import latest_like
+from grader.migrations.editions import latest_like
 from grader.results.settings import Settings
 from labs.course.frozen import Frozen
 from labs.course.history import FIRST, SECOND

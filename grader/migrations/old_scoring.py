@@ -6,7 +6,7 @@ from __future__ import annotations
 from dataclasses import replace
 from itertools import combinations
 
-from grader.legacy.editions import first_points
+from grader.migrations.editions import first_points
 from grader.results.result import Result
 from grader.results.score import Alternative
 from labs.course.lab import Lab

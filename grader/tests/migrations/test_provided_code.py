@@ -6,7 +6,7 @@ import re
 import pytest
 
 from grader.checkoffs.candidates import ranked
-from grader.legacy import old_starters
+from grader.migrations import old_starters
 from grader.similarity.documents import Document, own_code
 from grader.tests.support.real_commands import run
 from labs.course.lab import ROOT, lab_of
