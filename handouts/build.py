@@ -57,7 +57,8 @@ from handouts.tools.errors import HandoutError
 from labs.course import course_file, frozen, short_path, site_files, syllabus
 from labs.course.course_file import Course
 from labs.course.errors import UserError
-from labs.course.lab import EDITION, Lab, all_labs, find_lab, load_lab
+from labs.course.lab import EDITION, Lab
+from labs.course.lab_loader import all_labs, find_lab, load_lab
 from labs.course.merged_source import EDITION_COMMENT
 from labs.course.site_draft import Draft, drafting
 

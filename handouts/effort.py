@@ -11,7 +11,8 @@ from handouts import build
 from handouts.tools import checkpoints, directives, reading, steps
 from labs.course import starter, syllabus
 from labs.course.errors import UserError
-from labs.course.lab import Lab, all_labs, lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs, lab_of
 
 
 def lines_of(labs: list[Lab]) -> int:

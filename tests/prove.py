@@ -26,7 +26,8 @@ from pathlib import Path
 from types import FrameType
 
 from labs.course.jobs import default_jobs
-from labs.course.lab import SUITES, Lab, all_labs
+from labs.course.lab import SUITES, Lab
+from labs.course.lab_loader import all_labs
 from tests.run_folder import run_folder
 from tests.step_results import (
     FAILED,

@@ -31,7 +31,8 @@ from grader.rosters import (
 from grader.run import reference_files
 from grader.scores import class_results, grade_changes, stale_marks
 from grader.scores.entries import LabResults
-from labs.course.lab import Lab, all_labs, find_lab, load_lab
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs, find_lab, load_lab
 
 
 def labs(args: argparse.Namespace) -> list[Lab]:

@@ -21,7 +21,8 @@ from grader.results.reader import grades_in
 from grader.sandbox.slot import SlotConfig
 from labs.course import course_file
 from labs.course.history import as_of
-from labs.course.lab import ROOT, Lab, all_labs, lab_of
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.syllabus import Syllabus, chosen
 
 SAMPLE = 25  # this many submissions represent a download

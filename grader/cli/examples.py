@@ -17,11 +17,12 @@ from grader.common.errors import GraderError
 from labs.course import questions
 from labs.course.attack_source import compose
 from labs.course.attacks import Attack, load_attacks
-from labs.course.lab import ROOT, Lab, read_toml, with_split
+from labs.course.lab import ROOT, Lab, with_split
 from labs.course.merged_source import EDITION_COMMENT, whole
 from labs.course.mutant_edits import apply_edit, apply_edits
 from labs.course.mutants import Mutant, load_mutants
 from labs.course.starter import starter_of
+from labs.course.toml_reader import read_toml
 
 
 def mutated(mutant: Mutant, lab: Lab, root: Path = ROOT) -> dict[str, str]:

@@ -25,7 +25,8 @@ from grader.results.result import read_json, write_shared
 from grader.scores import class_results
 from labs.course import course_file, frozen, site_files
 from labs.course.course_file import Course, due_text
-from labs.course.lab import Lab, lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import lab_of
 from labs.course.site_draft import Draft, drafting
 
 ALL = "all"  # the value of --lab that selects every lab

@@ -21,7 +21,8 @@ from grader.scores import class_results
 from labs.course import course_file, frozen
 from labs.course.course_file import Course
 from labs.course.file_url import COURSES, in_container, warn_if_unshared, workspace
-from labs.course.lab import ROOT, Lab, all_labs
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import all_labs
 
 GITIGNORE = """\
 # The report, collect and checkoffs commands regenerate these files.

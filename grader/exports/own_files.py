@@ -14,7 +14,8 @@ from grader.rosters.roster_formats import (
     MOODLE_MODIFIED,
     format_of,
 )
-from labs.course.lab import Lab, all_labs
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs
 
 
 def _is_gradebook(roster: Roster, labs: Sequence[Lab]) -> bool:

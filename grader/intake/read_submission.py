@@ -30,7 +30,8 @@ from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
 from grader.results import file_store
 from grader.sandbox.slot import SlotConfig
-from labs.course.lab import Lab, all_labs
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs
 from labs.course.starter import provided_files
 
 Uploads = Sequence[Sequence[FileRef]]  # the files of each upload, newest first

@@ -32,7 +32,8 @@ from grader.intake.source_text import (
     definitions,
     functions,
 )
-from labs.course.lab import ROOT, Lab, load_lab
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import load_lab
 from labs.course.starter import PROVIDED, starter_of
 from labs.course.syllabus import core
 

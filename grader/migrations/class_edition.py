@@ -9,7 +9,8 @@ from grader.migrations.editions import latest_like
 from grader.results.settings import Settings
 from labs.course.frozen import Frozen
 from labs.course.history import FIRST, SECOND
-from labs.course.lab import EDITION, Lab, load_lab
+from labs.course.lab import EDITION, Lab
+from labs.course.lab_loader import load_lab
 from labs.course.syllabus import Syllabus, chosen
 
 Count = Callable[[Lab], Counter[int]]  # counts a download's submissions by edition

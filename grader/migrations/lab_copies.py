@@ -6,7 +6,8 @@ from dataclasses import replace
 
 from grader.migrations import editions
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, Lab, load_lab
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import load_lab
 
 
 def completed(lab: Lab) -> Lab:

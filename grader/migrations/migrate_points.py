@@ -21,8 +21,10 @@ from labs.course import frozen
 from labs.course.errors import UserError
 from labs.course.frozen import Frozen
 from labs.course.history import FIRST, SECOND, as_of
-from labs.course.lab import EDITION, Lab, Test, load_lab, read_toml
+from labs.course.lab import EDITION, Lab, Test
+from labs.course.lab_loader import load_lab
 from labs.course.syllabus import Syllabus
+from labs.course.toml_reader import read_toml
 
 
 def load(lab: Lab, out: Path) -> tuple[Frozen | None, Settings]:

@@ -24,7 +24,8 @@ from grader.migrations import old_starters
 from grader.migrations.editions import NEW_FILES_EDITION, latest_like, new_files
 from grader.sandbox.slot import SlotConfig
 from labs.course.history import FIRST
-from labs.course.lab import EDITION, ROOT, Lab, history_files
+from labs.course.lab import EDITION, ROOT, Lab
+from labs.course.lab_loader import history_files
 
 _EDITION = re.compile(rb"Package\s+edition\s+(\d{1,3})")
 

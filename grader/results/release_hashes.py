@@ -6,7 +6,7 @@ To make a release, run: python3 -m grader.results.release_hashes
 import json
 
 from grader.results import version
-from labs.course.lab import all_labs
+from labs.course.lab_loader import all_labs
 
 
 def current() -> dict[str, object]:

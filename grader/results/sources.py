@@ -11,7 +11,8 @@ from collections.abc import Iterable
 from functools import cache
 from pathlib import Path
 
-from labs.course.lab import ROOT, read_toml
+from labs.course.lab import ROOT
+from labs.course.toml_reader import read_toml
 
 # Paths under grader/ whose code cannot change a grade. Everything else is hashed, so a
 # new file or folder affects the version unless it is listed here.
@@ -62,11 +63,13 @@ _HASHED_COURSE_MODULES = (
     "history.py",
     "jobs.py",
     "lab.py",
+    "lab_loader.py",
     "marked.py",
     "merged_source.py",
     "puzzles.py",
     "starter.py",
     "syllabus.py",
+    "toml_reader.py",
 )
 # The folders of labs/framework/ that are compiled into the judges and the hosts.
 _JUDGE_FOLDERS = """base cluster consistency env host judge launcher lib runner runtime

@@ -18,9 +18,10 @@ from grader.common.paths import judge_path, reference_object
 from grader.results import sources
 from grader.results.provenance import Provenance
 from labs.course import puzzles
-from labs.course.lab import ROOT, SUITES, Lab, read_toml
+from labs.course.lab import ROOT, SUITES, Lab
 from labs.course.starter import provided_files
 from labs.course.syllabus import lab_toml
+from labs.course.toml_reader import read_toml
 
 RELEASE_HASHES = Path(__file__).with_name("release_hashes.json")
 SHORT = 12  # the number of digits in a hash that people compare

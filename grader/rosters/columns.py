@@ -12,7 +12,8 @@ from difflib import SequenceMatcher
 
 from grader.common.errors import GraderError
 from grader.rosters.identity import normalize_text
-from labs.course.lab import Lab, all_labs
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs
 
 # The text that platforms append to an assignment's title.
 _DECORATION = re.compile(

@@ -27,7 +27,8 @@ from grader.intake.archives import archive_stem
 from grader.results import result as results
 from grader.results import seeds, version
 from grader.sandbox.slot import Level, SlotConfig
-from labs.course.lab import Lab, load_lab
+from labs.course.lab import Lab
+from labs.course.lab_loader import load_lab
 
 # Another plugin may set JOB in its pytest_configure hook. If the job comes from
 # command-line options, that plugin may set BACKEND instead.

@@ -24,7 +24,8 @@ from grader.scores.entries import LabResults, Row
 from grader.similarity import sim
 from grader.similarity.repetition import without_repetition
 from labs.course.c_comments import without_comments
-from labs.course.lab import ROOT, Lab, load_lab
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import load_lab
 from labs.course.merged_source import whole
 from labs.course.starter import provided_files, starter_of
 

@@ -14,9 +14,11 @@ from unittest import mock
 
 from handouts import build, start
 from labs.course import course_file, starter
-from labs.course.lab import Lab, all_labs, read_toml, with_split
+from labs.course.lab import Lab, with_split
+from labs.course.lab_loader import all_labs
 from labs.course.merged_source import whole
 from labs.course.syllabus import Syllabus, chosen
+from labs.course.toml_reader import read_toml
 from tests.builds import copy_objects
 from tests.run_folder import built_once
 from tests.support import ROOT, run

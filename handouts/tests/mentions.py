@@ -18,7 +18,7 @@ from pathlib import Path
 
 from handouts.tests.course_packages import Package, solution
 from handouts.tests.documents import Document, from_html, from_markdown
-from labs.course.lab import all_labs
+from labs.course.lab_loader import all_labs
 from labs.course.starter import starter_of
 
 PARTS = re.compile(r"\b[Pp]arts? ([A-Z])\b|PART=(\w+)")

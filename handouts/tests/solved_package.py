@@ -8,7 +8,8 @@ import subprocess
 from pathlib import Path
 
 from handouts.tests.course_packages import unpack
-from labs.course.lab import lab_of, with_split
+from labs.course.lab import with_split
+from labs.course.lab_loader import lab_of
 from labs.course.syllabus import chosen, parse
 from tests.support import ROOT, minimal_environment
 

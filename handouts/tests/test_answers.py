@@ -14,7 +14,8 @@ from handouts.tools import package
 from handouts.tools.directives import HandoutError
 from labs.course import questions, short_path
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, Lab, all_labs, lab_of
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import all_labs, lab_of
 
 LABS = all_labs()
 WITH_QUESTIONS = [lab for lab in LABS if questions.pool(lab)]

@@ -11,7 +11,8 @@ import pytest
 
 from handouts.tools import directives, package, reading
 from handouts.tools.directives import HandoutError
-from labs.course.lab import Lab, find_lab, lab_of, load_lab
+from labs.course.lab import Lab
+from labs.course.lab_loader import find_lab, lab_of, load_lab
 
 HANDOUTS = Path(__file__).resolve().parents[1]
 LAB_TOML = """

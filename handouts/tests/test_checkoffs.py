@@ -13,7 +13,8 @@ import pytest
 from handouts.tests.checkoff_reruns import Functions, RealRun
 from handouts.tests.course_packages import recommended
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
 from labs.course.syllabus import chosen, parse

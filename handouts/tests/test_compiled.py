@@ -14,7 +14,7 @@ import pytest
 from handouts.tests.solved_package import CALLED, make, unpacked
 from handouts.tools import package
 from handouts.tools.directives import HandoutError
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.syllabus import chosen, parse
 from tests.support import ROOT
 

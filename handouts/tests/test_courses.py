@@ -14,7 +14,8 @@ from handouts import build
 from handouts.tests.course_packages import shortcuts
 from handouts.tools import directives, omitted_parts, package, steps
 from labs.course import frozen, questions
-from labs.course.lab import Lab, Test, all_labs, lab_of
+from labs.course.lab import Lab, Test
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.syllabus import chosen, parse
 
 CHOICES = {

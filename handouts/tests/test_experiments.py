@@ -9,7 +9,8 @@ from typing import Any
 import pytest
 
 from handouts.tools import directives
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from labs.experiments import lab1_plot, lab2_plot, lab3_plot, lab4_plot, lab5_plot
 from labs.experiments.figures import Figures
 from labs.experiments.page import template_of

@@ -18,7 +18,7 @@ from handouts.tests.course_packages import (
 )
 from handouts.tests.exported_store import assert_serves, cluster, redis
 from handouts.tools import package
-from labs.course.lab import all_labs
+from labs.course.lab_loader import all_labs
 from labs.framework.export import repository
 from labs.framework.export.quorums import Quorums
 from labs.framework.export.stores import STORES

@@ -7,7 +7,8 @@ import re
 import pytest
 
 from handouts.tools import directives, package
-from labs.course.lab import Lab, all_labs
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs
 from tests.support import ROOT
 
 PLOTS = ROOT / "labs/experiments"

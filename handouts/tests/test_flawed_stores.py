@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from labs.course import puzzles
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.mutant_edits import apply_edits
 from labs.course.mutants import load_mutant
 from labs.framework.checkoff_questions.flawed_store import find_run

@@ -11,7 +11,8 @@ import pytest
 from handouts import build
 from handouts.tools import directives
 from handouts.tools.directives import HandoutError
-from labs.course.lab import Lab, all_labs
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs
 from tests.support import ROOT, run
 
 HANDOUTS = Path(__file__).resolve().parents[1]

@@ -12,7 +12,7 @@ from grader.tests.support.small_disk import with_mounts
 from handouts.tests.course_packages import append, class_folder, solve
 from handouts.tests.disturbed_runs import killed, on_small_disk, snapshot
 from handouts.tools import package
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.support import make, run, write_files
 
 pytestmark = pytest.mark.xdist_group("interruptions")

@@ -11,7 +11,8 @@ import pytest
 
 from handouts.tools import directives, headers, package
 from handouts.tools.directives import HandoutError
-from labs.course.lab import Lab, lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from labs.experiments.program import STUB_STATUS
 from tests.support import PYTHON, ROOT

@@ -14,7 +14,7 @@ from pathlib import Path
 import pytest
 
 from handouts.tests.course_packages import solution, unpack
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.starter import starter_of
 from labs.course.syllabus import chosen, parse
 from labs.experiments import lab5_measure

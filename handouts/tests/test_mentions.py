@@ -26,7 +26,7 @@ from handouts.tests.documents import documents, from_html
 from handouts.tests.package_commands import Command, fewer_trials
 from handouts.tools.directives import expand, read, text_of
 from handouts.tools.steps import SECTION
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.builds import copy_objects
 from tests.support import ROOT
 from tests.thorough import is_thorough

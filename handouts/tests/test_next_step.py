@@ -11,7 +11,8 @@ import pytest
 
 from handouts.build import self_study_labs
 from handouts.tools import directives, package
-from labs.course.lab import ROOT, Lab, all_labs, lab_of
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.syllabus import Syllabus, chosen
 
 LABS = [chosen(lab, Syllabus("core")) for lab in all_labs()[:5]]

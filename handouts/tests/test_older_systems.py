@@ -13,7 +13,7 @@ import subprocess
 from pathlib import Path
 
 from labs.course import prebuilt_judges
-from labs.course.lab import all_labs
+from labs.course.lab_loader import all_labs
 from tests.support import ROOT
 
 LIBRARIES = ("libc.so.6", "libm.so.6", "libstdc++.so.6")

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from handouts.tests.course_packages import unpack
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.syllabus import Syllabus, chosen
 from tests.support import ROOT, make
 

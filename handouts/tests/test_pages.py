@@ -26,7 +26,8 @@ from grader.scores.entries import LabResults
 from grader.tests.support.sample_results import graded, lab_results, raced
 from handouts import build
 from handouts.tools import directives, quotes
-from labs.course.lab import Lab, all_labs
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs
 from labs.course.merged_source import whole
 from labs.experiments.page import template_of, write_page
 from tests.kit.browser import headless_chromium

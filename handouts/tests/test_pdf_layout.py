@@ -13,7 +13,8 @@ from weasyprint import HTML
 from weasyprint.formatting_structure.boxes import BlockBox, Box, TableCellBox, TextBox
 
 from handouts import build
-from labs.course.lab import Lab, all_labs
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs
 from labs.course.syllabus import Syllabus, chosen
 
 pytestmark = pytest.mark.thorough(only=True)

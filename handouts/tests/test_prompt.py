@@ -15,7 +15,8 @@ import pytest
 from grader.migrations import old_starters
 from handouts.tests.sessions import TIMEOUT_S, Terminal, free_ports
 from labs.course import marked
-from labs.course.lab import lab_of, with_split
+from labs.course.lab import with_split
+from labs.course.lab_loader import lab_of
 from tests.kit.leftovers import check_nothing_is_left, processes_with, sockets_of
 from tests.support import ROOT
 

@@ -24,7 +24,8 @@ from handouts.tools import (
 )
 from handouts.tools.errors import HandoutError
 from labs.course import course_file, short_path, starter
-from labs.course.lab import ROOT, Lab, lab_of
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import lab_of
 
 # An instructor's own lab need not be divided into steps.
 LABS = [lab for lab in build.self_study_labs() if lab.id in short_path.PATH]

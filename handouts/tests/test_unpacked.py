@@ -11,7 +11,7 @@ import pytest
 
 from handouts.tools import package
 from labs.course import questions
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.support import PYTHON, make, run
 
 

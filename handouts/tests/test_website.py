@@ -16,7 +16,7 @@ from handouts.tests.links import dead_links
 from handouts.tools import sample_run, sample_scorecard, tour
 from handouts.tools.package import check_no_solution_line
 from labs.course import frozen
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.syllabus import Syllabus, core
 from tests.support import run
 

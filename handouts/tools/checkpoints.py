@@ -16,9 +16,10 @@ from handouts.tools.errors import HandoutError
 from handouts.tools.headers import COMMENT
 from handouts.tools.steps import Step
 from labs.course import starter
-from labs.course.lab import Lab, read_toml
+from labs.course.lab import Lab
 from labs.course.mutant_edits import apply_edit
 from labs.course.short_path import side_trips
+from labs.course.toml_reader import read_toml
 
 FOLDER = "solution/checkpoints"
 PACKAGED = "handouts/checkpoints"  # the whole files, in a self-study folder

@@ -96,7 +96,8 @@ from handouts.tools import (
 from handouts.tools.errors import HandoutError
 from labs.course import puzzles, questions, short_path
 from labs.course.history import shop_rules
-from labs.course.lab import Lab, all_labs, load_lab
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs, load_lab
 from labs.course.starter import effort, has_provided_code, to_write
 
 ROOT = Path(__file__).resolve().parents[2]

@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 
 from handouts.tools.steps import SECTION
-from labs.course.lab import Lab, load_lab
+from labs.course.lab import Lab
+from labs.course.lab_loader import load_lab
 
 IDEA = re.compile(r"(?ms)^<!-- idea -->\n(.*?)^<!-- end-idea -->\n")
 BACKGROUND = """\

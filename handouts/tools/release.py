@@ -11,7 +11,8 @@ from hashlib import sha256
 from pathlib import Path
 
 from handouts.tools import compatibility
-from labs.course.lab import Lab, all_labs
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs
 from labs.course.site_draft import Draft
 
 # Besides the sources, these files affect a student's task or results: the points, the

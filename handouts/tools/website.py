@@ -13,7 +13,8 @@ from handouts.tools import headers, home_page, navigation, plain_page, reference
 from labs.course import frozen, site_files, syllabus
 from labs.course.course_file import Course
 from labs.course.file_url import page_name
-from labs.course.lab import Lab, all_labs
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs
 from labs.course.site_draft import Draft
 
 

@@ -12,7 +12,8 @@ import re
 from pathlib import Path
 
 from labs.course.attacks import FOLDER, Attack
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import EDITION_COMMENT
 
 PARTS = {"attacks": ROOT / FOLDER, "starter": ROOT / "starter"}

@@ -11,7 +11,8 @@ from pathlib import Path
 from typing import Any
 
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, Reader, read_toml
+from labs.course.lab import ROOT
+from labs.course.toml_reader import Reader, read_toml
 
 FOLDER = "tests/solutions/attacks"
 

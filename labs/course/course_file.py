@@ -14,8 +14,10 @@ from zoneinfo import ZoneInfo
 
 from labs.course import puzzles, time_zones, typed_toml
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, Lab, Reader, lab_of
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import lab_of
 from labs.course.syllabus import Syllabus, chosen, parse, toml_value
+from labs.course.toml_reader import Reader
 
 NAME = "course.toml"
 # Not named AGENTS.md, which the instructor's own coding assistant would follow.

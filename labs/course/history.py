@@ -15,16 +15,9 @@ from functools import cache
 from pathlib import Path
 from typing import Any
 
-from labs.course.lab import (
-    EDITION,
-    HISTORY,
-    Lab,
-    Reader,
-    Test,
-    parse_lab,
-    read_points,
-    read_toml,
-)
+from labs.course.lab import EDITION, Lab, Test
+from labs.course.lab_loader import HISTORY, parse_lab, read_points
+from labs.course.toml_reader import Reader, read_toml
 
 FIRST, SECOND = 1, 2
 FIRST_SAVED_EDITION = 3  # the first edition that has a table [editionN]

@@ -14,7 +14,8 @@ import sys
 from pathlib import Path
 
 from labs.course.errors import UserError
-from labs.course.lab import Lab, find_lab, load_lab
+from labs.course.lab import Lab
+from labs.course.lab_loader import find_lab, load_lab
 
 # The C++ files that labs/framework/make/judges.mk and tests/measure/project.mk compile.
 COMPILED = """unit_public.cc unit_hidden.cc unit_model.cc unit_figures.cc *_model.cc

@@ -11,7 +11,9 @@ from pathlib import Path
 from typing import Any
 
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, Lab, Reader, lab_of, read_toml
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import lab_of
+from labs.course.toml_reader import Reader, read_toml
 
 FOLDER = "tests/solutions/mutants"
 

@@ -15,7 +15,7 @@ import sys
 from pathlib import Path
 
 from labs.course.errors import UserError
-from labs.course.lab import all_labs
+from labs.course.lab_loader import all_labs
 
 ROOT = Path(__file__).resolve().parents[2]
 TEMPLATES = ROOT / "labs/framework/new-lab"

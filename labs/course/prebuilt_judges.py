@@ -13,6 +13,7 @@ from pathlib import Path
 from labs.course import puzzles
 from labs.course.errors import UserError
 from labs.course.lab import Lab
+from labs.course.lab_loader import store_of
 
 FOLDER = "labs/judges"
 SOURCES = f"{FOLDER}/sources"
@@ -48,9 +49,9 @@ def tools(lab: Lab) -> list[str]:
         names.append(f"{lab.id}-hunts")
     if lab.has_nodes:
         names += ["runner/main.o", f"{lab.id}-direct.o"]
-    if (lab.home / "shop.mk").is_file() and lab.store_lab is not None:
+    if (lab.home / "shop.mk").is_file() and lab.store:
         names.append(f"{lab.id}-shop.o")
-        names += [f"reference/{Path(name).stem}.o" for name in lab.store_lab.sources]
+        names += [f"reference/{Path(name).stem}.o" for name in store_of(lab).sources]
     if any(tests.glob("*figures*.cc")):
         names.append(f"{lab.slug}/unit_figures.o")
     return names

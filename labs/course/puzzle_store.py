@@ -15,7 +15,8 @@ from pathlib import Path
 
 from labs.course import puzzles
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, load_lab
+from labs.course.lab import ROOT
+from labs.course.lab_loader import load_lab
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits, library_files
 from labs.course.mutants import load_mutant

@@ -6,15 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from labs.course.lab import (
-    PUZZLE_PART,
-    PUZZLE_PREFIX,
-    Lab,
-    Part,
-    Reader,
-    Test,
-    read_toml,
-)
+from labs.course.lab import PUZZLE_PART, PUZZLE_PREFIX, Lab, Part, Test
+from labs.course.toml_reader import Reader, read_toml
 
 PART = Part(PUZZLE_PART, "Puzzles", "puzzles", name="puzzles")
 ANSWER_SUFFIX = ".scenario"

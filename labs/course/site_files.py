@@ -6,7 +6,7 @@ from pathlib import Path
 
 from labs.course.course_file import Course
 from labs.course.errors import UserError
-from labs.course.lab import all_labs
+from labs.course.lab_loader import all_labs
 
 FOLDER = "handout"  # the default website, in the course folder
 # Every handout has this slot (see handouts/tools/navigation.py).

@@ -21,7 +21,8 @@ from functools import cache
 from pathlib import Path
 
 from labs.course import marked
-from labs.course.lab import ROOT, Lab, find_lab, load_lab, with_split
+from labs.course.lab import ROOT, Lab, with_split
+from labs.course.lab_loader import find_lab, load_lab, store_of
 from labs.course.merged_source import EDITION_COMMENT
 
 PROVIDED = "labs/provided"  # the folder of the provided files in a package
@@ -135,9 +136,9 @@ def _provided_with(lab: Lab, name: str) -> dict[str, Path]:
 def stores_of(lab: Lab) -> list[Lab]:
     """Returns the labs whose stores a lab without nodes can run: the one that `store`
     names, and lab 3 (see labs/framework/make/cluster.mk)."""
-    if lab.store_lab is None:
+    if not lab.store:
         return []
-    return [lab.store_lab, load_lab(find_lab("lab3", lab.root))]
+    return [store_of(lab), load_lab(find_lab("lab3", lab.root))]
 
 
 @cache

@@ -25,16 +25,10 @@ from typing import Any
 
 from labs.course.errors import UserError
 from labs.course.history import FIRST_SAVED_EDITION, as_of
-from labs.course.lab import (
-    TRACKS,
-    Lab,
-    Limits,
-    all_labs,
-    find_lab,
-    load_lab,
-    parse_toml,
-)
+from labs.course.lab import TRACKS, Lab, Limits
+from labs.course.lab_loader import all_labs, find_lab, load_lab
 from labs.course.starter import starter_of, to_write
+from labs.course.toml_reader import parse_toml
 
 
 @dataclass(frozen=True)

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from labs.course.errors import UserError
-from labs.course.lab import NestingError, parse_toml
+from labs.course.toml_reader import NestingError, parse_toml
 
 # The advice for a line that does not parse. The first pattern that matches is used.
 _MISTAKES = (

@@ -24,7 +24,7 @@ from pathlib import Path
 
 from handouts.tools import package
 from labs.course.jobs import default_jobs
-from labs.course.lab import all_labs, lab_of
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.merged_source import whole
 from tests.support import PYTHON, ROOT
 from tests.terminal import run_at_terminal

@@ -31,7 +31,8 @@ from grader.results.statuses import BuildStatus, Kind, Verdict
 from grader.results.seeds import Seeds, blank_result, submission_seed
 from grader.results.version import grader_version, lab_version
 from labs.course import frozen
-from labs.course.lab import Lab, all_labs, lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.merged_source import whole
 from labs.course.syllabus import Syllabus, chosen
 from tests.measure.bench import summarize

@@ -20,7 +20,8 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
 
 from labs.course.jobs import default_jobs
-from labs.course.lab import SUITES, Lab, all_labs, lab_of
+from labs.course.lab import SUITES, Lab
+from labs.course.lab_loader import all_labs, lab_of
 from tests.support import ROOT
 
 ROUNDS_PER_PROGRESS_LINE = 5

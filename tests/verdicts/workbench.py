@@ -17,7 +17,8 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from labs.course.lab import ROOT, SUITES, Lab, lab_of
+from labs.course.lab import ROOT, SUITES, Lab
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import compile_library_file
 from tests.builds import KIT, build_host, copy_compiled

@@ -18,7 +18,8 @@ from grader.run.judge_process import Judge
 from grader.scores import class_results
 from grader.tests.support.real_commands import SECRET, grade, run
 from labs.course import marked
-from labs.course.lab import ROOT, Lab, lab_of
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of
 from labs.course.syllabus import Syllabus, chosen

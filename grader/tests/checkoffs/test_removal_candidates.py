@@ -14,7 +14,8 @@ from grader.checkoffs.removal import usable_tests
 from grader.common.students import Student
 from grader.results.result import Result, TestResult
 from grader.results.statuses import Verdict
-from labs.course.lab import Lab, all_labs, lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of, to_write
 from labs.course.syllabus import Syllabus, chosen

@@ -15,7 +15,8 @@ from grader.results.version import lab_version
 from grader.tests.support.course_folder import download, edit, work
 from grader.tests.support.golden import GOLDEN
 from labs.course import course_file, frozen, questions, syllabus
-from labs.course.lab import EDITION, ROOT, lab_of
+from labs.course.lab import EDITION, ROOT
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from tests.support import git, write_files
 

@@ -13,7 +13,7 @@ from grader.common.errors import GraderError
 from grader.report import outdated
 from grader.results import version
 from grader.tests.support.course_folder import GOOD, MIA, OUT, TOM, edit, grade, result
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 
 UNFAIR = lab_of("lab1").of("hidden")[0].name
 DEVIATES = b"unfair"  # fails that test, unless it has been corrected

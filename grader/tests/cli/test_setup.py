@@ -14,7 +14,8 @@ import pytest
 from grader.cli import autograder, installed, main
 from grader.tests.support.folders import traversable_folder
 from grader.tests.support.real_submissions import files_with
-from labs.course.lab import ROOT, SUITES, Lab, all_labs, lab_of
+from labs.course.lab import ROOT, SUITES, Lab
+from labs.course.lab_loader import all_labs, lab_of
 from tests.builds import ccache_variables
 from tests.support import PYTHON, minimal_environment, run, write_files
 

@@ -27,7 +27,7 @@ from grader.tests.support.course import (
     grade,
 )
 from grader.tests.support.fake_backend import FakeBackend
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.support import write_files
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from grader.tests.support.course import Course, call
-from labs.course.lab import load_lab
+from labs.course.lab_loader import load_lab
 
 SOLUTION = """\
 /* @solution A */

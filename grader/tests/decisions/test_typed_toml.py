@@ -8,7 +8,7 @@ from grader.decisions import decision_files
 from grader.results import json_lines
 from labs.course import course_file, typed_toml
 from labs.course.errors import UserError
-from labs.course.lab import parse_toml, read_toml
+from labs.course.toml_reader import parse_toml, read_toml
 
 SECTION = '["bo"]\nbonus = 1\ncomment = "For the survey."\n'
 READERS = pytest.mark.parametrize(

@@ -16,7 +16,8 @@ from grader.tests.support.classes import EXPORT_WRITERS, SOLUTIONS, FakeStudent
 from grader.tests.support.in_process_server import InProcessServer
 from grader.tests.support.replay_backend import ReplayBackend
 from grader.tests.support.replay_judge import key_of
-from labs.course.lab import ROOT, SUITES, Lab, find_lab, load_lab
+from labs.course.lab import ROOT, SUITES, Lab
+from labs.course.lab_loader import find_lab, load_lab
 from tests.support import PYTHON
 from tests.thorough import is_thorough, sampled
 

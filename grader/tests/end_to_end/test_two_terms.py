@@ -16,7 +16,8 @@ from pathlib import Path
 from grader.tests.support.course import FAKE_BACKEND
 from grader.tests.support.imports import after_import
 from grader.tests.support.scripted_tools import tool_flags, write_tools
-from labs.course.lab import ROOT, load_lab
+from labs.course.lab import ROOT
+from labs.course.lab_loader import load_lab
 from labs.course.syllabus import Syllabus, chosen
 from tests.support import git
 

@@ -15,7 +15,7 @@ from grader.tests.support.course_folder import GOOD, OUT, decide, edit, grade, r
 from grader.tests.support.imports import after_import
 from grader.tests.support.moodle_site import Moodle
 from labs.course import course_file
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 
 SETTINGS, IMPORT = Path("course.toml"), Path("../import.csv")
 MARKS = OUT / "marks/checkoff-lab1.toml"

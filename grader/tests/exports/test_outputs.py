@@ -46,7 +46,7 @@ from grader.tests.support.sample_results import (
     raced,
     student_outputs,
 )
-from labs.course.lab import all_labs, load_lab
+from labs.course.lab_loader import all_labs, load_lab
 
 EVIL = (
     "\x1b[31mred\x1b[0m \x1b]0;title\x07 <script>alert(1)</script> \x00\x08 "

@@ -26,8 +26,8 @@ from labs.course.lab import (
     CODE_KB,
     ROOT,
     Limits,
-    lab_of,
 )
+from labs.course.lab_loader import lab_of
 from labs.course.questions import blank_file
 from tests.support import write_files
 

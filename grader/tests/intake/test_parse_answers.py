@@ -12,7 +12,8 @@ from random import Random
 import pytest
 
 from labs.course import questions
-from labs.course.lab import Lab, all_labs, lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.questions import PROMPT, Answers, blank_file, is_blank, parse_answers
 
 LAB = lab_of("lab2")

@@ -15,7 +15,8 @@ from grader.intake.read_submission import read_submission
 from grader.intake.source_text import canonical_form, decode_source
 from grader.tests.support.course import Course
 from grader.tests.support.golden import GOLDEN
-from labs.course.lab import ROOT, Lab, all_labs, find_lab, load_lab
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import all_labs, find_lab, load_lab
 from labs.course.starter import starter_of
 from labs.course.syllabus import chosen, parse
 

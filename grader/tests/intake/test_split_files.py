@@ -23,7 +23,8 @@ from grader.tests.intake.downloads import submit
 from grader.tests.support.classes import EXPORT_WRITERS, FakeStudent, zipped
 from grader.tests.support.course import Course
 from grader.tests.support.sample_results import graded
-from labs.course.lab import ROOT, find_lab, load_lab, with_split
+from labs.course.lab import ROOT, with_split
+from labs.course.lab_loader import find_lab, load_lab
 
 RING = b'#include "ring_walk.h"\nint ring_join(struct ring *r) { return walk(r); }\n'
 SPLIT = {

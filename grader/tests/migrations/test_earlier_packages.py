@@ -25,7 +25,8 @@ from grader.tests.support.fake_backend import FakeBackend
 from labs.course import frozen, short_path, starter
 from labs.course.errors import UserError
 from labs.course.history import as_of
-from labs.course.lab import EDITION, ROOT, TRACKS, Lab, all_labs, load_lab
+from labs.course.lab import EDITION, ROOT, TRACKS, Lab
+from labs.course.lab_loader import all_labs, load_lab
 from labs.course.merged_source import EDITION_COMMENT
 from labs.course.syllabus import Syllabus, chosen
 from tests.support import write_files

@@ -23,7 +23,8 @@ from grader.tests.support.course_folder import download
 from grader.tests.support.golden import GOLDEN
 from labs.course import frozen, history, syllabus
 from labs.course.history import as_of
-from labs.course.lab import EDITION, lab_of, load_lab
+from labs.course.lab import EDITION
+from labs.course.lab_loader import lab_of, load_lab
 from labs.course.merged_source import whole
 from labs.course.starter import starter_of
 from tests.support import write_files

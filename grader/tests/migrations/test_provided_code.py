@@ -9,7 +9,8 @@ from grader.checkoffs.candidates import ranked
 from grader.migrations import old_starters
 from grader.similarity.documents import Document, own_code
 from grader.tests.support.real_commands import run
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from labs.course.starter import PROVIDED, provided_files
 from labs.course.syllabus import Syllabus, chosen
 from tests.verdicts import workbench

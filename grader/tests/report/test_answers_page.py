@@ -20,7 +20,8 @@ from grader.tests.support.course import Course, call, grade
 from grader.tests.support.html_text import text_of
 from grader.tests.support.sample_results import graded
 from labs.course import questions
-from labs.course.lab import Lab, lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import lab_of
 from labs.course.questions import filled_file
 
 ENTRY = """

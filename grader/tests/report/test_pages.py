@@ -24,7 +24,7 @@ from grader.tests.support.course import HIDDEN, PUBLIC, Course, call, grade
 from grader.tests.support.html_text import text_of, titles
 from grader.tests.support.sample_results import graded, lab_results, student_outputs
 from labs.course.course_file import Course as CourseFile
-from labs.course.lab import lab_of, load_lab
+from labs.course.lab_loader import lab_of, load_lab
 from tests.support import ROOT, write_files
 
 REPORT = """\

@@ -14,7 +14,8 @@ from grader.results.score import Deduction, Outcome, Scheme, breakdown
 from grader.tests.support.course import HIDDEN, Course, call
 from labs.course import frozen
 from labs.course.errors import UserError
-from labs.course.lab import Lab, lab_of, load_lab
+from labs.course.lab import Lab
+from labs.course.lab_loader import lab_of, load_lab
 from labs.course.syllabus import Syllabus, lab_toml
 
 LOST = "Ring.Finds harm lost write\n"  # the test is worth 10 of 70 points

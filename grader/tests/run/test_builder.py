@@ -12,7 +12,7 @@ from grader.run.build import TOO_SLOW, Built
 from grader.run.fallbacks import Gradings
 from grader.run.host_tests import InfraError
 from grader.run.selection import Selection
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 
 LAB = lab_of("lab4")
 

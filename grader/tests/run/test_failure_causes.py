@@ -12,7 +12,7 @@ from grader.results.statuses import Status
 from grader.run import scheduler, time_budget
 from grader.run.plan import Plan
 from grader.tests.support.real_submissions import broken
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.support import write_files
 from tests.verdicts import workbench
 

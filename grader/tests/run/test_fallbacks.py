@@ -12,7 +12,7 @@ from grader.run.selection import Selection
 from grader.sandbox.slot import Slot, detect
 from grader.tests.run.build_errors import EDITS, broken
 from grader.tests.support.real_submissions import LABS, independent_files
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.starter import starter_of
 from tests.thorough import sampled
 

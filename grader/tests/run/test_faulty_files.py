@@ -23,7 +23,8 @@ from grader.run.build import Built
 from grader.scores.class_results import row
 from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.support.html_text import text_of, titles
-from labs.course.lab import Part, Test, lab_of
+from labs.course.lab import Part, Test
+from labs.course.lab_loader import lab_of
 
 POINTS = {"A.1": 4, "A.2": 16, "B.1": 2, "B.2": 18, "B.3": 20}
 POINTS |= {"C.1": 3, "C.2": 17, "C.3": 14, "RealC.1": 6}

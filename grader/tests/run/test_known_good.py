@@ -24,7 +24,8 @@ from grader.run.backend import Backend
 from grader.run.build import Built
 from grader.tests.support.folders import traversable_folder
 from grader.tests.support.real_submissions import broken
-from labs.course.lab import ROOT, Lab, lab_of
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import lab_of
 from tests.support import PYTHON, run, write_files
 from tests.thorough import is_thorough
 

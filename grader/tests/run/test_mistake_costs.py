@@ -20,7 +20,7 @@ from grader.run.plan import Plan
 from grader.tests.support.real_backend import NeverBusyBackend
 from grader.tests.support.real_submissions import files_with
 from labs.course import frozen
-from labs.course.lab import all_labs, lab_of
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.starter import to_write
 from labs.course.syllabus import Syllabus, chosen
 from tests.support import write_files

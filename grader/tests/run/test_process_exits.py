@@ -18,7 +18,8 @@ from grader.run.build import Target, build
 from grader.results.statuses import Fault
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import LEVELS, Slot, detect
-from labs.course.lab import ROOT, find_lab, load_lab, with_split
+from labs.course.lab import ROOT, with_split
+from labs.course.lab_loader import find_lab, load_lab
 from tests.builds import KIT, kit_without_rules
 
 bad_ring: Any = importlib.import_module("tests.kit.judge.bad_ring")

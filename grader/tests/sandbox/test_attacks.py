@@ -44,7 +44,8 @@ from grader.tests.support.real_backend import NeverBusyBackend
 from labs.course.attack_source import replaced_files
 from labs.course.attacks import FOLDER, Attack, load_attacks
 from labs.course.jobs import default_jobs
-from labs.course.lab import ROOT, Lab, all_labs, load_lab, with_split
+from labs.course.lab import ROOT, Lab, with_split
+from labs.course.lab_loader import all_labs, load_lab
 from tests.builds import KIT, kit_without_rules
 from tests.support import command_lines
 from tests.thorough import is_thorough

@@ -17,7 +17,8 @@ from grader.tests.similarity.disguises import (
 )
 from grader.tests.support.course import Course, call, grade
 from grader.tests.support.html_text import text_of
-from labs.course.lab import Lab, lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from labs.course.syllabus import Syllabus, chosen
 

@@ -17,7 +17,8 @@ from grader.run import scheduler
 from grader.run.plan import Plan
 from grader.run.progress import Tally
 from grader.tests.support.fake_backend import FakeBackend
-from labs.course.lab import ROOT, Lab, load_lab
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import load_lab
 from tests.support import PYTHON
 
 FAKE_BACKEND = "grader.tests.support.fake_backend"  # for python -m and pytest -p

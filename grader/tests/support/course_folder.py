@@ -14,7 +14,7 @@ from grader.run.scheduler import Grading
 from grader.tests.support.classes import zipped
 from grader.tests.support.imports import after_import, table
 from labs.course import starter, syllabus
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.support import write_files
 
 OUT = Path("grades/lab1")

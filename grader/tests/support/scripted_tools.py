@@ -3,7 +3,8 @@
 import shutil
 from pathlib import Path
 
-from labs.course.lab import SUITES, all_labs
+from labs.course.lab import SUITES
+from labs.course.lab_loader import all_labs
 
 
 def write_tools(folder: Path, confine: Path, kit: Path) -> None:

@@ -18,7 +18,8 @@ from labs.framework.checkoff_questions.runner import NoAnswer, Runner
 from labs.framework.checkoff_questions.sheet import Question, Sheet
 from labs.course.errors import UserError
 from labs.course.file_url import page_link
-from labs.course.lab import Lab, load_lab
+from labs.course.lab import Lab
+from labs.course.lab_loader import load_lab
 
 
 def parse_seed(text: str | None) -> int:

@@ -6,7 +6,7 @@ import os
 import subprocess
 from pathlib import Path
 
-from labs.course.lab import all_labs
+from labs.course.lab_loader import all_labs
 from tests.builds import KIT
 from tests.support import ROOT, run, write_files
 

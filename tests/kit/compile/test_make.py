@@ -7,7 +7,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from tests.support import ROOT
 

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.support import ROOT
 from tests.thorough import is_thorough
 from tests.verdicts.workbench import world_tests

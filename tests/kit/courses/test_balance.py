@@ -10,7 +10,8 @@ import pytest
 from handouts import build, effort
 from handouts.tools import directives, home_page
 from labs.course import course_file, starter, syllabus
-from labs.course.lab import ROOT, Lab, lab_of
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import lab_of
 
 GUIDE = (ROOT / "grader/docs/courses.md").read_text("utf-8")
 # The lines of code in each course when its hours were first announced. Instructors have

@@ -20,7 +20,8 @@ import pytest
 from handouts.tools import directives as handout
 from handouts.tools import reading
 from labs.course import course_file, starter, syllabus
-from labs.course.lab import Lab, all_labs, lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs, lab_of
 from tests.support import ROOT
 from tests.thorough import is_thorough
 from tests.verdicts import workbench

@@ -8,7 +8,8 @@ from graphlib import TopologicalSorter
 import pytest
 
 from labs.course import marked
-from labs.course.lab import ROOT, all_labs, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.starter import provided_files, starter_of
 from labs.course.syllabus import Syllabus, chosen
 

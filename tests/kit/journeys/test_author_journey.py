@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import all_labs
+from labs.course.lab_loader import all_labs
 from tests.builds import ccache_variables, copy_objects
 from tests.kit.journeys.clone import Shell, clean_clone, install_broken_cross_compiler
 from tests.support import PYTHON, ROOT, git, write_files

@@ -18,7 +18,8 @@ from functools import partial
 
 import pytest
 
-from labs.course.lab import SUITES, all_labs, lab_of
+from labs.course.lab import SUITES
+from labs.course.lab_loader import all_labs, lab_of
 from tests.builds import ccache_variables, copy_objects
 from tests.kit.journeys.clone import (
     Shell,

@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.kit.judge import bad_ring
 from tests.kit.judge.bad_ring import EFFICIENCY, JUDGE, LAB, LEAVE
 from tests.support import ROOT, minimal_environment, run

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests import support
 from tests.kit.judge import bad_ring
 from tests.kit.judge.bad_ring import EFFICIENCY, JUDGE, LEAVE

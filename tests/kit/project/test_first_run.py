@@ -8,7 +8,8 @@ import subprocess
 import pytest
 
 from grader.cli.examples import assemble_class
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from tests.support import PYTHON, make, run
 
 

@@ -18,7 +18,8 @@ from grader.intake.find_submissions import find_submissions
 from grader.migrations import old_starters
 from grader.migrations.old_submissions import read_submission
 from labs.course import marked
-from labs.course.lab import ROOT, all_labs, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.merged_source import whole
 from tests.builds import KIT, build_host
 

@@ -15,7 +15,7 @@ import pytest
 
 from grader.packaging import wheel_of_kit
 from handouts.tools import package
-from labs.course.lab import all_labs
+from labs.course.lab_loader import all_labs
 from tests.builds import copy_objects
 from tests.kit.project.rendered_pages import rendering
 from tests.support import PYTHON, ROOT, TRUSTED_CODE

@@ -19,7 +19,7 @@ import pytest
 
 from labs.course import lab_files, new_lab
 from labs.course.errors import UserError
-from labs.course.lab import all_labs
+from labs.course.lab_loader import all_labs
 from tests.builds import build_host, copy_objects
 from tests.kit.journeys.clone import clean_clone
 from tests.support import PYTHON, ROOT, make, run, write_files

@@ -9,7 +9,8 @@ import pytest
 
 from labs.course import course_file
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, TRACKS, all_labs, lab_of, load_lab
+from labs.course.lab import ROOT, TRACKS
+from labs.course.lab_loader import all_labs, lab_of, load_lab
 from labs.course.starter import starter_of
 from labs.course.syllabus import Syllabus, chosen, lab_toml, parse
 from tests.support import run

@@ -12,7 +12,8 @@ import pytest
 
 from grader.results.score import Outcome, Scheme, breakdown
 from handouts.tools.package import public_lab_toml
-from labs.course.lab import MAX_ROBUSTNESS_SHARE, ROOT, Lab, all_labs, lab_of
+from labs.course.lab import MAX_ROBUSTNESS_SHARE, ROOT, Lab
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.puzzles import with_points
 from labs.course.starter import effort
 from labs.course.syllabus import TRACKS, Syllabus, chosen

@@ -7,16 +7,16 @@ from dataclasses import replace
 import pytest
 
 from labs.course import history
-from labs.course.lab import (
-    ROOT,
+from labs.course.lab import ROOT
+from labs.course.lab_loader import (
     all_labs,
     former_names,
     history_files,
     lab_of,
     load_lab,
-    read_toml,
 )
 from labs.course.syllabus import lab_toml
+from labs.course.toml_reader import read_toml
 from tests.support import make
 
 each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
@@ -44,7 +44,7 @@ def test_no_former_name_is_reused(lab):
 def test_the_parser_of_older_pythons_reads_the_same_tables(lab, monkeypatch):
     paths = [lab.path, *history_files(lab.home)]
     expected = list(map(read_toml, paths))
-    monkeypatch.setattr("labs.course.lab.tomllib", pytest.importorskip("toml"))
+    monkeypatch.setattr("labs.course.toml_reader.tomllib", pytest.importorskip("toml"))
     assert list(map(read_toml, paths)) == expected
 
 

@@ -11,7 +11,7 @@ from contextlib import suppress
 
 import pytest
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.kit.leftovers import (
     check_nothing_is_left,
     nodes_with,

@@ -18,7 +18,8 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import SUITES, Lab, lab_of
+from labs.course.lab import SUITES, Lab
+from labs.course.lab_loader import lab_of
 from labs.course.mutant_edits import apply_edits
 from tests.thorough import is_thorough, sampled
 from tests.verdicts import workbench

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from tests.support import PYTHON, ROOT, run, write_files
 from tests.verdicts import workbench

@@ -10,7 +10,8 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from labs.course.mutant_edits import apply_edits
 from tests.builds import build_host
 from tests.verdicts import workbench

@@ -5,7 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from tests.builds import build_host
 from tests.verdicts import workbench
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.mutant_edits import apply_edits
 from tests.verdicts import workbench
 

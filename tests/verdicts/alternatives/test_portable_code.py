@@ -11,7 +11,8 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from tests.verdicts import workbench
 

@@ -20,7 +20,8 @@ from itertools import islice, product
 from pathlib import Path
 from queue import SimpleQueue
 
-from labs.course.lab import SUITES, Lab, lab_of
+from labs.course.lab import SUITES, Lab
+from labs.course.lab_loader import lab_of
 from tests.support import ROOT
 from tests.run_folder import file_lock
 from tests.verdicts import workbench

@@ -7,7 +7,7 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.verdicts import workbench
 
 

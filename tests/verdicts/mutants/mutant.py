@@ -18,7 +18,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
 
-from labs.course.lab import Lab, all_labs, lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.mutant_edits import apply_edits
 from labs.course.mutants import Mutant, load_mutants
 from tests.run_folder import file_lock

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from tests.verdicts import workbench
 from tests.verdicts.mutants.partial_solution import prototypes, with_stub
 

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from tests.kit.step_session import events, launch, reference_hosts, session
 from tests.verdicts import workbench
 from tests.verdicts.mutants import mutant

@@ -7,7 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import TRACKS, lab_of
+from labs.course.lab import TRACKS
+from labs.course.lab_loader import lab_of
 from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import LABS, NO_ASSERTIONS

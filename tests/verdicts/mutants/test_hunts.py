@@ -13,7 +13,8 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from tests.thorough import is_thorough
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import build_mutant

@@ -13,10 +13,12 @@ from pathlib import Path
 import pytest
 
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, all_labs, lab_of, read_toml
+from labs.course.lab import ROOT
+from labs.course.lab_loader import all_labs, lab_of
 from labs.course.mutant_edits import apply_edit
 from labs.course.starter import to_write
 from labs.course.syllabus import chosen, parse
+from labs.course.toml_reader import read_toml
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import MUTANTS, NO_ASSERTIONS
 

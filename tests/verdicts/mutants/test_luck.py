@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.mutant_edits import apply_edits
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import load

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from tests.verdicts.mutants.mutant import (
     LABS,
     NAMES,

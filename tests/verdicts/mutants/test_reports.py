@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from tests.verdicts import workbench
 from tests.verdicts.mutants.mutant import edited, load

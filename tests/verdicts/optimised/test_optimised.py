@@ -15,7 +15,8 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import SUITES, lab_of
+from labs.course.lab import SUITES
+from labs.course.lab_loader import lab_of
 from tests.builds import build_host
 from tests.run_folder import file_lock
 from tests.support import ROOT

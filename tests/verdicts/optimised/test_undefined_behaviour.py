@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.lab import lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from tests.builds import build_host
 from tests.support import ROOT, run

@@ -10,7 +10,8 @@ from grader.common.students import Source, Student
 from grader.migrations.old_submissions import read_submission
 from handouts.tests.solved_package import make, unpacked
 from labs.course import puzzles
-from labs.course.lab import ROOT, lab_of
+from labs.course.lab import ROOT
+from labs.course.lab_loader import lab_of
 from tests.kit.browser import headless_chromium
 from tests.kit.step.driver import Page, serving
 from tests.support import PYTHON, run

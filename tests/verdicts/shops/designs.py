@@ -10,9 +10,11 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from labs.course.lab import ROOT, Lab, lab_of, read_toml
+from labs.course.lab import ROOT, Lab
+from labs.course.lab_loader import lab_of, store_of
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
+from labs.course.toml_reader import read_toml
 from tests.builds import build_host
 
 LADDER = ROOT / "tests/solutions/shops/ladder.toml"
@@ -36,8 +38,7 @@ class Design:
 
 
 def _whole_system() -> Lab:
-    assert LAB.store_lab is not None
-    return replace(LAB, needs=LAB.needs + LAB.store_lab.sources)
+    return replace(LAB, needs=LAB.needs + store_of(LAB).sources)
 
 
 def _with_settings(source: str, settings: dict[str, int]) -> str:

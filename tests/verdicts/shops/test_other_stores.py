@@ -2,14 +2,15 @@
 
 import pytest
 
-from labs.course.lab import lab_of, read_toml
+from labs.course.lab_loader import lab_of, store_of
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
+from labs.course.toml_reader import read_toml
 from tests.verdicts.shops import designs
 from tests.verdicts.workbench import SOLUTIONS
 
 ALTERNATIVES = sorted(SOLUTIONS.glob("alternatives/lab[1-4]-*"))
-STORE_FILES = set(designs.LAB.store_lab.sources) - {"outage.c"}
+STORE_FILES = set(store_of(designs.LAB).sources) - {"outage.c"}
 
 
 def files_of(path):
