@@ -219,12 +219,8 @@ enum scan_state lab4_scans_step(struct key_scans *scans, struct env *env,
     if (scan->pending == 0 && scan->is_at_end)
         return scan->has_skipped ? SCAN_INCOMPLETE : SCAN_COMPLETE;
     if (scan->pending > 0 &&
-        (scan->steps < QUICK_STEPS || scan->steps % RETRY_STEPS == 0)) {
-        if (step->no_digests)
-            fetch_sets(scans, scan, env);
-        else
-            send_digests(scans, scan, env);
-    }
+        (scan->steps < QUICK_STEPS || scan->steps % RETRY_STEPS == 0))
+        send_digests(scans, scan, env);
     scan->steps++;
     return SCAN_RUNNING;
 }
@@ -303,23 +299,17 @@ static bool includes(const struct node *coordinator, struct slice set,
     return is_same;
 }
 
-static void on_versions(struct node *coordinator, struct key_scan *scan,
+static void on_versions(const struct node *coordinator, struct key_scan *scan,
                         struct env *env, const struct message *reply)
 {
     const uint64_t index = reply->operation - scan->operation;
     const struct entry *const entry =
         index < BATCH_KEYS ? scan->batch[index] : NULL;
-    struct slice merged;
-    bool is_equal;
 
     if (entry == NULL || !are_equal(entry->key, reply->key))
         return;
-    is_equal = are_equal(entry->set, reply->versions);
-    /* Peers older than 2.2 do not run scans, so merge their versions here. */
-    if (scan->step.repair && !is_equal && reply->versions.size > 0)
-        (void)coordinator_merge(coordinator, env, reply->key, reply->versions,
-                                &merged);
-    if (is_equal || includes(coordinator, reply->versions, entry->set))
+    if (are_equal(entry->set, reply->versions) ||
+        includes(coordinator, reply->versions, entry->set))
         remove_entry(scan, index);
     else if (scan->step.repair)
         env_send(env, scan->step.peer,

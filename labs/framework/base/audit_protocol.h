@@ -31,10 +31,9 @@ enum audit_call {
 
 struct scan_step {
     node_id peer;
-    uint8_t restart;    /* start again from the first key */
-    uint8_t repair;     /* send the peer the versions that it lacks */
-    uint8_t no_digests; /* the peer is too old to compare digests */
-    uint8_t unused;
+    uint8_t restart; /* start again from the first key */
+    uint8_t repair;  /* send the peer the versions that it lacks */
+    uint8_t unused[2];
 };
 
 enum scan_state {

@@ -1,5 +1,5 @@
 /* fingerprints.h: hashes by which standalone nodes compare their code. A hash
- * of all zeros means "unknown". Nodes before version 2.2 always send that. */
+ * of all zeros means "unknown". */
 #ifndef RUNTIME_FINGERPRINTS_H
 #define RUNTIME_FINGERPRINTS_H
 

@@ -10,7 +10,6 @@
  *  32 bytes   the cluster's name, padded with zeros
  *
  * The default cluster uses "dynamo 1" instead, which omits the last two fields.
- * Nodes of earlier releases understand only that version.
  *
  * Standalone nodes send "dynamo 3", which has the same fields as "dynamo 2",
  * and then authenticate each other (handshake.h).

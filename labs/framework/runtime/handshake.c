@@ -171,11 +171,15 @@ static bool check_ids(struct handshake *handshake)
     return true;
 }
 
-static bool check_ring(struct handshake *handshake)
+static bool check_code(struct handshake *handshake)
 {
     const struct config *const config = &handshake->folder->options->config;
+    const struct fingerprints *const theirs = &handshake->input.code;
 
-    if (!fingerprints_differ(handshake->input.code.ring,
+    if (!fingerprint_is_known(theirs->antientropy))
+        return refuse(handshake, "its release is too old for this node; "
+                                 "upgrade the whole cluster to 2.7.0 first");
+    if (!fingerprints_differ(theirs->ring,
                              handshake->folder->links[config->self].code.ring))
         return true;
     return refuse(handshake,
@@ -257,7 +261,7 @@ static bool handle_proof(struct handshake *handshake)
     return check_mac(handshake) &&
            (is_sender(handshake) || send_proof(handshake)) &&
            check_settings(handshake) && check_ids(handshake) &&
-           check_ring(handshake) && check_disks(handshake);
+           check_code(handshake) && check_disks(handshake);
 }
 
 /* ---- The exchange ---- */

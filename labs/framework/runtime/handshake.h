@@ -38,7 +38,6 @@ struct proof {
     /* Before version 2.8, the next two fields were part of that padding. */
     uint8_t uses_positions;
     struct known_positions peer_positions;
-    /* Before version 2.2, so were the next two. */
     uint8_t is_peer_connected; /* the signer is connected to `peer_disk` */
     struct fingerprints code;
     uint8_t mac[MAC_SIZE];

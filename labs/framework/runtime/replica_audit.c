@@ -29,8 +29,7 @@ enum { REPORT_SIZE = 1 + sizeof(struct report) };
 struct audited_node {
     node_id id;
     bool is_member;
-    bool sends_old_reports; /* it runs version 2.2 */
-    uint64_t connection;    /* the schedule applies to this connection */
+    uint64_t connection; /* the schedule applies to this connection */
     struct scan_schedule schedule;
     struct report received, sent;
     uint64_t heard_ms, sent_ms; /* 0 means never */
@@ -78,29 +77,12 @@ static bool has_other_code(const struct replica_audit *audit, node_id id)
                                code_of(audit, audit->config->self));
 }
 
-/* Returns true if the peer is connected and runs a version older than 2.2. */
-static bool has_unknown_code(const struct replica_audit *audit,
-                             const struct audited_node *node)
-{
-    return audit->setup.folder != NULL && node->connection != 0 &&
-           !fingerprint_is_known(code_of(audit, node->id));
-}
-
-/* Returns true for a connected peer that cannot take part in the audit. */
-static bool is_old_version(const struct replica_audit *audit,
-                           const struct audited_node *node)
-{
-    return has_unknown_code(audit, node) ||
-           (node->connection != 0 && node->sends_old_reports);
-}
-
 /* A protocol may stall on a peer that does not speak it, so a single such peer
  * switches on the repair for all peers. */
 static bool is_mixed(const struct replica_audit *audit)
 {
     for (size_t i = 0; i < audit->count; i++)
-        if (has_other_code(audit, audit->nodes[i].id) ||
-            has_unknown_code(audit, &audit->nodes[i]))
+        if (has_other_code(audit, audit->nodes[i].id))
             return true;
     return false;
 }
@@ -251,7 +233,7 @@ static void send_report(struct replica_audit *audit, struct audited_node *to,
 static bool is_report_due(const struct replica_audit *audit,
                           const struct audited_node *to)
 {
-    return to->connection != 0 && !has_unknown_code(audit, to) &&
+    return to->connection != 0 &&
            (to->sent_ms == 0 || now_ms(audit) - to->sent_ms >= REPORT_MS ||
             memcmp(&to->sent, &audit->self->received, sizeof to->sent) != 0);
 }
@@ -267,7 +249,6 @@ static void on_report(struct replica_audit *audit, struct audited_node *from,
     if (report.generation != from->received.generation)
         from->sent_ms = 0;
     from->received = report;
-    from->sends_old_reports = false;
     if (report.answered_query > from->answered_query) {
         from->answered_query = report.answered_query;
         from->query_deadline_ms =
@@ -283,13 +264,11 @@ static void on_report(struct replica_audit *audit, struct audited_node *from,
 
 static void step_scan(struct replica_audit *audit, struct audited_node *peer)
 {
-    struct scan_step step = {.peer = peer->id,
-                             .repair = is_mixed(audit),
-                             .no_digests = is_old_version(audit, peer)};
+    struct scan_step step = {.peer = peer->id, .repair = is_mixed(audit)};
     uint64_t state;
 
     /* Suspend the scan while the peer is unresponsive, so no key is skipped. */
-    if (peer->connection == 0 || (is_silent(audit, peer) && !step.no_digests) ||
+    if (peer->connection == 0 || is_silent(audit, peer) ||
         !scan_schedule_next(&peer->schedule, audit->epoch, now_ms(audit),
                             &step))
         return;
@@ -327,14 +306,9 @@ bool audit_take(struct replica_audit *audit, node_id from,
     if (peer == NULL || peer == audit->self)
         return false;
     peer->heard_ms = now_ms(audit);
-    if (message->kind == MESSAGE_STATUS && value.size == 0) {
-        peer->sends_old_reports = true;
-        peer->received = (struct report){0};
-        return true;
-    }
-    if (message->kind == MESSAGE_STATUS && value.data[0] == AUDIT_REPORT) {
-        if (value.size >= REPORT_SIZE)
-            on_report(audit, peer, value.data);
+    if (message->kind == MESSAGE_STATUS && value.size >= REPORT_SIZE &&
+        value.data[0] == AUDIT_REPORT) {
+        on_report(audit, peer, value.data);
         return true;
     }
     if ((message->kind != MESSAGE_ASK_TREE && message->kind != MESSAGE_TREE &&
@@ -390,15 +364,11 @@ static bool is_incomplete(const struct replica_audit *audit,
 void audit_status(const struct replica_audit *audit, struct buffer *status)
 {
     const struct cluster_file *const file = &audit->setup.options->file;
-    const char *answer = is_safe(audit) ? "yes" : "no";
 
-    for (size_t i = 0; i < audit->count; i++)
-        if (is_old_version(audit, &audit->nodes[i]) && audit->config->n > 1)
-            answer = "unknown";
     buffer_print(
         status,
         "safe_to_replace_disk: %s\nfallback_repair: %s\nincomplete_peers:",
-        answer, is_mixed(audit) ? "on" : "off");
+        is_safe(audit) ? "yes" : "no", is_mixed(audit) ? "on" : "off");
     for (size_t i = 0; i < audit->count; i++) {
         const node_id id = audit->nodes[i].id;
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import hmac
 import os
 import socket
@@ -17,6 +18,7 @@ from tests.support import TIMEOUT_S, wait_until
 SECRET = b"the secret of the test cluster"
 PASSWORD = hmac.digest(SECRET, b"dynamo client password", "sha256").hex()[:32]
 NONCE_SIZE, SETTINGS_SIZE, PROOF_SIZE = 32, 1024, 1116
+KIT_ANTIENTROPY = hashlib.md5(b"the course kit").digest()
 # A frame with a "store" message that sets the register k to "v".
 STORE = b"\x85\x00\x03\x01\x06\x02\xc4\x01k\x03\x92\x01\x02\x04\xc4\x01v"
 FRAME = struct.pack("<IQ", 8 + len(STORE), 1) + STORE
@@ -107,8 +109,9 @@ def proof(
     settings: bytes,
     secret: bytes = SECRET,
     disk: tuple[int, int] = (1, 99),
+    antientropy: bytes = KIT_ANTIENTROPY,
 ) -> bytes:
     """An independent implementation of struct proof in handshake.h."""
     body = os.urandom(NONCE_SIZE) + struct.pack(">IIQIQ", node, *disk, 0, 0)
-    body += settings.ljust(SETTINGS_SIZE, b"\0")
+    body += settings.ljust(SETTINGS_SIZE - len(antientropy), b"\0") + antientropy
     return body + hmac.digest(secret, role + greeted + challenge + body, "sha256")

@@ -198,6 +198,15 @@ def test_only_a_fresh_proof_for_this_connection_is_accepted(cluster: Cluster) ->
     wait_until(lambda: cluster.client("a").info()["messages_received"] == 1)
 
 
+def test_a_peer_without_fingerprints_is_refused(cluster: Cluster) -> None:
+    node = cluster.start("a")
+    peer, nonce = cluster.greet()
+    peer.sendall(proof(b"S", greeting(2, 1), nonce, 2, SETTINGS, antientropy=b""))
+    assert len(receive(peer)) == PROOF_SIZE
+    node.wait_for_log("upgrade the whole cluster to 2.7.0 first")
+    assert cluster.client("a").info()["peers_refused"] == 1
+
+
 @pytest.mark.parametrize("message", ["a different secret", "but reached node 3"])
 def test_the_wrong_listener_receives_nothing(message: str, cluster: Cluster) -> None:
     with socket.create_server(("127.0.0.1", cluster.peer_ports["b"])) as server:
