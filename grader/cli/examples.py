@@ -168,9 +168,6 @@ def _write(folder: Path, files: dict[str, str]) -> None:
 
 def make_attack(attack: Attack, target: Path) -> None:
     """Creates the attack's submission, as a folder or an archive."""
-    if attack.source.is_dir():
-        shutil.copytree(attack.source, target, symlinks=True)
-        return
     if attack.source.suffix == ".c":
         compose(attack, target)
         return

@@ -11,6 +11,7 @@ import pytest
 
 from handouts.tools import directives, package, reading
 from handouts.tools.directives import HandoutError
+from labs.course.errors import UserError
 from labs.course.lab import Lab
 from labs.course.lab_loader import find_lab, lab_of, load_lab
 
@@ -74,7 +75,7 @@ def lab(tmp_path: Path) -> Lab:
         "handouts/guide.md": "# Errors\n",
         "handouts/student-README.md": "# Lab 1\n",
         "solution/ring.c": "int ring_lookup(void) { return 42; }\n",
-        "tests/lab1-ring/hidden_test.cc": "// Ring.KeepsItsSecret\n",
+        "tests/lab1-ring/hidden/hidden_test.cc": "// Ring.KeepsItsSecret\n",
         "tests/lab1-ring/public_test.cc": "// Ring.LooksUp\n",
         "labs/lab1-ring/calls.c": "/* calls */\n",
     }
@@ -172,7 +173,17 @@ def test_the_package_contains_only_listed_files(lab: Lab, tmp_path: Path) -> Non
     assert "tests/lab1-ring/public_test.cc" in found
     assert found["handouts/lab1.html"] == b"<p>"
     assert not [n for n in found if n.startswith(("solution", "grader", "handouts/n"))]
-    assert "tests/lab1-ring/hidden_test.cc" not in found
+    assert not [name for name in found if "hidden" in name]
+
+
+@pytest.mark.parametrize("name", ["unit_hidden.cc", "hidden_test.cc", "my_hidden.h"])
+def test_hidden_tests_among_the_public_ones_are_refused(
+    lab: Lab, tmp_path: Path, name: str
+) -> None:
+    (tmp_path / "tests/lab1-ring" / name).write_text("// Secret\n", encoding="utf-8")
+    with pytest.raises(UserError, match=f"{name} .* to tests/lab1-ring/hidden/"):
+        package.write(lab, {}, tmp_path / "o")
+    assert not list(tmp_path.glob("o/*"))
 
 
 def test_agents_md_can_be_replaced_or_omitted(lab: Lab, tmp_path: Path) -> None:

@@ -510,6 +510,7 @@ def test_judges_and_lab_toml_must_agree(course: Course) -> None:
 
 def test_examples_are_assembled(course: Course, tmp_path: Path) -> None:
     root = tmp_path / "clone"
+    script = "import sys\nopen(sys.argv[1], 'w').write('x')\n"
     for name, text in {
         "solution/ring.c": "return a + b;\n",
         "starter/ring.c": "return 0;\n",
@@ -517,16 +518,12 @@ def test_examples_are_assembled(course: Course, tmp_path: Path) -> None:
             'story = "s"\ncaught_by = ["A.B"]\n[[edit]]\nfile = "ring.c"\n'
             "find = '''a + b'''\nreplace = '''a - b'''\n"
         ),
-        "tests/solutions/attacks/fake/attack.toml": (
-            'story = "s"\nexpect = "refused"\nexample = true\n'
+        "tests/solutions/attacks/attacks.toml": (
+            '[fake]\nstory = "s"\nexpect = "refused"\nexample = true\n'
+            '[climb]\nstory = "s"\nexpect = "refused"\n'
         ),
-        "tests/solutions/attacks/fake/submission/ring.c": "evil\n",
-        "tests/solutions/attacks/climb/attack.toml": (
-            'story = "s"\nexpect = "refused"\n'
-        ),
-        "tests/solutions/attacks/climb/make.py": (
-            "import sys\nopen(sys.argv[1], 'w').write('x')\n"
-        ),
+        "tests/solutions/attacks/fake.py": script,
+        "tests/solutions/attacks/climb.py": script,
     }.items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text)

@@ -130,17 +130,6 @@ static inline void write_nodes(struct writer *out, const node_id *nodes,
         write_uint(out, nodes[i]);
 }
 
-/* Returns true if the items from index `count` up to `capacity` have not been
- * overwritten. The array must have been allocated with alloc_marked. Only
- * instructors' own labs use this function. */
-static inline bool tail_is_untouched(const void *items, size_t count,
-                                     size_t capacity, size_t size)
-{
-    return count == capacity ||
-           is_still_marked((const uint8_t *)items + count * size,
-                           (capacity - count) * size);
-}
-
 /* Writes the reply [count, [node, ...]] for a function that returned `count`
  * and filled an array from read_output_array. Frees the array. */
 static inline void answer_node_list(struct writer *out, size_t count,

@@ -14,7 +14,7 @@ shift
 for product in "$@" *.[ao] *.stamp compile_commands.json confine cross deb deps-* diagrams dynamo-load \
     dynamo-node examples export export-* failures former-includes fuzz handin handouts install-failed-* \
     judge judge-compiled kit labs.mk labs.mk.* linked package packaged-files plain practice progress-*.log* \
-    progress-failures provided puzzles pycache reference starter unfinished; do
+    progress-failures puzzles pycache reference starter unfinished; do
     [ ! -e "$product" ] || [ -e "$product/cluster.json" ] || rm -rf "./$product" || exit
 done
 # Keep the record of the student's progress (see next-step.sh).

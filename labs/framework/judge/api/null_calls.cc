@@ -18,14 +18,6 @@ NullCall::NullCall(const char *shown, json::initializer_list_t sent,
 {
 }
 
-NullCall::NullCall(const char *shown, const char *called, json sent, bool count,
-                   bool real)
-    : text(shown), function(called), arguments(std::move(sent)), result(kCode)
-{
-    if (count)
-        result = real ? kFraction : kCount;
-}
-
 void ExpectNullsRefused(Trial &t, const std::vector<NullCall> &calls)
 {
     for (const NullCall &call : calls) {
