@@ -50,13 +50,6 @@ SEED = os.environ.get("SEED") or "0x1"
 # mostly idle, and overlap with the others.
 MORE = """chaos lint step optimised courses traces puzzles figures shops grader journeys
     handouts soak mutants mechanical alternatives""".split()
-# Maps former step names, which are still accepted, to the current names.
-FORMER_NAMES = {
-    "cluster": "runtime",
-    "conformance3": "conformance-lab3",
-    "conformance4": "conformance-lab4",
-    "figures-lent": "figures",
-}
 # The grader's tests in `make test`. test_class.py grades real submissions.
 GRADER_BASIC_TESTS = [
     f"grader/tests/{name}.py"
@@ -314,7 +307,7 @@ def named(all_steps: list[Step], names: str) -> list[Step]:
     A prefix such as `figures` selects the whole group. Raises ValueError for an unknown
     name.
     """
-    wanted = {FORMER_NAMES.get(name, name) for name in names.split(",")}
+    wanted = set(names.split(","))
     aliases = {step.name: {step.name, step.name.split("-")[0]} for step in all_steps}
     if unknown := wanted.difference(*aliases.values()):
         known = ", ".join(aliases)

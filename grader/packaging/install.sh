@@ -36,7 +36,6 @@ rm -rf "$files.new"
 mkdir -m 700 "$files.new"
 # Omit the kit's own tests, but keep the solutions that serve as example submissions.
 tar -c --exclude=__pycache__ --exclude='.*_cache' --exclude='test_*.py' --exclude='*.orig' --exclude='*~' \
-    --exclude=labs/load --exclude=labs/runtime \
     --exclude=grader/tests --exclude=handouts/tests --exclude=tests/kit --exclude=tests/measure --exclude=tests/verdicts \
     --exclude=tests/prove.py --exclude=tests/step_results.py --exclude=tests/thorough.py --exclude=tests/support.py \
     --exclude=tests/builds.py --exclude=tests/run_folder.py --exclude=tests/prerequisites.py \

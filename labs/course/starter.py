@@ -207,7 +207,3 @@ def effort(lab: Lab) -> dict[str, int]:
             stubs = given.get(_PREAMBLE, "") + given.get(part, "")
             total[part] += sum((code_lines(text) - code_lines(stubs)).values())
     return total
-
-
-if __name__ == "__main__":
-    marked.main()  # the command's former name

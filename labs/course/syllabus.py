@@ -15,7 +15,6 @@ from __future__ import annotations
 
 import argparse
 import json
-import os
 import sys
 import tarfile
 from collections.abc import Mapping
@@ -205,6 +204,4 @@ def main(arguments: list[str]) -> int:
 
 
 if __name__ == "__main__":
-    if sys.argv[1:2] == ["effort"]:  # kept for backward compatibility
-        os.execl(sys.executable, sys.executable, "-m", "handouts.effort", *sys.argv[2:])
     sys.exit(main(sys.argv[1:]))

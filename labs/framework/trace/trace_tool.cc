@@ -64,14 +64,6 @@ size_t Count(const std::string &option, const std::string &text)
     return std::stoul(text);
 }
 
-// Also accepts the parent folder, where earlier releases kept the viewer.
-std::string ViewerFolder(const std::string &folder)
-{
-    const std::string inner = folder + "/viewer";
-
-    return std::filesystem::is_directory(inner) ? inner : folder;
-}
-
 Command Parse(const std::vector<std::string> &arguments)
 {
     Command command;
@@ -80,7 +72,7 @@ Command Parse(const std::vector<std::string> &arguments)
 
     for (const std::string &argument : arguments)
         if (Flag(argument, "template", &value))
-            command.folder = ViewerFolder(value);
+            command.folder = value;
         else if (Flag(argument, "root", &value))
             command.root = value;
         else if (Flag(argument, "most", &value))

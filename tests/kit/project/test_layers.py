@@ -173,7 +173,7 @@ def imported_tests(edges):
 
 
 def test_nothing_imports_a_test_module():
-    for text in ("from . import test_help", "from tests.conftest import MOVED"):
+    for text in ("from . import test_help", "from tests.conftest import run_folder"):
         assert imported_tests(uses("tests/kit/project/sample.py", text))
     advice = "move what these files share into a module, or into a fixture"
     assert imported_tests(all_uses()) == [], advice

@@ -1,4 +1,4 @@
-"""Checks that released targets, variables and options still work, even if renamed."""
+"""Checks that the documented targets, variables and options keep working."""
 
 import re
 import subprocess
@@ -14,31 +14,28 @@ pytestmark = pytest.mark.thorough
 
 LABS = ("lab1", "lab2", "lab3", "lab4", "lab5")
 
-TARGETS = """help deps test ready starter bench bench-peers bench-ways sla cluster
-test-cluster handoff-lab4 chaos soak test-conformance grade leaderboard handout thorough
-lint format swarm-lab3 swarm-lab4 fuzz fuzzers fresh kit judges reference find-lab3
-trace-lab2 trace-lab3 trace-lab4 build/dynamo-load bench-class bench-handoff
-bench-outage bench-routing bench-scale break-nodes checkoff-tools checkoffs clean
-cluster-programs cross cross-judges cross-tools deb effort grading install measure-lab5
-new-lab ready-basic regrade scenario search-lab3 stress-lab3 stress-lab4 test-all
-test-install test-more test-rest test-runtime uninstall build/dynamo-node bench-overload
-bench-step compile-commands debug-warmup init packages puzzle-tools puzzles serve start
-step version warmup-lab2""".split()
-PER_LAB_TARGETS = "test debug figures flakes bench practice repeat watch".split()
+TARGETS = """help deps test ready starter bench bench-peers cluster test-conformance
+grade leaderboard handout lint format fuzz fuzzers kit judges reference trace-lab2
+trace-lab3 trace-lab4 build/dynamo-load bench-class bench-handoff bench-routing
+bench-scale break-nodes checkoff-tools checkoffs clean cluster-programs cross
+cross-judges cross-tools deb effort grading install measure-lab5 new-lab ready-basic
+regrade scenario search-lab3 stress-lab3 stress-lab4 test-all test-install test-more
+test-rest test-runtime uninstall build/dynamo-node bench-overload bench-step
+compile-commands debug-warmup init packages puzzle-tools puzzles serve start step
+version warmup-lab2""".split()
+PER_LAB_TARGETS = "test debug figures bench practice repeat watch".split()
 
 # Maps make arguments to strings that must appear in the commands that make runs.
 INVOCATIONS = {
-    "chaos CYCLES=3 NODES=5 SEED=7 PROGRAM=failure": "failure cycles=3 nodes=5 seed=7",
-    "soak MINUTES=2 SEED=3": "minutes=2 seed=3",
-    "soak": "program=dynamo minutes=60",
-    "sla SECONDS=9 DOWN=2 RATE=50": "seconds=9 down=2 rate=50",
-    "bench-ways REPEATS=2 SECONDS=3 RATE=50": "repeats=2 seconds=3 rate=50",
-    "flakes-lab2 REPEATS=2 START=3 SUITES=x": "lab2 repeats=2 start=3 suites=x",
-    "swarm-lab3 SEEDS=5 SEED=2": "lab3-stress cases=5 seed=2",
-    "handout LABS=lab1,lab2": "lab=lab1,lab2",
-    "grade LABS=lab2 SUBMISSIONS=class SEED=4": "lab=lab2 seed=4 submissions=class",
-    "find-lab3 T=Race.LosesAWrite": "lab3-hunts Race.LosesAWrite",
-    "thorough STEPS=mutants": "THOROUGH=1 steps=mutants",
+    "break-nodes CYCLES=3 NODES=5 SEED=7 PROGRAM=dvv": "dvv cycles=3 nodes=5 seed=7",
+    "break-nodes MINUTES=2 SEED=3": "minutes=2 seed=3",
+    "bench-routing REPEATS=2 SECONDS=3 RATE=50": "repeats=2 seconds=3 rate=50",
+    "repeat-lab2 REPEATS=2 START=3 SUITES=x": "lab2 repeats=2 start=3 suites=x",
+    "stress-lab3 SEEDS=5 SEED=2": "lab3-stress cases=5 seed=2",
+    "handout LAB=lab1,lab2": "lab=lab1,lab2",
+    "grade LAB=lab2 SUBMISSIONS=class SEED=4": "lab=lab2 seed=4 submissions=class",
+    "search-lab3 T=Race.LosesAWrite": "lab3-hunts Race.LosesAWrite",
+    "test-more STEPS=mutants": "THOROUGH=1 steps=mutants",
     "start DIR=mine": "handouts.start folder=mine",
     "init DIR=fall COURSE=six-weeks ADOPT=old": "init fall course=six-weeks adopt=old",
     "handout COURSE=fall LAB=lab2 UPDATE=points": "course=fall lab=lab2 update=points",
@@ -117,11 +114,9 @@ def test_the_grader_has_every_flag(command: str, capsys: pytest.CaptureFixture) 
 @pytest.mark.parametrize(
     "command",
     [
-        "labs/load/plot.py --help",
-        "-m handouts.plots.lab1_plot --help",
-        "labs/runtime/cluster.py --help",
+        "labs/framework/load/plot.py --help",
+        "labs/framework/runtime/cluster.py --help",
         "-m grader examples --lab=lab1 --attacks=1 FOLDER",
-        "-m labs.course.syllabus effort --help",
     ],
 )
 def test_python_commands_run(command: str, tmp_path: Path) -> None:
@@ -135,16 +130,3 @@ def test_programs_print_the_version(program: str) -> None:
     command = [*interpreter, ROOT / program, "--version"]
     output = subprocess.check_output(command, text=True)
     assert output == f"dynamo-labs {__version__}\n"
-
-
-@pytest.mark.parametrize(
-    "command, expected",
-    [
-        ("tests/solutions/mechanical --help", "--labs"),
-        ("-m pytest --co -q tests/solutions/mutants/test_examples.py", "[lab1-"),
-        ("-m pytest --co -q grader/tests/test_attacks.py", "sandbox/test_attacks.py::"),
-    ],
-)
-def test_former_paths_of_checks_work(command: str, expected: str) -> None:
-    words = [PYTHON, *command.split()]
-    assert expected in subprocess.check_output(words, cwd=ROOT, text=True)

@@ -34,7 +34,6 @@ OPTIONS = [
     ("debug-lab2", "CASE", "{}"),
     ("break-nodes", "PROGRAM", "--program={}"),
     ("fuzz", "FUZZ", "--only={}"),
-    ("bench-outage", "DOWN", "--down={}"),
     ("shop", "DAY", "--day={}"),
 ]
 

@@ -83,7 +83,7 @@ def widths(files: list[Path]) -> list[str]:
 
 
 def targets() -> set[str]:
-    """Returns all make targets, including aliases and those of student packages."""
+    """Returns all make targets, including those of student packages."""
     fragments = ROOT.glob("labs/framework/make/*.mk")
     rules = [make_database(), *(path.read_text("utf-8") for path in fragments)]
     return set(re.findall(r"^([a-z][\w/.-]*):", "\n".join(rules), re.MULTILINE))
