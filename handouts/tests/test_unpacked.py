@@ -12,7 +12,7 @@ import pytest
 from handouts.tools import package
 from labs.course import questions
 from labs.course.lab_loader import lab_of
-from tests.support import PYTHON, make, run
+from tests.support import PYTHON, make, run, write_files
 
 
 @pytest.fixture(scope="module")
@@ -135,6 +135,59 @@ def test_a_lab_from_another_version_is_disabled_until_it_is_added_again(
     make(home, "add-lab", f"PACKAGE={packed}")
     assert "one of: lab1 lab2" in make(home, "help")
     assert (home / "starter/ring.c").read_text() == "mine"
+
+
+OBSOLETE = (
+    "labs/framework/judge/moved/main.cc",
+    "labs/framework/host/compile/gone.txt",
+    "labs/lab1-ring/gone.mk",
+    "tests/lab1-ring/gone_test.cc",
+)
+EDITED = "labs/framework/lib/edited.c"
+
+
+def unpack_earlier_release(packed: Path, folder: Path) -> Path:
+    """Unpacks an incompatible package that also has the OBSOLETE and EDITED files."""
+    home = unpack(packed, folder)
+    files = {name: name.encode() for name in (*OBSOLETE, EDITED, "handouts/lab1.html")}
+    write_files(home, files)
+    with open(home / "labs/lab1-ring/checksums", "ab") as checksums:
+        checksums.write(package.checksums(files))
+    (home / "labs/lab1-ring/framework-version").write_text("earlier")
+    make(home, "help")
+    return home
+
+
+@pytest.mark.parametrize("update", ["add-lab", "next lab", "tar"])
+def test_an_update_deletes_only_the_unedited_files_of_the_earlier_release(
+    packed: Path, second: Path, tmp_path: Path, update: str
+) -> None:
+    home = unpack_earlier_release(packed, tmp_path)
+    own = {name: b"mine" for name in ("starter/ring.c", "notes.md", "labs/notes.txt")}
+    write_files(home, own | {EDITED: b"edited"})
+
+    if update == "tar":
+        output = make(unpack(packed, tmp_path), "help")
+    else:
+        added = second if update == "next lab" else packed
+        output = make(home, "add-lab", f"PACKAGE={added}")
+
+    files = contents(home)
+    assert not [name for name in files if name.endswith(OBSOLETE)]
+    assert not (home / "labs/framework/judge/moved").exists()
+    assert files.items() >= own.items()
+    assert EDITED not in files and files[f"older-package/{EDITED}"] == b"edited"
+    assert output.count("older-package/") == 1 and EDITED in output
+
+
+def test_a_disabled_lab_keeps_its_handout_until_it_is_updated(
+    packed: Path, second: Path, tmp_path: Path
+) -> None:
+    home = unpack_earlier_release(packed, tmp_path)
+    make(home, "add-lab", f"PACKAGE={second}")
+    assert {"handouts/lab1.html", "labs/starter/ring"} <= contents(home).keys()
+    make(home, "add-lab", f"PACKAGE={packed}")  # this package has no handout
+    assert "handouts/lab1.html" not in contents(home)
 
 
 def test_adding_a_lab_keeps_cluster_data_and_handin_archives(packed, second, tmp_path):

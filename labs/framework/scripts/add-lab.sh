@@ -53,12 +53,8 @@ fi
 if [ -e .self-study ] && [ ! -d "$new/labs/solution" ]; then
     fail "This folder already has all labs, and make start updates it. Unpack $package in a folder of its own."
 fi
-# A manifest without paths is from version 2.3.0 or earlier.
-if grep -qs labs/framework labs/*/framework-version && ! grep -q labs/framework "${1%/*}/framework-version"; then
-    fail "$package is older than this folder's labs, so nothing was changed." \
-        "Download it again from the course's website, or unpack it in a folder of its own."
-fi
 
-cat labs/*/checksums 2>/dev/null | cat >build/package/old-checksums && cp "$1" build/package/new-checksums &&
-    mv build/package build/pending-package || fail_to_write "$unchanged"
+# If the lab is disabled, the checksums of its earlier package are in older-package/.
+cat labs/*/checksums "older-package/${1#"$new"/}" 2>/dev/null | cat >build/package/old-checksums &&
+    cp "$1" build/package/new-checksums && mv build/package build/pending-package || fail_to_write "$unchanged"
 sh "$scripts/install-package.sh" || fail_to_write 'The package is only partly added. The next make adds the rest.'

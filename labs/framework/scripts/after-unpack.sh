@@ -33,27 +33,19 @@ disable_incompatible_labs() {
     for toml in labs/*/lab.toml; do
         home=${toml%/*}
         is_compatible "$home/framework-version" "$(latest_manifest)" && continue
-        touch "$home/framework-version" || return # the earliest packages had no manifest
         set_aside "$home/checksums" "$home/lab.mk" "$home/answers.md.in" "$toml" || return
     done
 }
 
 # Moves away the sources in the kit's folders that belong to no current package, so that
-# make does not compile them. Names each one that may contain the student's work.
-set_aside_obsolete_sources() {
+# make does not compile them. They may contain the student's work.
+set_aside_unknown_sources() {
     packaged_files labs/*/checksums >"$build/packaged-files" || return
-    moved=$(find labs tests/lab*/ -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf "$build/packaged-files" |
+    find labs tests/lab*/ -type f \( -name '*.[ch]' -o -name '*.cc' \) | grep -vxFf "$build/packaged-files" | sort |
         while IFS= read -r file; do
-            sum=$(sha256sum "$file")
             set_aside "$file" || exit
-            case $earlier in
-            *"$sum"*) echo 'Moved obsolete files from the old package to older-package/.' ;;
-            *) echo "$file is not part of this package, and was moved to older-package/." ;;
-            esac
-        done)
-    status=$?
-    [ -z "$moved" ] || printf '%s\n' "$moved" | sort -u
-    return $status
+            echo "$file is not part of this package, and was moved to older-package/."
+        done
 }
 
 # Identifies the contents of all packages in the folder.
@@ -104,9 +96,10 @@ fi
 unpacked=
 if ! installed | cmp -s - "$build/packed"; then
     unpacked=yes
-    earlier=$(cat "$build/packed" labs/*/checksums 2>/dev/null)
+    # A disabled lab keeps its handout, and the templates that identify unedited starters.
+    earlier=$(grep -hsvE '  (handouts|labs/starter)/' "$build/packed" labs/*/checksums)
     check_unpacked && record_older_files && reset_build && disable_incompatible_labs &&
-        set_aside_obsolete_sources || exit
+        delete_obsolete_files "$earlier" && set_aside_unknown_sources || exit
     # A .gitignore inside the build directory avoids overwriting the student's own.
     write_file "$build/.gitignore" echo '*' && write_file "$build/packed" installed || exit
 fi

@@ -46,18 +46,6 @@ move_files() {
     done
 }
 
-delete_obsolete_files() {
-    packaged_files labs/*/checksums >$pending/current || return
-    packaged_files $pending/old-checksums | grep -vxFf $pending/current | sort -u | while IFS= read -r file; do
-        if [ -f "$file" ]; then
-            sum=$(sha256sum <"$file")
-            case $unedited in *"${sum%% *}"*) rm "$file" ;; esac
-        fi
-        rmdir -p "$(dirname "$file")" 2>/dev/null
-    done
-    return 0
-}
-
 unedited=$(cat $pending/*-checksums older-package/labs/*/checksums 2>/dev/null | cut -d ' ' -f 1 | sort -u)
-update_starters && save_edited_files && move_files && delete_obsolete_files &&
+update_starters && save_edited_files && move_files && delete_obsolete_files "$(cat $pending/old-checksums)" &&
     rm -rf build/package && mv $pending build/package && rm -rf build/package

@@ -95,6 +95,18 @@ set_aside() {
     done
 }
 
+# $1 has the checksums of earlier packages. Deletes their files that no current package
+# has, unless the student has edited them.
+delete_obsolete_files() {
+    current=$(packaged_files labs/*/checksums | sort -u) && [ -n "$current" ] || return
+    printf '%s\n' "$1" | packaged_files | sort -u | grep -vxF "$current" | while IFS= read -r file; do
+        if [ -f "$file" ]; then
+            case $1 in *"$(sha256sum "$file")"*) rm "$file" || exit ;; esac
+        fi
+        rmdir -p "$(dirname "$file")" 2>/dev/null || true
+    done
+}
+
 # Prints the path of lab $2's answers file in folder $1. The file name includes the lab
 # ID if the folder also contains answers for other labs.
 answers_file() {
