@@ -1,10 +1,5 @@
-// crash_demo.cc: ends a failing run with the crash that exposes its bug
-// (see CrashDemo in monitors/monitor.h).
-//
-// No messages are forged: all input comes from a client or the network, and
-// every node runs the student's code. The simulated clock does not advance, and
-// no random choices are made.
-#include "simulator/engine/monitor_view.h"
+#include "simulator/engine/crash_demonstrator.h"
+
 #include "trace/event_text.h"
 #include "trace/format.h"
 
@@ -60,15 +55,20 @@ class DamageWatcher : public Monitor
 
 } // namespace
 
-void MonitorView::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
+void CrashDemonstrator::Run(const CrashDemo &demo, MonitoredCluster &cluster,
+                            BrokenRule *broken)
 {
-    const uint32_t node = broken->node - 1;
     const EffectApplier &effects = nodes_.AppliedEffects();
+
+    if (!observers_.Trace().On() ||
+        (demo.needs_late_write && effects.UnappliedPuts().empty()))
+        return;
+    const uint32_t node = broken->node - 1;
     const Setup original = setup_;
     bool found = false;
 
     observers_.BeginDemo(
-        std::make_unique<DamageWatcher>(*this, demo, broken, &found));
+        std::make_unique<DamageWatcher>(cluster, demo, broken, &found));
     faults_.BeginHealingPhase();
     setup_.order = Order::Timed;
     setup_.handler_us = setup_.sync_us = 0;
@@ -88,12 +88,12 @@ void MonitorView::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
         const uint64_t first = network_.NextNumber();
 
         if (nodes_[node].IsUp())
-            SendDemoInput(demo, broken);
+            SendInput(demo, broken);
         for (uint64_t number = first;
              !found && number < network_.NextNumber() &&
              number < first + kMaxDemoMessages;
              number++)
-            if (IsDemoMessage(demo, node, number))
+            if (ShouldDeliver(demo, node, number))
                 nodes_.Deliver({queue_.Now(), 0, EventKind::Deliver,
                                 network_.Find(number)->to, number, 0});
     } catch (const Violation &) {
@@ -103,7 +103,7 @@ void MonitorView::Demonstrate(const CrashDemo &demo, BrokenRule *broken)
     setup_ = original;
 }
 
-void MonitorView::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
+void CrashDemonstrator::SendInput(const CrashDemo &demo, BrokenRule *broken)
 {
     const uint32_t node = broken->node - 1;
     uint32_t coordinator = node;
@@ -134,8 +134,8 @@ void MonitorView::SendDemoInput(const CrashDemo &demo, BrokenRule *broken)
         -1, coordinator, is_put, demo.key, is_put ? "after-restart" : "")));
 }
 
-bool MonitorView::IsDemoMessage(const CrashDemo &demo, uint32_t node,
-                                uint64_t number) const
+bool CrashDemonstrator::ShouldDeliver(const CrashDemo &demo, uint32_t node,
+                                      uint64_t number) const
 {
     const InFlight *const found = network_.Find(number);
     message decoded;

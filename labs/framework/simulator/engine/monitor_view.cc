@@ -23,10 +23,8 @@ void MonitorView::Break(const BrokenRule &broken)
     BrokenRule shown = broken;
 
     shown.at = broken.at.value_or(LatestEvent());
-    if (broken.demo && observers_.Trace().On() &&
-        (!broken.demo->needs_late_write ||
-         !nodes_.AppliedEffects().UnappliedPuts().empty()))
-        Demonstrate(*broken.demo, &shown);
+    if (broken.demo)
+        demonstrator_.Run(*broken.demo, *this, &shown);
     observers_.Mark(shown.rule, shown.seen, shown.ops,
                     IndexOf(setup_, shown.node), {}, shown.at);
     violation.seen = shown.seen;

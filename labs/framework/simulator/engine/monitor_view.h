@@ -2,6 +2,7 @@
 #pragma once
 
 #include "judge/api/placement_model.h"
+#include "simulator/engine/crash_demonstrator.h"
 #include "simulator/engine/nodes.h"
 #include "simulator/monitors/monitor.h"
 
@@ -11,11 +12,11 @@ namespace judge::engine
 class MonitorView final : public MonitoredCluster
 {
   public:
-    MonitorView(Trial &t, Setup &setup, const EventQueue &queue,
-                Observers &observers, FaultSchedule &faults, Network &network,
-                Clients &clients, Nodes &nodes)
+    MonitorView(Trial &t, const Setup &setup, const EventQueue &queue,
+                Observers &observers, const Clients &clients,
+                const Nodes &nodes, CrashDemonstrator &demonstrator)
         : t_(t), setup_(setup), queue_(queue), observers_(observers),
-          faults_(faults), network_(network), clients_(clients), nodes_(nodes)
+          clients_(clients), nodes_(nodes), demonstrator_(demonstrator)
     {
     }
 
@@ -51,23 +52,13 @@ class MonitorView final : public MonitoredCluster
     [[noreturn]] void Break(const BrokenRule &broken) override;
 
   private:
-    // ---- Crash demonstrations (crash_demo.cc) ----
-
-    // Updates `broken` with the result. The run cannot continue afterwards.
-    void Demonstrate(const CrashDemo &demo, BrokenRule *broken);
-    void SendDemoInput(const CrashDemo &demo, BrokenRule *broken);
-    // Returns whether to deliver a message while `node` is being examined.
-    bool IsDemoMessage(const CrashDemo &demo, uint32_t node,
-                       uint64_t number) const;
-
     Trial &t_;
-    Setup &setup_;
+    const Setup &setup_;
     const EventQueue &queue_;
     Observers &observers_;
-    FaultSchedule &faults_;
-    Network &network_;
-    Clients &clients_;
-    Nodes &nodes_;
+    const Clients &clients_;
+    const Nodes &nodes_;
+    CrashDemonstrator &demonstrator_;
     std::optional<Placement> placement_; // built on first use
     std::map<std::string, std::vector<node_id>, std::less<>> owners_;
 };

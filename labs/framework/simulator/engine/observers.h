@@ -85,8 +85,8 @@ class Observers
         for (const std::unique_ptr<Monitor> &monitor : monitors_)
             (monitor.get()->*callback)(arguments...);
     }
-    // During a crash demonstration (crash_demo.cc), `watcher` is the only
-    // monitor, and violations are not added to the trace.
+    // During a crash demonstration (crash_demonstrator.h), `watcher` is the
+    // only monitor, and violations are not added to the trace.
     void BeginDemo(std::unique_ptr<Monitor> watcher);
     void EndDemo();
     bool IsInDemo() const

@@ -66,8 +66,10 @@ class Simulation
 
     RandomFaults random_faults_{t,      setup,   queue,   observers,
                                 faults, network, clients, nodes};
-    MonitorView view_{t,      setup,   queue,   observers,
-                      faults, network, clients, nodes};
+    CrashDemonstrator demonstrator_{setup,   queue,   observers, faults,
+                                    network, clients, nodes};
+    MonitorView view_{t,       setup, queue,        observers,
+                      clients, nodes, demonstrator_};
     // These two are created on first use.
     std::unique_ptr<FaultTarget> script_target_;
     std::optional<FaultInterpreter> interpreter_;
