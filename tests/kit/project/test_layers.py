@@ -12,60 +12,34 @@ from tests.support import ROOT
 
 F = "labs/framework"
 SIM = f"{F}/simulator"
-# The layers, lowest first. A file belongs to the longest matching prefix
-# of its path. It may use files of the same prefix, and those of lower layers.
+
+
+def listed(page, pattern):
+    return re.findall(pattern, (ROOT / page).read_text("utf-8"), re.MULTILINE)
+
+
+FRAMEWORK = [f"{F}/{n}" for n in listed(f"{F}/README.md", r"^\| `([\w-]+/)` \|")]
+GRADER = [f"grader/{n}/" for n in listed("grader/__init__.py", r"^(\w+)  +\w")]
+NODE_END = FRAMEWORK.index(f"{F}/runtime/")
+# The layers, lowest first. A file belongs to the longest matching prefix of its path.
+# It may use files of its own layer and of lower ones.
 LAYERS = (
-    ("labs/include/",),
-    ("solution/", f"{F}/base/"),
-    ("starter/",),  # core starters include the provided headers in solution/provided/
-    (f"{F}/wire/", f"{F}/store/"),
-    (f"{F}/env/",),
-    (f"{F}/lib/", f"{F}/host/"),
-    ("labs/lab",),
-    (f"{F}/runtime/",),
-    (f"{F}/load/",),
-    (f"{F}/judge/support/",),
-    (f"{F}/scenario/", f"{F}/trace/"),
-    (f"{F}/consistency/",),
-    (f"{F}/judge/cases/", f"{F}/judge/calls/"),
-    (f"{F}/judge/api/",),
-    (f"{SIM}/", f"{SIM}/monitors/version_set"),
-    (f"{SIM}/messages/",),
-    (f"{SIM}/tracing/",),
-    (f"{SIM}/node_hosts/",),
-    (f"{SIM}/monitors/",),
-    (f"{SIM}/replay/",),
-    (f"{SIM}/engine/",),
-    (f"{SIM}/test_support/",),
-    (f"{SIM}/single_node/",),
-    (f"{F}/runner/output/",),
-    (f"{F}/runner/",),
-    (f"{F}/cluster/",),
-    (f"{F}/cluster/stage/",),
-    (f"{F}/cluster/soak/", f"{F}/shop/"),
-    (f"{F}/shop/program/", f"{F}/launcher/interpreter/"),
-    (f"{F}/launcher/",),
-    (f"{F}/runner/linking/",),
-    ("labs/course/", f"{F}/svg.py", f"{F}/make/", f"{F}/scripts/"),
-    (f"{F}/checkoff_questions/", f"{F}/step/", f"{F}/export/"),
-    (f"{F}/puzzles/", "labs/experiments/"),
-    ("grader/__init__.py",),
-    ("grader/common/",),
-    ("grader/sandbox/", "grader/results/"),
-    ("grader/intake/",),
-    ("grader/migrations/",),
-    ("grader/run/", "grader/decisions/"),
-    ("grader/rosters/",),
-    ("grader/scores/",),
-    ("grader/exports/", "grader/similarity/"),
-    ("grader/report/",),
-    ("grader/checkoffs/",),
-    ("grader/cli/",),
-    ("grader/", "handouts/"),
-    ("tests/lab",),
-    ("tests/",),
+    "labs/include/",
+    "solution/",
+    "starter/",  # core starters include the provided headers in solution/provided/
+    "labs/course/",
+    f"{F}/svg.py",
+    *FRAMEWORK[:NODE_END],
+    "labs/lab",  # the labs' node programs, which the runtime links
+    *FRAMEWORK[NODE_END:],
+    "labs/experiments/",
+    "grader/__init__.py",
+    *GRADER,
+    "grader/",
+    "handouts/",
+    "tests/lab",
+    "tests/",
 )
-LEVEL = {prefix: level for level, layer in enumerate(LAYERS) for prefix in layer}
 INCLUDE_PATH = ("labs/include", F, f"{F}/host", "labs", "tests", "solution/provided")
 
 # A module is x.h together with x.c or x.cc. These files are private parts of a module
@@ -73,29 +47,17 @@ INCLUDE_PATH = ("labs/include", F, f"{F}/host", "labs", "tests", "solution/provi
 PART_OF = {
     f"{F}/load/run_state": f"{F}/load/run",
 }
-# The headers that the labs' tests include are directly in simulator/. Each one is
-# treated as part of the subfolder that contains its source file. The headers listed
-# here have no source file, so their subfolders are given explicitly.
-HEADER_FOLDERS = {
-    "key_text": "tracing",
-    "step_control": "engine",
-    **dict.fromkeys(
-        "ageing any_cluster node_numbers power_failure retries_under_load "
-        "test_clients".split(),
-        "test_support",
-    ),
-}
 
 
 @cache
 def home_of(file):
-    """Returns the path that determines a file's layer and module."""
+    """Returns the path that determines a file's module. The headers that the labs'
+    tests include are directly in simulator/, and their sources in its subfolders."""
     path = Path(file)
     if path.parent != Path(SIM):
         return file
     sources = (ROOT / SIM).glob(f"*/{path.stem}.c*")
-    folder = next((s.parent.name for s in sources), HEADER_FOLDERS.get(path.stem, ""))
-    return str(path.parent / folder / path.name)
+    return str(next(sources, ROOT / file).relative_to(ROOT))
 
 
 def candidates(path, text):
@@ -132,20 +94,19 @@ def all_uses():
     ]
 
 
-def group_of(file):
-    file = re.sub(r"^(grader|handouts)/tests/", "tests/", home_of(file))
-    matches = [prefix for prefix in LEVEL if file.startswith(prefix)]
-    assert matches, f"add the folder of {file} to LAYERS"
-    return max(matches, key=len)
+def level_of(file):
+    file = re.sub(r"^(grader|handouts)/tests/", "tests/", file)
+    matches = [prefix for prefix in LAYERS if file.startswith(prefix)]
+    assert matches, f"add the folder of {file} to the architecture page, or to LAYERS"
+    return LAYERS.index(max(matches, key=len))
 
 
 def upward(edges):
-    return [
-        (source, target)
-        for source, target in edges
-        if group_of(source) != group_of(target)
-        and LEVEL[group_of(target)] >= LEVEL[group_of(source)]
-    ]
+    return [edge for edge in edges if level_of(edge[1]) > level_of(edge[0])]
+
+
+def folder_of(file):
+    return os.path.dirname(home_of(file))
 
 
 def module_of(file):
@@ -153,12 +114,12 @@ def module_of(file):
     return PART_OF.get(module, module)
 
 
-def cycle(edges):
-    """Returns the modules of a cycle, or an empty list if there is none."""
+def cycle(edges, node_of):
+    """Returns the modules or folders of a cycle, or an empty list if there is none."""
     graph = graphlib.TopologicalSorter()
     for source, target in edges:
-        if module_of(source) != module_of(target):
-            graph.add(module_of(source), module_of(target))
+        if node_of(source) != node_of(target):
+            graph.add(node_of(source), node_of(target))
     try:
         graph.prepare()
     except graphlib.CycleError as error:
@@ -173,7 +134,7 @@ def imported_tests(edges):
 
 
 def test_nothing_imports_a_test_module():
-    for text in ("from . import test_help", "from tests.conftest import run_folder"):
+    for text in ("from . import test_help", "from tests.conftest import name"):
         assert imported_tests(uses("tests/kit/project/sample.py", text))
     advice = "move what these files share into a module, or into a fixture"
     assert imported_tests(all_uses()) == [], advice
@@ -184,5 +145,22 @@ def test_dependencies_point_to_lower_layers():
     assert upward(all_uses()) == []
 
 
+def test_the_architecture_page_lists_every_folder():
+    names = {path.relative_to(ROOT).as_posix() for path in tracked()}
+    folders = {found[0] for name in names if (found := re.match(f"{F}/[^/]+/", name))}
+    assert sorted(FRAMEWORK) == sorted(folders)
+
+
+def test_the_package_builder_does_not_use_the_grader():
+    edges = [edge for edge in all_uses() if edge[1].startswith("grader/")]
+    assert [e for e in edges if LAYERS[level_of(e[0])] == "handouts/"] == []
+
+
+def test_the_framework_has_no_cycles_among_its_subfolders():
+    # A header of simulator/ that has no source file belongs to no subfolder.
+    edges = [e for e in all_uses() if e[0].startswith(F) and folder_of(e[0]) != SIM]
+    assert cycle(edges, folder_of) == []
+
+
 def test_modules_have_no_cycles():
-    assert cycle(all_uses()) == []
+    assert cycle(all_uses(), module_of) == []
