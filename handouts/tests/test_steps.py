@@ -24,6 +24,7 @@ from handouts.tools import (
 )
 from handouts.tools.errors import HandoutError
 from labs.course import course_file, short_path, starter
+from labs.course.c_comments import BLOCK_COMMENT
 from labs.course.lab import ROOT, Lab
 from labs.course.lab_loader import lab_of
 
@@ -93,7 +94,7 @@ def test_the_checkpoints_do_not_depend_on_the_wording_of_comments(
 ) -> None:
     def code_of_checkpoints() -> list[str]:
         return [
-            headers.COMMENT.sub("", each.after)
+            BLOCK_COMMENT.sub("", each.after)
             for each in checkpoints.of_steps(lab, found)
         ]
 
@@ -102,7 +103,7 @@ def test_the_checkpoints_do_not_depend_on_the_wording_of_comments(
     monkeypatch.setattr(
         c_source,
         "split",
-        lambda text: split(headers.COMMENT.sub("/* Reworded. */", text)),
+        lambda text: split(BLOCK_COMMENT.sub("/* Reworded. */", text)),
     )
     assert code_of_checkpoints() == expected
 

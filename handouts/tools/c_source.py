@@ -5,7 +5,8 @@ from __future__ import annotations
 import re
 from dataclasses import dataclass
 
-from handouts.tools.headers import COMMENT
+from labs.course.c_comments import BLOCK_COMMENT
+
 
 # Inside a definition, a blank line is followed by an indented line or by a label.
 _SEPARATOR = re.compile(r"\n\n+(?=\S)(?!\w+:\n)")
@@ -24,7 +25,7 @@ class Block:
 def split(source: str) -> list[Block]:
     blocks = []
     for text in _SEPARATOR.split(source.strip()):
-        code = COMMENT.sub("", text).strip()
+        code = BLOCK_COMMENT.sub("", text).strip()
         match = _NAME.match(code)
         blocks.append(Block(text, code, (match[1] or match[2]) if match else ""))
     return blocks

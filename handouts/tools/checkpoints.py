@@ -13,9 +13,9 @@ from typing import Any
 
 from handouts.tools import c_source, steps
 from handouts.tools.errors import HandoutError
-from handouts.tools.headers import COMMENT
 from handouts.tools.steps import Step
 from labs.course import starter
+from labs.course.c_comments import BLOCK_COMMENT
 from labs.course.lab import Lab
 from labs.course.mutant_edits import apply_edit
 from labs.course.short_path import side_trips
@@ -60,13 +60,13 @@ class Checkpoint:
 def _edit_code(origin: str, edit: Mapping[str, Any], text: str) -> str:
     """Applies an edit. Comments are masked while it is matched, so that no edit can
     depend on their wording."""
-    comments: list[str] = COMMENT.findall(text)
-    masked = COMMENT.sub(ANY_COMMENT, text)
+    comments: list[str] = BLOCK_COMMENT.findall(text)
+    masked = BLOCK_COMMENT.sub(ANY_COMMENT, text)
     marked = apply_edit(origin, {**edit, "replace": "\0"}, masked, "the checkpoint")
     before, after = marked.split("\0")
     first_after = len(comments) - after.count(ANY_COMMENT)
     kept = iter(comments[: before.count(ANY_COMMENT)] + comments[first_after:])
-    restored = COMMENT.sub(lambda _: next(kept), marked)
+    restored = BLOCK_COMMENT.sub(lambda _: next(kept), marked)
     return restored.replace("\0", str(edit.get("replace", "")))
 
 

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
 
+from labs.course.c_comments import BLOCK_COMMENT
 from labs.course.lab import Lab
 from labs.course.starter import PROVIDED, provided_files
 
-COMMENT = re.compile(r"/\*.*?\*/", re.DOTALL)
 SECTION = re.compile(r"^/\* ---- (.*?)(?: \([^)]*\))? ----", re.MULTILINE)
 FUNCTION = re.compile(
     r"^(?!typedef\b|#)[a-z][\w \n]*?[ *](?P<name>\w+)\((?!\*)[^;{}]*(?:;|\n\{)",
@@ -29,7 +29,7 @@ def anchor_of(title: str) -> str:
 
 
 def declared_functions(code: str) -> list[str]:
-    return FUNCTION.findall(COMMENT.sub("", code))
+    return FUNCTION.findall(BLOCK_COMMENT.sub("", code))
 
 
 @dataclass(frozen=True)

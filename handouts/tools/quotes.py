@@ -22,6 +22,7 @@ from html import escape
 
 from handouts.tools import headers, reading, reference
 from handouts.tools.errors import HandoutError
+from labs.course.c_comments import BLOCK_COMMENT
 from labs.course.lab import Lab
 
 # Matches a blank line between declarations, as opposed to one inside a struct.
@@ -47,7 +48,7 @@ class Passage:
 
     @property
     def types_and_constants(self) -> list[str]:
-        found = TYPE_OR_CONSTANT.findall(headers.COMMENT.sub("", self.code))
+        found = TYPE_OR_CONSTANT.findall(BLOCK_COMMENT.sub("", self.code))
         return ["".join(groups) for groups in found]
 
     def matches(self, selector: str) -> bool:
@@ -78,7 +79,7 @@ def _split(section: str, text: str) -> Iterator[Passage]:
     text = re.sub(r"(?m)^#include .*\n", "", reference.BOILERPLATE.sub("", text))
     text = re.sub(r"(?ms)^static inline (.*?)\n\{.*?^\}", r"\1;", text)
     for block in GAP.split(text.strip()):
-        comment = headers.COMMENT.match(block)
+        comment = BLOCK_COMMENT.match(block)
         prose = reference.comment_text(comment[0]) if comment else ""
         if code := block[comment.end() if comment else 0 :].strip():
             yield Passage(section, prose, code)

@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from handouts.tools import headers
+from labs.course.c_comments import BLOCK_COMMENT
 from labs.course.lab import Lab
 from labs.course.starter import starter_of
 
@@ -41,7 +42,7 @@ def words_in_markdown(markdown: str) -> int:
 
 
 def words_in_comments(code: str) -> int:
-    return count_words(" ".join(headers.COMMENT.findall(code)))
+    return count_words(" ".join(BLOCK_COMMENT.findall(code)))
 
 
 def required_sections(lab: Lab, markdown: str) -> dict[tuple[str, str], int]:

@@ -10,12 +10,13 @@ from html import escape
 from handouts.tools import plain_page
 from handouts.tools.errors import HandoutError
 from handouts.tools.headers import LINK, SECTION, Header, anchor_of, declared_functions
+from labs.course.c_comments import BLOCK_COMMENT
 
 FOLDER = "reference"
 INDEX = "index.html"
 FULL_TRACK_LINK = '<a href="../guide.html#tracks">full track</a>'
 
-TOP_LEVEL_COMMENT = re.compile(r"^(/\*.*?\*/)", re.DOTALL | re.MULTILINE)
+TOP_LEVEL_COMMENT = re.compile(f"^({BLOCK_COMMENT.pattern})", re.DOTALL | re.MULTILINE)
 BOILERPLATE = re.compile(
     r"(?m)^#ifndef (\w+)\n#define \1\n|^#include <.*\n|#endif\s*\Z"
 )
@@ -157,7 +158,7 @@ class Reference:
 
     def code(self, code: str) -> str:
         text = self._linked(re.sub(r"\n{3,}", "\n\n", code.strip("\n")))
-        text = re.sub(r"(?s)/\*.*?\*/", r'<span class="co">\g<0></span>', text)
+        text = BLOCK_COMMENT.sub(r'<span class="co">\g<0></span>', text)
         return f"<pre><code>{text}</code></pre>" if text.strip() else ""
 
     def _page(self, header: Header) -> str:

@@ -10,6 +10,8 @@ import re
 COMMENT = rb"//[^\n]*|/\*[^*]*(?:\*(?!/)[^*]*)*(?:\*/|\Z)"
 QUOTED = rb"""("[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\\\n]*(?:\\.[^'\\\n]*)*'?)"""
 COMMENTS = re.compile(COMMENT + rb"|" + QUOTED, re.DOTALL)
+# For the kit's own C files, which have only block comments, and none in a literal.
+BLOCK_COMMENT = re.compile(r"/\*.*?\*/", re.DOTALL)
 
 
 def without_comments(data: bytes) -> bytes:

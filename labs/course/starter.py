@@ -21,6 +21,7 @@ from functools import cache
 from pathlib import Path
 
 from labs.course import marked
+from labs.course.c_comments import COMMENTS
 from labs.course.lab import ROOT, Lab, with_split
 from labs.course.lab_loader import find_lab, load_lab, store_of
 from labs.course.merged_source import EDITION_COMMENT
@@ -189,7 +190,7 @@ def to_write(lab: Lab, name: str) -> dict[str, str]:
 
 def code_lines(text: str) -> Counter[str]:
     """Returns the lines of C code, excluding blank lines, comments and directives."""
-    text = re.sub(r"/\*.*?\*/|//[^\n]*", "", text, flags=re.DOTALL)
+    text = COMMENTS.sub(lambda found: found[1] or b"", text.encode()).decode()
     # Students do not have to write the reference's assertions.
     text = re.sub(r"(?m)^ *(#.*|(static_)?assert\([^;]*;)", "", text)
     return Counter(line.rstrip() for line in text.splitlines() if line.strip())

@@ -5,6 +5,8 @@ from __future__ import annotations
 
 import re
 
+from labs.course.c_comments import COMMENTS
+
 # A space in these patterns also matches a line break within a comment.
 _SENTENCES = (
     r"You implement (?:[^.]|\.\w)*\.",
@@ -18,8 +20,6 @@ _INSTRUCTION = re.compile(
     ).encode()
 )
 _EDITION = re.compile(rb"/\* Package edition \d+\. Keep this line\. \*/\r?\n")
-# String literals are matched too, so that their contents are never taken for a comment.
-_COMMENT_OR_STRING = re.compile(rb'(?s)(/\*.*?\*/)|"(?:\\.|[^"\\\n])*"')
 _PATH = re.compile(rb"\blabs/[\w/-]+(?:\.\w+)?")
 _FOLDERS = {
     "labs/provided/": "provided/",
@@ -45,12 +45,12 @@ def for_visitors(files: dict[str, bytes]) -> dict[str, bytes]:
         return found[0]
 
     def adapt(found: re.Match[bytes]) -> bytes:
-        if not found[1]:
+        if not found[0].startswith(b"/*"):
             return found[0]
-        return _PROVIDED.sub(b"", _PATH.sub(new_path, _INSTRUCTION.sub(b"", found[1])))
+        return _PROVIDED.sub(b"", _PATH.sub(new_path, _INSTRUCTION.sub(b"", found[0])))
 
     return files | {
-        name: _COMMENT_OR_STRING.sub(adapt, _EDITION.sub(b"", data))
+        name: COMMENTS.sub(adapt, _EDITION.sub(b"", data))
         for name, data in files.items()
         if name.endswith((".c", ".h"))
     }
