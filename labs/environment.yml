@@ -37,6 +37,7 @@ dependencies:
   - pytest-xdist
   - jinja2
   - pyyaml
+  - beautifulsoup4
   - python-libarchive-c
   - bubblewrap
   - hypothesis

@@ -3,7 +3,6 @@ that lists the submitters."""
 
 from __future__ import annotations
 
-import io
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator
@@ -15,6 +14,7 @@ from typing import IO, Any
 from grader.common.errors import GraderError
 from grader.common.students import Platform, Receipt, Source, Student, safe_name
 from grader.intake import class_zip
+from labs.course.decoding import NotText, decode_strictly
 
 METADATA = "submission_metadata.yml"
 TITLE = "Gradescope export"
@@ -106,35 +106,27 @@ _MARKER = re.compile(
 
 # The keys that hold the autograder's output for every attempt. They make up nearly all
 # of the file, which can be hundreds of megabytes long, and are skipped before parsing.
-_SKIPPED_KEY = re.compile(r"  :?(history|results):")
+_SKIPPED_KEY = re.compile(rb"  :?(history|results):")
 _ALIAS = re.compile(r"(?m)(?<=[:-] )\*(\w+)$")
 
 
-def _needed_lines(lines: Iterable[str]) -> Iterator[tuple[int, str]]:
-    """Yields the number and text of each line that is outside the skipped keys."""
+def _needed_lines(lines: Iterable[bytes]) -> Iterator[bytes]:
+    """Empties the lines of the skipped keys, so that the others keep their numbers."""
     skipping = False
-    for number, line in enumerate(lines, 1):
-        if skipping and line.startswith(("   ", "  -", "\n")):
-            continue
-        skipping = _SKIPPED_KEY.match(line) is not None
-        if not skipping:
-            yield number, line
+    for line in lines:
+        if not (skipping and line.startswith((b"   ", b"  -", b"\n", b"\r\n"))):
+            skipping = _SKIPPED_KEY.match(line) is not None
+        yield b"\n" if skipping else line
 
 
-def _read(stream: IO[bytes], origin: Path) -> list[tuple[int, str]]:
-    utf16 = stream.read(2) in (b"\xff\xfe", b"\xfe\xff")
-    stream.seek(0)
-    encoding = "utf-16" if utf16 else "utf-8-sig"
+def _read(stream: IO[bytes], origin: Path) -> str:
     try:
-        lines = list(
-            _needed_lines(io.TextIOWrapper(stream, encoding, "surrogateescape"))
-        )
-    except UnicodeError:
-        raise GraderError(f"{origin} is damaged; download the export again") from None
-    for number, line in lines:
-        if re.search("[\udc80-\udcff]", line):
-            raise GraderError(f"{origin} is not valid UTF-8: see line {number}")
-    return lines
+        text = decode_strictly(b"".join(_needed_lines(stream))).text
+    except NotText as reason:
+        raise GraderError(
+            f"cannot read {origin}: {reason}; download the export again"
+        ) from None
+    return text.replace("\r\n", "\n")
 
 
 def _yaml(stream: IO[bytes], origin: Path) -> Any:
@@ -151,8 +143,7 @@ def _yaml(stream: IO[bytes], origin: Path) -> Any:
         return loader.construct_scalar(node)
 
     Loader.add_multi_constructor("!", construct_plain)
-    lines = _read(stream, origin)
-    text = _MARKER.sub("", "".join(line for _, line in lines))
+    text = _MARKER.sub("", _read(stream, origin))
     # An alias may refer to an anchor in the skipped lines.
     anchors = set(re.findall(r"&(\w+)", text))
     text = _ALIAS.sub(lambda alias: alias[0] if alias[1] in anchors else "", text)
@@ -162,7 +153,7 @@ def _yaml(stream: IO[bytes], origin: Path) -> Any:
         mark = getattr(error, "problem_mark", None)
         detail = ""
         if mark is not None:
-            detail = f": see line {lines[min(mark.line, len(lines) - 1)][0]}"
+            detail = f": see line {min(mark.line + 1, len(text.splitlines()))}"
         raise GraderError(f"{origin} is not valid YAML{detail}") from None
 
 

@@ -12,30 +12,7 @@ from collections.abc import Iterator
 
 from grader.intake.folder_reader import Refusal, quoted
 from labs.course.c_comments import COMMENT, COMMENTS, QUOTED
-
-_BOMS = (  # UTF-32 comes first, because its LE mark starts with that of UTF-16
-    (b"\xff\xfe\0\0", "utf-32-le"),
-    (b"\0\0\xfe\xff", "utf-32-be"),
-    (b"\xff\xfe", "utf-16-le"),
-    (b"\xfe\xff", "utf-16-be"),
-    (b"\xef\xbb\xbf", "utf-8"),
-)
-_DOCUMENTS = (
-    (b"{\\rtf", "an RTF document"),
-    (b"%PDF", "a PDF"),
-    (b"PK\3\4", "an archive or an Office document"),
-    (b"\xd0\xcf\x11\xe0", "an Office document"),
-    (b"\x7fELF", "a compiled program"),
-    (b"\xcf\xfa\xed\xfe", "a compiled program"),
-)
-# Windows-1252 differs from Latin-1 only in this range. Its five undefined bytes keep
-# their Latin-1 meaning.
-_WINDOWS = {
-    byte: bytes([byte]).decode("cp1252", "ignore") or chr(byte)
-    for byte in range(0x80, 0xA0)
-}
-_CONTROLS = re.compile(rb"[\x01-\x08\x0e-\x1f\x7f]")
-
+from labs.course.decoding import NotText, decode
 
 _RETURNS = re.compile("\r+\n?")
 
@@ -48,65 +25,16 @@ def _line_feeds(match: re.Match[str]) -> str:
 
 def decode_source(name: str, data: bytes) -> bytes:
     """Returns the text of a C file as UTF-8. Raises Refusal if the file is not text."""
-    text = _decoded(name, data)
-    if text is None:  # already UTF-8, but may have bare CR line endings
-        if not re.search(rb"\r(?!\n)", data):
-            return data
-        text = data.decode()
-    text = _RETURNS.sub(_line_feeds, text.lstrip("\ufeff"))
-    if "\0" in text:
-        raise _not_text(name, "it contains NUL bytes")
-    return text.encode("utf-8", "replace")
-
-
-def _decoded(name: str, data: bytes) -> str | None:
-    """Decodes a file. Returns None if it is already UTF-8 without a byte order mark."""
-    for start, what in _DOCUMENTS:
-        if data.startswith(start):
-            raise _not_text(name, f"it is {what}")
-    for mark, encoding in _BOMS:
-        if data.startswith(mark):
-            return _decode(name, data[len(mark) :], encoding)
-    if b"\0" in data:
-        return _decode(name, data, _guess_utf16(name, data))
     try:
-        data.decode()
-        return None
-    except UnicodeDecodeError:
-        pass
-    if len(_CONTROLS.findall(data)) > len(data) // 50:
-        raise _not_text(name, "it contains binary data")
-    return data.decode("latin-1").translate(_WINDOWS)
-
-
-def _guess_utf16(name: str, data: bytes) -> str:
-    """Guesses the byte order of UTF-16 text that has no byte order mark. Nearly every
-    character of C code is ASCII, so one of its two bytes is zero."""
-    even, odd = data[::2].count(0), data[1::2].count(0)
-    threshold = len(data) // 2 * 0.7
-    if odd > threshold and even < len(data) // 20:
-        return "utf-16-le"
-    if even > threshold and odd < len(data) // 20:
-        return "utf-16-be"
-    raise _not_text(name, "it contains NUL bytes")
-
-
-def _decode(name: str, data: bytes, encoding: str) -> str:
-    try:
-        return data.decode(encoding)
-    except UnicodeDecodeError:
-        if encoding == "utf-8":
-            return data.decode("latin-1").translate(_WINDOWS)
-        raise _not_text(
-            name, f"it has a {encoding.upper()} byte order mark but invalid contents"
-        )
-
-
-def _not_text(name: str, reason: str) -> Refusal:
-    return Refusal(
-        f"{quoted(name)} is not a text file: {reason}. Submit your C source code "
-        "under this name, saved as plain text (UTF-8)."
-    )
+        text = decode(data).text
+    except NotText as reason:
+        raise Refusal(
+            f"{quoted(name)} is not a text file: {reason}. Submit your C source code "
+            "under this name, saved as plain text (UTF-8)."
+        ) from None
+    if text.encode() == data and not re.search(r"\r(?!\n)", text):
+        return data
+    return _RETURNS.sub(_line_feeds, text.lstrip("\ufeff")).encode()
 
 
 _TOKENS = re.compile(COMMENT + rb"|\s+|" + QUOTED, re.DOTALL)

@@ -59,6 +59,7 @@ _NOT_HASHED = (
 _HASHED_COURSE_MODULES = (
     "c_comments.py",
     "course_file.py",
+    "decoding.py",
     "frozen.py",
     "history.py",
     "jobs.py",

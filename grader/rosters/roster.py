@@ -12,7 +12,6 @@ automatically, and empty rows and titles above the header are skipped.
 
 from __future__ import annotations
 
-import codecs
 import csv
 import io
 import re
@@ -33,6 +32,7 @@ from grader.rosters.roster_formats import (
     maximum_in_title,
     resembles_worksheet,
 )
+from labs.course.decoding import Decoded, NotText, decode_strictly
 
 NAME, LAST, FIRST = "Student", "LastName", "FirstName"
 CANVAS, SIS, LOGIN, SECTION = "ID", "SIS User ID", "SIS Login ID", "Section"
@@ -145,28 +145,18 @@ class Roster:
 # ---- Parsing rows ----
 
 
-def decoded(data: bytes, path: Path) -> tuple[str, str]:
-    """Detects the encoding and returns (text, encoding)."""
+def _decoded(data: bytes, path: Path) -> Decoded:
     if data[:4] in (b"PK\x03\x04", b"\xd0\xcf\x11\xe0"):
         raise GraderError(
             f"the roster {path} is a spreadsheet, not a CSV file; save it as 'CSV "
             "UTF-8', or on Moodle, download the assignment's grading worksheet"
         )
-    encoding = "utf-8-sig"
-    if data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
-        encoding = "utf-16"
-    elif b"\0" in data[:200]:
-        encoding = "utf-16-be" if data[:1] == b"\0" else "utf-16-le"
-    elif not re.search(r"[^\0-\x7f\ufffd]", data.decode("utf-8", "replace")):
-        encoding = "utf-8-sig" if data.isascii() else "cp1252"
     try:
-        text = data.decode(encoding)
-        if "\0" not in text:
-            return text, encoding
-        line = text[: text.index("\0")].count("\n") + 1
-    except UnicodeDecodeError as error:
-        line = data.count(b"\n", 0, error.start) + 1
-    raise GraderError(f"line {line} of the roster {path} cannot be decoded; {RESAVE}")
+        return decode_strictly(data)
+    except NotText as reason:
+        raise GraderError(
+            f"cannot read the roster {path}: {reason}; {RESAVE}"
+        ) from None
 
 
 @dataclass
@@ -250,7 +240,8 @@ def read(path: Path) -> Roster:
 
 
 def parse(data: bytes, path: Path) -> Roster:
-    text, encoding = decoded(data, path)
+    decoded = _decoded(data, path)
+    text = decoded.text
     tables = {delimiter: _table(text, delimiter) for delimiter in DELIMITERS}
     delimiter = max(DELIMITERS, key=lambda each: tables[each].known)
     table = tables[delimiter]
@@ -277,7 +268,7 @@ def parse(data: bytes, path: Path) -> Roster:
         rows = list({tuple(row): row for row in rows}.values())
     roster = Roster(header, rows, {}, None, delimiter)
     roster.platform, roster.columns = platform, columns
-    roster.bom = encoding != "utf-8-sig" or data.startswith(codecs.BOM_UTF8)
+    roster.bom = text.encode() != data
     _find_students(roster)
     scores = [c for row in rows for i, c in enumerate(row) if i not in columns.values()]
     commas, points = (
@@ -285,7 +276,7 @@ def parse(data: bytes, path: Path) -> Roster:
         for mark in (",", r"\.")
     )
     roster.decimal_comma = commas > points
-    if encoding == "cp1252":
+    if not decoded.is_unicode:
         roster.warnings.append(
             "the roster is not UTF-8 and was read as Windows-1252; if names look "
             f"wrong, {RESAVE}"

@@ -90,6 +90,11 @@ def test_approved_archives_are_graded(tmp_path: Path) -> None:
     answers.write_text(answers.read_text("utf-8"), "utf-16")
     assert "outside.h from outside this folder" in hand_in("programs")
 
+    text = answers.read_text("utf-16")
+    answers.write_text(text, "utf-16-le")
+    assert "answers.md contains NUL bytes" in cached_make(home, "handin", status=2)
+    answers.write_text(text, "utf-8")
+
     append(home / "starter/ring.c", "/* \0 */")
     assert "NUL bytes" in cached_make(home, "handin", status=2)
 

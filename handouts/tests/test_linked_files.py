@@ -68,9 +68,7 @@ def test_every_kind_of_link_is_found_or_reported(tmp_path: Path) -> None:
     assert linked(tmp_path, text) == (paths(tmp_path, *LINKS.values()), [])
 
 
-@pytest.mark.parametrize(
-    "encoding", "utf-8-sig utf-16 utf-16-le utf-16-be utf-32 cp1252".split()
-)
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "cp1252"])
 @pytest.mark.parametrize("newline", ["\r\n", "\r"])
 def test_any_encoding_is_read(tmp_path: Path, encoding: str, newline: str) -> None:
     write_files(tmp_path / "starter", dict.fromkeys(["a.c", "Zoë.png", "b"], b"x"))

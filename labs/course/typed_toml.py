@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import codecs
 import re
 from collections.abc import Iterator
 from datetime import date, datetime, time
 from pathlib import Path
 from typing import Any
 
+from labs.course.decoding import NotText, decode_strictly
 from labs.course.errors import UserError
 from labs.course.toml_reader import NestingError, parse_toml
 
@@ -45,19 +45,13 @@ _CLOSING = {'"""': '"""', "'''": "'''", "[": "]", "{": "}"}
 def read_text(path: Path) -> str:
     """Reads a file, handling the common encodings and line endings."""
     try:
-        data = path.read_bytes()
+        text = decode_strictly(path.read_bytes()).text
     except OSError as error:
         raise UserError(f"cannot read {path}: {error.strerror}") from None
-    wide = data.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))
-    encoding = "utf-16" if wide else "utf-8-sig"
-    if not wide and b"\0" in data[:2]:
-        encoding = "utf-16-le" if data[0] else "utf-16-be"
-    try:
-        text = data.decode(encoding)
-    except UnicodeError:
-        text = data.decode("cp1252", "replace")
-    if "\0" in text or text.startswith("{\\rtf"):
-        raise UserError(f"{path} is not text; save it as plain text (UTF-8)")
+    except NotText as reason:
+        raise UserError(
+            f"cannot read {path}: {reason}; save it as plain text (UTF-8)"
+        ) from None
     # Text that is pasted from a web page often contains no-break spaces.
     return re.sub(r"\r+\n|\r", "\n", re.sub("[\xa0\u202f\u3000]", " ", text))
 

@@ -94,7 +94,6 @@ FORMS = {
     "as exported": TABLE.encode(),
     "marked": TABLE.encode("utf-8-sig"),
     "utf-16": TABLE.encode("utf-16"),
-    "utf-16 without a mark": TABLE.encode("utf-16-le"),
     "windows": TABLE.replace("\n", "\r\n").encode("cp1252"),
     "old mac": TABLE.replace("\n", "\r").encode(),
     "titled": ("Grades of spring,,,,,,\n\nsep=,\n" + TABLE).encode(),
@@ -277,8 +276,9 @@ def test_blackboard_gets_tabs_only_in_an_xls_file(course: Course) -> None:
         (TABLE.replace('"Tan, Wei"', '"Tan, Wei'), "line 6 .*quotation mark"),
         (TABLE.replace("Section", "ID"), "line 1 .*two columns for 'ID'"),
         (b"PK\x03\x04....", "a spreadsheet, not a CSV file; save it as 'CSV UTF-8'"),
-        (TABLE.encode() + b"\xe9\n", "line 8 .*cannot be decoded; save it as"),
-        (TABLE.encode("cp1252") + b"\x81\n", "line 8 .*cannot be decoded; save it as"),
+        (TABLE.encode() + b"\xe9\n", "line 8 is not valid UTF-8; save it as"),
+        (TABLE.encode("cp1252") + b"\x81\n", "is not valid UTF-8; save it as"),
+        (TABLE.encode("utf-16-le"), "NUL bytes; save it as"),
     ],
 )
 def test_an_unreadable_roster_gives_a_one_line_error(

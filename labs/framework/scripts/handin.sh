@@ -81,6 +81,10 @@ add_answers() {
     [ -f "$answers" ] || { echo "Warning: $answers is missing."; return; }
     add_as "$answers" answers.md
     as_utf8 "$answers" >"$stage/answers" || exit
+    if ! tr -d '\000' <"$stage/answers" | cmp -s - "$stage/answers"; then
+        printf '%s contains NUL bytes, so the grader cannot read it. Save it as UTF-8.\n' "$answers" >&2
+        exit 1
+    fi
     ANSWERS=$answers awk -f "$scripts/blank-answers.awk" "$stage/answers"
     sh "$scripts/linked-files.sh" "$stage/answers" "$answers" | sort -u | while IFS= read -r path; do
         add_linked "$path"

@@ -76,14 +76,11 @@ lock() {
 # Prints the text file $1 in UTF-8 with LF line endings. Editors on Windows also save
 # UTF-16 and Windows-1252.
 as_utf8() {
-    case $(od -An -tx1 -N4 -- "$1" | tr -d ' ') in
-    fffe0000 | 0000feff) encoding=UTF-32 ;;
-    fffe* | feff*) encoding=UTF-16 ;;
-    ??00*) encoding=UTF-16LE ;;
-    00*) encoding=UTF-16BE ;;
+    case $(od -An -tx1 -N2 -- "$1" | tr -d ' ') in
+    fffe | feff) encoding=UTF-16 ;;
     *) iconv -f UTF-8 -t UTF-8 <"$1" >/dev/null 2>&1 && encoding=UTF-8 || encoding=CP1252 ;;
     esac
-    iconv -c -f $encoding -t UTF-8 <"$1" | LC_ALL=C sed '1s/^\xef\xbb\xbf//; s/\r$//; s/\r/\n/g; s/\x00//g'
+    iconv -c -f $encoding -t UTF-8 <"$1" | LC_ALL=C sed '1s/^\xef\xbb\xbf//; s/\r$//; s/\r/\n/g'
 }
 
 # Moves files to older-package/, without overwriting anything there.
