@@ -3,7 +3,7 @@
 #pragma once
 
 #include "lab4-failure/store_fixture.h"
-#include "simulator/monitors/version_set.h"
+#include "simulator/messages/version_set.h"
 #include "simulator/single_node.h"
 
 #include <deque>

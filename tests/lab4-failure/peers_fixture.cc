@@ -2,7 +2,7 @@
 
 #include "base/background_operation.h"
 #include "lab4-failure/set_model.h"
-#include "simulator/monitors/version_set.h"
+#include "simulator/messages/version_set.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "simulator/monitors/version_set.h"
+#include "simulator/messages/version_set.h"
 
 #include "judge/support/actor_text.h"
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "simulator/key_text.h"
+#include "simulator/messages/version_set.h"
 #include "simulator/monitors/monitor.h"
-#include "simulator/monitors/version_set.h"
 
 #include <bitset>
 #include <list>

@@ -2,7 +2,7 @@
 
 #include "judge/support/encoding_text.h"
 #include "simulator/key_text.h"
-#include "simulator/monitors/version_set.h"
+#include "simulator/messages/version_set.h"
 #include "simulator/node_host.h"
 #include "trace/reader.h"
 
