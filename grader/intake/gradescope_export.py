@@ -3,6 +3,7 @@ that lists the submitters."""
 
 from __future__ import annotations
 
+import io
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator
@@ -120,8 +121,10 @@ def _needed_lines(lines: Iterable[bytes]) -> Iterator[bytes]:
 
 
 def _read(stream: IO[bytes], origin: Path) -> str:
+    needed = io.BytesIO()  # uses far less memory than joining millions of lines
+    needed.writelines(_needed_lines(stream))
     try:
-        text = decode_strictly(b"".join(_needed_lines(stream))).text
+        text = decode_strictly(needed.getvalue()).text
     except NotText as reason:
         raise GraderError(
             f"cannot read {origin}: {reason}; download the export again"
