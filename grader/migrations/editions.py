@@ -91,17 +91,3 @@ def freeze(lab: Lab, syllabus: Syllabus, edition: int) -> Frozen:
     tests = frozenset(t for t in _tests_since(selected, edition) if t.part in parts)
     tests = tests or frozenset(t for t in current.tests if t.part in parts)
     return replace(current, parts=parts, tests=tests, edition=edition)
-
-
-def build_variable(lab: Lab) -> str:
-    """Returns the variable that selects the rules of build-host.sh. A class with mixed
-    editions gets the most lenient rules."""
-    return f"EDITION={FIRST if lab.earlier_packages else lab.edition}"
-
-
-def judge_flags(lab: Lab) -> list[str]:
-    """Returns the judge's options that depend on the edition. Classes before
-    edition 4 keep drawing all cases from the seed, so a regrade has the same inputs."""
-    cases = "--standard-cases" if lab.edition >= 4 else "--no-boundary-cases"
-    minor = ["--classify-minor-errors"] if lab.has_rule("carry_forward") else []
-    return [cases, *minor, f"--edition={lab.edition}"]

@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from grader.common.paths import judge_path
-from grader.migrations.editions import judge_flags
 from grader.run.job import Job
 from grader.run.judge_process import Judge, judge_memory_mb
 
@@ -37,9 +36,9 @@ class JudgeLauncher:
         race = self.folder / "race"
         race.touch(mode=0o600)
         race.write_text(self.seed or job.seeds.race(job.fresh))
-        cases = judge_flags(lab)
+        cases = ["--standard-cases", "--classify-minor-errors"]
         if case is not None:
-            cases = [f"--case={case}", f"--edition={lab.edition}"]
+            cases = [f"--case={case}"]
         command = [
             str(judge_path(job.options.judges, lab, suite)),
             *self.host_flags,

@@ -39,7 +39,7 @@ def _broken_rules(card: Scorecard | None) -> str:
 def blame(card: Scorecard, program: Path | None, references: Sequence[Path]) -> str:
     """Returns a paragraph for the student. `references` has the reference's object for
     each of the student's files in the store."""
-    if card["meets_goal"] or card["day"] == "restart":
+    if card["meets_goal"]:
         return ""
     if program is None or not references:
         return f"The shop is at fault, because this is the reference store. {SHOP}"

@@ -45,7 +45,7 @@ def compare(card: Scorecard, program: Path) -> Comparison | None:
     Returns None if no comparison is possible. Uses SHORT_DAY instead if the day was
     long and met the goal (to save time), or if overload distorted its cost.
     """
-    if card["real"] or card["day"] == "restart":
+    if card["real"]:
         return None
     is_short = len(card["timeline"]["due_ms"]) <= SHORT_DAY_REQUESTS
     days = [SHORT_DAY]

@@ -320,7 +320,7 @@ def main() -> int:
             raise FiguresError(f"{options.folder} has no scorecard; run make shop")
         previous = load(options.folder / "previous.json")
         program = shop_program() if options.reference else None
-        if program and not card["meets_goal"] and card["day"] != "restart":
+        if program and not card["meets_goal"]:
             print("\nReplaying the day on the reference store.", flush=True)
         with ThreadPoolExecutor(1) as pool:  # the replays run while we draw
             pending = program and pool.submit(compare, card, program)

@@ -1,7 +1,5 @@
 #include "lab1-ring/twin_fixture.h"
 
-#include "judge/support/edition_rules.h"
-
 #include <algorithm>
 #include <set>
 
@@ -45,8 +43,7 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,
 std::vector<Position> AvoidWrap(const RingModel &model,
                                 std::vector<Position> positions)
 {
-    if (!HasRule(EditionRule::IsolatedBoundaries) ||
-        model.Config().strategy != RING_TOKENS || model.Size() == 0)
+    if (model.Config().strategy != RING_TOKENS || model.Size() == 0)
         return positions;
     const Position largest = model.Tokens().back().first;
 
@@ -58,8 +55,6 @@ std::vector<Position> AvoidWrap(const RingModel &model,
 
 Position AvoidTokens(const RingModel &model, Position at)
 {
-    if (!HasRule(EditionRule::IsolatedBoundaries))
-        return at;
     if (model.Config().strategy != RING_TOKENS)
         return {at.hi, std::min(at.lo, UINT64_MAX - 1)};
     const auto tokens = model.Tokens();
@@ -80,7 +75,7 @@ Position AvoidTokens(const RingModel &model, Position at)
 
 size_t AvoidFullList(const RingModel &model, size_t n)
 {
-    if (!HasRule(EditionRule::IsolatedBoundaries) || model.Size() == 0)
+    if (model.Size() == 0)
         return n;
     return std::min(n, model.Size() - 1);
 }
@@ -324,14 +319,8 @@ std::vector<Position> ChooseTokens(Trial &t, const RingModel &model, Ties ties)
 {
     std::vector<Position> tokens = ChooseBoundaries(t, model, t.Between(1, 4));
 
-    if (ties == Ties::Favour)
-        return tokens;
-    if (HasRule(EditionRule::IsolatedBoundaries))
+    if (ties != Ties::Favour)
         SeparateTokens(model, &tokens);
-    else
-        for (const auto &[at, node] : model.Tokens())
-            for (Position &token : tokens)
-                token.lo += token == at;
     return tokens;
 }
 
@@ -383,7 +372,7 @@ void RunTableHistory(Trial &t, uint32_t max_weight,
         }
         change.before = change.after;
         // Other tests check ring_owner on a ring with a single member.
-        if (twin.model.Size() == 1 && HasRule(EditionRule::IsolatedBoundaries))
+        if (twin.model.Size() == 1)
             change.after.assign(config.partitions, twin.model.Members()[0]);
         else
             change.after = twin.model.Size() > 0 ? twin.ring.Owners() : Nodes{};

@@ -2,7 +2,6 @@
 // Byzantine replicas.
 #include "consistency/quorum_sizes.h"
 #include "consistency/safe.h"
-#include "judge/support/edition_rules.h"
 #include "lab2-quorum/script_fixture.h"
 #include "simulator/power_failure.h"
 #include "simulator/single_node.h"
@@ -83,9 +82,8 @@ GRADED_WORLD(Masking, IsSafeUnderCrashesAndMessageLoss, /*cases=*/8,
     AddClients(t, &world, Load{});
     world.Run();
     world.Expect(Safe(world.Operations()));
-    if (HasRule(EditionRule::DurabilityChecks))
-        ExpectPutSurvivesPowerFailure(t, &world, setup,
-                                      OthersThan(setup, {liar})[0]);
+    ExpectPutSurvivesPowerFailure(t, &world, setup,
+                                  OthersThan(setup, {liar})[0]);
     world.Close();
 }
 

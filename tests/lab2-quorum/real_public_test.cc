@@ -3,7 +3,6 @@
 #include "cluster/stage/real_test.h"
 #include "consistency/acknowledged.h"
 #include "consistency/linearizable.h"
-#include "judge/support/edition_rules.h"
 
 namespace judge
 {
@@ -107,8 +106,7 @@ GRADED_REAL(RealRegister, IsLinearizableWhileProcessesAreKilled,
     store.Restart(/*node=*/3);
     store.ExpectCode(waiting, DYN_OK,
                      "a coordinator retries until a quorum has replied");
-    if (HasRule(EditionRule::DurabilityChecks))
-        store.KillAndRestart({1, 3});
+    store.KillAndRestart({1, 3});
     store.Get(/*node=*/3, "x");
     store.Expect(IsLinearizable);
 }

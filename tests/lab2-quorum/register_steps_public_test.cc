@@ -1,6 +1,5 @@
 // register_steps_public_test.cc: short tests of the get, the put and retries.
 // They pass before the write-back and crash recovery have been implemented.
-#include "judge/support/edition_rules.h"
 #include "lab2-quorum/script_fixture.h"
 
 #include <set>
@@ -168,8 +167,7 @@ GRADED_TEST(Register, GetReturnsNewestReply,
                 ExpectGetReturns(t, setup, holder, {high, "new"}, {low, "old"});
         ExpectGetReturns(t, setup, /*holder=*/0, {}, {});
         ExpectGetReturns(t, setup, /*holder=*/0, {{1, 1}, ""}, {});
-        if (HasRule(EditionRule::BinaryFirstGet))
-            ExpectGetReturns(t, setup, /*holder=*/0, {{1, 1}, {"a\0b", 3}}, {});
+        ExpectGetReturns(t, setup, /*holder=*/0, {{1, 1}, {"a\0b", 3}}, {});
     }
 }
 

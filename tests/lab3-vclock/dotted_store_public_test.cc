@@ -1,6 +1,5 @@
 // dotted_store_public_test.cc: public tests of dvv_program. Some of them reuse
 // the checks for vclock_program, which precede this file in unit_public.cc.
-#include "judge/support/edition_rules.h"
 #include "lab3-vclock/store_fixture.h"
 #include "simulator/power_failure.h"
 
@@ -103,8 +102,7 @@ GRADED_WORLD(DottedStore, NoLostWritesUnderCrashes, /*cases=*/12,
     AddReadModifyWriteClients(t, &world, setup, shoppers);
     world.Run();
     world.Expect(NothingIsLost(world.Operations(), {}));
-    if (HasRule(EditionRule::DurabilityChecks))
-        ExpectPutSurvivesPowerFailure(t, &world, setup, Node(1));
+    ExpectPutSurvivesPowerFailure(t, &world, setup, Node(1));
     world.Close();
 }
 

@@ -3,7 +3,6 @@
 #include "cluster/stage/real_test.h"
 #include "cluster/stage/replicas.h"
 #include "consistency/causal.h"
-#include "judge/support/edition_rules.h"
 
 #include <algorithm>
 
@@ -76,8 +75,7 @@ GRADED_REAL(RealStore, NoLostWritesWhenProcessesAreKilled,
                      "a put is acknowledged only after W replicas have "
                      "stored it");
     store.Crash(owners[0]);
-    if (HasRule(EditionRule::DurabilityChecks))
-        store.KillAndRestart({owners[1], owners[2]});
+    store.KillAndRestart({owners[1], owners[2]});
     store.Get(owners[1], key);
     store.Get(outsider, key);
     store.Expect(LosesNothing);
@@ -136,8 +134,7 @@ GRADED_REAL(RealDottedStore, NoLostWritesWhenProcessesAreKilled,
         read = store.Get(victim, "x");
     }
     store.Put(/*node=*/1, "x", "last", read);
-    if (HasRule(EditionRule::DurabilityChecks))
-        store.KillAndRestart(store.Nodes());
+    store.KillAndRestart(store.Nodes());
     for (const node_id node : store.Nodes())
         store.Get(node, "x");
     store.Expect(LosesNothing);

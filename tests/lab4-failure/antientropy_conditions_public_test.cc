@@ -1,6 +1,5 @@
 // antientropy_conditions_public_test.cc: tests antientropy.h
 // under generated conditions.
-#include "judge/support/edition_rules.h"
 #include "lab4-failure/antientropy_fixture.h"
 #include "lab4-failure/gossip_fixture.h"
 #include "simulator/any_cluster.h"
@@ -483,8 +482,7 @@ GRADED_WORLD(AntiEntropy, RefillsAnEmptyDisk, /*cases=*/1, /*explored=*/0,
     ExpectIdlePairRefilled(t);
     ExpectRefillAfterInterruptedRepair(t);
     ExpectUnusualKeysRefilled(t);
-    if (HasRule(EditionRule::LongRuns))
-        ExpectAgedPairRefilled(t, /*rounds=*/2000, /*peer_is_down=*/false);
+    ExpectAgedPairRefilled(t, /*rounds=*/2000, /*peer_is_down=*/false);
 }
 
 // Until it has handed a key off, a former owner holds an old copy of the key.
@@ -517,8 +515,7 @@ GRADED_WORLD(AntiEntropy, FollowsChangesOfOwnership, /*cases=*/1,
     const Setup setup = GossipStoreOf(/*nodes=*/5, /*first=*/4);
     std::vector<std::string> keys;
 
-    if (HasRule(EditionRule::GetsBeforeJoins))
-        ExpectRepliesReachCoordinator(t);
+    ExpectRepliesReachCoordinator(t);
     ExpectFormerOwnersIgnored(t);
     // Joins need handoff and gossip, but part E can be completed without them.
     if (!CanOpen(setup))

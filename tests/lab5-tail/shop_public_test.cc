@@ -1,6 +1,5 @@
 // shop_public_test.cc: graded tests for shop.h. They play sales days against
 // the reference store, so that a student's lab 4 cannot cost points here.
-#include "judge/support/edition_rules.h"
 #include "shop/day_verdict.h"
 #include "shop/scripted_shop.h"
 
@@ -79,8 +78,7 @@ GRADED_RACE(Shop, SurvivesTheLossOfDisks,
             "destroyed, and five are replaced in turn.")
 {
     ExpectGoal(t, "disks");
-    if (HasRule(EditionRule::ExtendedShopScripts))
-        ExpectTwoCopies(t);
+    ExpectTwoCopies(t);
 }
 
 // Also catches shops that overload the store at the peak.

@@ -1,6 +1,5 @@
 // shop_scripts_public_test.cc: graded tests for mistakes in shop.c that a sales
 // day rarely reveals.
-#include "judge/support/edition_rules.h"
 #include "shop/scripted_shop.h"
 
 #include <algorithm>
@@ -280,8 +279,7 @@ GRADED_TEST(Shop, ShowsEveryChangeWithinASecond,
                                    : ", including " + Quoted(*shown.begin())));
         }
     }
-    if (HasRule(EditionRule::ExtendedShopScripts))
-        ExpectPopularCartToExpire(shop);
+    ExpectPopularCartToExpire(shop);
     shop.Close();
 }
 
@@ -396,8 +394,7 @@ GRADED_TEST(Shop, LimitsItsRetries,
             "stops retrying them, or backs off.")
 {
     ExpectLimitedRetries(t, SHOP_VIEW);
-    if (HasRule(EditionRule::ExtendedShopScripts))
-        ExpectLimitedRetries(t, SHOP_ADD);
+    ExpectLimitedRetries(t, SHOP_ADD);
 }
 
 } // namespace

@@ -13,19 +13,11 @@ $(REFERENCE)/%.o: reference_symbols := --redefine-syms=$(F)/host/compile/heap.sy
 
 # The objects in $(J)/reference have no sanitizers, and are linked into the shop's simulator.
 ifneq ($(solution),)
-reference_text = $(PY) -m labs.course.merged_source $(*F).c
 reference_names := $(notdir $(patsubst %.c,%.o,$(wildcard $(solution)/*.c)))
 $(foreach d,$(REFERENCE) $(J)/reference,$(reference_names:%=$d/%)): %.o: \
     $$(call reference_sources,$$(*F).c) $(kit_files) | $(B)/deps-student $(B)/deps-step
-	@mkdir -p $(@D) && $(reference_text) >$@.$$$$.c && \
+	@mkdir -p $(@D) && $(PY) -m labs.course.merged_source $(*F).c >$@.$$$$.c && \
 	    gcc $(filter-out -g,$(CFLAGS)) -O2 -DNDEBUG $(reference_flags) -fno-common -fno-ident -I$(KIT)/include \
 	    -x c -c - -o $@.$$$$ <$@.$$$$.c && rm $@.$$$$.c && \
 	    objcopy --strip-unneeded $(reference_symbols) $@.$$$$ && mv $@.$$$$ $@
-endif
-
-# The sales days of earlier editions keep the order in which their store sent hints.
-ifneq ($(PROJECT),)
-$(J)/reference/handoff.o: $(wildcard solution/earlier/*.c)
-$(J)/reference/handoff.o: reference_text = cat solution/earlier/handoff_order.c
-$(J)/reference/handoff.o: reference_flags := -Isolution/earlier -Isolution/provided
 endif

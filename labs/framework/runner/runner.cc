@@ -200,8 +200,6 @@ class Runner
     {
         const uint64_t end = kFirstBoundaryCase + 3 + info_.cases / 10;
 
-        if (!TheOptions().boundary_cases)
-            return;
         for (uint64_t i = kFirstBoundaryCase;
              i < end && verdict->status == Status::Passed; i++)
             RunCase(i, ChoicesForCase(i), verdict);

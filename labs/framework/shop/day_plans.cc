@@ -2,23 +2,11 @@
 
 namespace judge
 {
-
-const DayRules kOriginalDayRules = {{{GoalRule::Missed, 10},
-                                     {GoalRule::Lost, 0},
-                                     {GoalRule::Stale, 150},
-                                     {GoalRule::Outdated, 10},
-                                     {GoalRule::Invented, 0},
-                                     {GoalRule::Resurrected, 30, 25}},
-                                    /*repeats_removals=*/false,
-                                    /*has_separate_streams=*/false,
-                                    /*spare_calls=*/500,
-                                    /*forgiven_losses=*/0};
-
 namespace
 {
 
-// These rules and plans determine grades. If you change one after a release,
-// keep its former version in earlier_days.cc.
+// These rules and plans determine grades, so changing one changes the regrades
+// of classes that have already been handed lab 5.
 const DayRules kDayRules = {{{GoalRule::Missed, 10},
                              {GoalRule::Slow, 0, 50},
                              {GoalRule::Lost, 0},
@@ -27,6 +15,17 @@ const DayRules kDayRules = {{{GoalRule::Missed, 10},
                             /*repeats_removals=*/true,
                             /*has_separate_streams=*/true,
                             /*spare_calls=*/50000};
+
+// The day "changes" has no lost disks, and limits each kind of wrong page.
+const DayRules kChangesDayRules = {{{GoalRule::Missed, 10},
+                                    {GoalRule::Lost, 0},
+                                    {GoalRule::Stale, 150},
+                                    {GoalRule::Outdated, 10},
+                                    {GoalRule::Invented, 0},
+                                    {GoalRule::Resurrected, 30, 25}},
+                                   /*repeats_removals=*/false,
+                                   /*has_separate_streams=*/false,
+                                   /*spare_calls=*/500};
 
 const std::vector<uint32_t> kDailyLoad = {2, 2, 2, 2, 2, 2, 3, 3,  4,  4, 4, 5,
                                           5, 4, 4, 4, 5, 6, 9, 14, 14, 7, 3, 2};
@@ -42,7 +41,7 @@ FaultPlan NewDisks(uint32_t begin_ms)
 const std::vector<DayPlan> kDayPlans = {
     {&kDayRules,
      "full",
-     kFullDayRequests,
+     10000,
      kDailyLoad,
      {{FaultKind::LostDisk, 1500, 300},
       {FaultKind::Pause, 4500, 600},
@@ -94,7 +93,7 @@ const std::vector<DayPlan> kDayPlans = {
      {},
      {15, 65, false}},
     // A short sales day for the multi-process tests.
-    {&kOriginalDayRules,
+    {&kChangesDayRules,
      "changes",
      150,
      {1},

@@ -60,7 +60,7 @@ struct GoalLimit {
     size_t count, percent = 0;
 };
 
-// The rules that several days share.
+// A day's goal, and how the day is played.
 struct DayRules {
     std::vector<GoalLimit> goal;
     // Whether a customer who is shown a removed item removes it again.
@@ -71,9 +71,6 @@ struct DayRules {
     // The day is cut short once the shop has made 12 calls for each request of
     // the whole day, plus this many.
     size_t spare_calls;
-    // The maximum number of secret days on which items may be lost. Ignored if
-    // results are averaged across days.
-    uint64_t forgiven_losses = 0;
 };
 
 struct DayPlan {
@@ -88,13 +85,7 @@ struct DayPlan {
     uint32_t night_requests_per_s = 4;
 };
 
-// The rules of the day "changes", which has no lost disks. Do not change them:
-// earlier_days.cc uses them too, so stored grades depend on them.
-extern const DayRules kOriginalDayRules;
-
-constexpr uint32_t kFullDayRequests = 10000;
-
-// Returns the current plan for a day, or null if there is no such day.
+// Returns the plan for a day, or null if there is no such day.
 const DayPlan *FindDayPlan(const std::string &name);
 // Returns "full", and the shorter days that each focus on one type of fault.
 std::vector<std::string> SalesDayNames();

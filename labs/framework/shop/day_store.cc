@@ -3,13 +3,9 @@
 #include "base/background_operation.h"
 #include "cluster/stage/real_stage.h"
 #include "cluster/stage/simulated_stage.h"
-#include "judge/support/edition_rules.h"
 
 extern "C" {
 #include "wire/wire.h"
-
-// Makes the reference store send hints as solution/earlier/ describes.
-bool day_has_single_hint_scan = false;
 }
 
 #include <algorithm>
@@ -81,7 +77,6 @@ class SimulatedDayStore : public DayStore
     {
         Setup setup = StoreSetup<Setup>(settings);
 
-        day_has_single_hint_scan = !HasRule(EditionRule::FairHandoff);
         setup.handler_us = kStoreHandlerUs;
         setup.sync_us = kStoreSyncUs;
         setup.faults.loss = 10;

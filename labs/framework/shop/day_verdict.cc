@@ -1,7 +1,6 @@
 #include "shop/day_verdict.h"
 
 #include "judge/support/bytes.h"
-#include "judge/support/edition_rules.h"
 #include "judge/support/options.h"
 #include "shop/play_day.h"
 #include "shop/scorecard.h"
@@ -36,13 +35,12 @@ uint64_t FirstPublicSeed()
 }
 
 [[noreturn]] void FailDay(Trial &t, const PlayedDay &played,
-                          const std::string &seen, bool shows_seed = true)
+                          const std::string &seen)
 {
     const SalesDay &day = played.record.day;
-    std::string command = "make shop STORE=reference DAY=" + day.name;
+    const std::string command = "make shop STORE=reference DAY=" + day.name +
+                                " SEED=" + std::to_string(day.seed);
 
-    if (shows_seed)
-        command += " SEED=" + std::to_string(day.seed);
     if (!played.card.Meets("lost"))
         t.Guards(Harm::LostWrite);
     Violation violation = t.ViolationOf(
@@ -161,38 +159,6 @@ std::optional<Scorecard> CheckSecretDays(Trial &t, const std::string &name,
     return std::nullopt;
 }
 
-// ---- Classes without EditionRule::AveragedDays ----
-
-// The shop must meet the goal with both seeds in a student's own runs, but with
-// only one of the secret seeds during grading. Returns the first scorecard that
-// meets the goal.
-Scorecard ExpectGoalPerSeed(Trial &t, const std::string &name)
-{
-    const bool is_grading = TheOptions().race.has_value();
-    const uint64_t days = is_grading ? 3 : 2;
-    const uint64_t first_seed = TheOptions().race.value_or(FirstPublicSeed());
-    std::optional<Scorecard> first_met;
-    uint64_t losses = 0; // the number of days that lost items
-
-    for (uint64_t i = 0; i < days && !(is_grading && first_met && losses == 0);
-         i++) {
-        const PlayedDay day(name, first_seed + i);
-
-        losses += !day.card.Meets("lost");
-        // A goal without a limit for "invented" always meets that rule.
-        const bool is_forgiven =
-            is_grading && (i + 1 < days || first_met) &&
-            losses <= day.record.day.rules->forgiven_losses &&
-            day.card.Meets("invented");
-
-        if (!day.card.MeetsGoal() && !is_forgiven)
-            FailDay(t, day, "the result below", /*shows_seed=*/!is_grading);
-        if (day.card.MeetsGoal() && !first_met)
-            first_met = day.card;
-    }
-    return *first_met;
-}
-
 void ReportRanking(Trial &t, const Scorecard &card)
 {
     const uint64_t p999_us = card.PercentileUs(999000);
@@ -209,15 +175,10 @@ void ReportRanking(Trial &t, const Scorecard &card)
 void ExpectGoal(Trial &t, const std::string &name)
 {
     const bool is_ranked = name == "full";
-    std::optional<Scorecard> card;
+    std::optional<Scorecard> card = ExpectGoalOnAverage(t, name);
 
-    if (!HasRule(EditionRule::AveragedDays)) {
-        card = ExpectGoalPerSeed(t, name);
-    } else {
-        card = ExpectGoalOnAverage(t, name);
-        if (TheOptions().race)
-            card = CheckSecretDays(t, name, is_ranked);
-    }
+    if (TheOptions().race)
+        card = CheckSecretDays(t, name, is_ranked);
     if (is_ranked && card)
         ReportRanking(t, *card);
 }

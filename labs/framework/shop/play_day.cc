@@ -48,7 +48,7 @@ class DayPlayer
         store_ = DayStore::Open(mode, record_.settings, day.seed, traced);
         CheckCoordinator(store_->TheStage(), 1);
         front_.emplace(day, *store_, std::move(instances), members_,
-                       day.requests.size(), DayObservers());
+                       DayObservers());
         for (DayFault &fault : record_.day.faults)
             ScheduleFault(&fault);
         for (size_t i = 0; i < day.requests.size(); i++)
@@ -330,7 +330,6 @@ class DayPlayer
 
         instances.emplace_back(InstanceSeed(day_, due_us));
         Storefront front(day_, *store_, std::move(instances), members_,
-                         pages.size(),
                          {on_reply, [](const StoreCall &, const auto &) {}});
 
         for (size_t i = 0; i < pages.size(); i++)

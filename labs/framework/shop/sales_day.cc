@@ -3,7 +3,6 @@
 #include "shop/sales_day.h"
 
 #include "judge/cases/choices.h"
-#include "shop/earlier_days.h"
 
 #include <algorithm>
 #include <charconv>
@@ -28,16 +27,9 @@ constexpr size_t kMaxItemsPerKey = 6;
 // An item is removed no sooner than this after it was added.
 constexpr uint64_t kMinItemAgeUs = 500 * kUsPerMs;
 
-// Item names end in "-N", where N is this number plus the request's index. All
-// of a day's numbers have the same length, so no name is a prefix of another.
-size_t FirstItemNumber(size_t requests)
-{
-    size_t first = 10000;
-
-    while (first + requests > 10 * first)
-        first *= 10;
-    return first;
-}
+// Item names end in "-N", where N is kFirstItemNumber plus the request's index.
+// All numbers have the same length, so no name is a prefix of another.
+constexpr size_t kFirstItemNumber = 10000, kItemDigits = 5;
 
 // Picks an index with a probability proportional to its weight.
 class WeightedPicker
@@ -74,10 +66,9 @@ WeightedPicker Skewed(uint32_t count)
 class RequestGenerator
 {
   public:
-    RequestGenerator(const DayPlan &plan, Choices &random,
+    RequestGenerator(const RequestMix &mix, Choices &random,
                      std::vector<CustomerRequest> *requests)
-        : mix_(plan.mix), first_item_(FirstItemNumber(plan.requests)),
-          random_(random), requests_(*requests)
+        : mix_(mix), random_(random), requests_(*requests)
     {
     }
 
@@ -144,12 +135,11 @@ class RequestGenerator
         request->action = SHOP_ADD;
         request->item = kGoods[random_.Choose(std::size(kGoods))] +
                         std::to_string(number) + "-" +
-                        std::to_string(first_item_ + requests_.size());
+                        std::to_string(kFirstItemNumber + requests_.size());
         items.push_back({request->item, request->due_us});
     }
 
     const RequestMix mix_;
-    const size_t first_item_;
     Choices &random_;
     std::vector<CustomerRequest> &requests_;
     const WeightedPicker customers_ = Skewed(kCustomers),
@@ -194,8 +184,6 @@ void DrawFault(const FaultPlan &plan, Choices &random, SalesDay *day)
     }
 }
 
-} // namespace
-
 SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
 {
     const bool is_separate = plan.rules->has_separate_streams;
@@ -204,7 +192,7 @@ SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
     Choices random(day_seed);
     SalesDay day = {plan.name, seed, 0, {}, {}};
     const WeightedPicker periods(plan.load);
-    RequestGenerator generator(plan, random, &day.requests);
+    RequestGenerator generator(plan.mix, random, &day.requests);
     std::vector<uint64_t> times;
 
     day.rules = plan.rules;
@@ -242,6 +230,8 @@ SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
         generator.Append(due_us);
     return day;
 }
+
+} // namespace
 
 std::string DayTime(uint64_t us)
 {
@@ -301,17 +291,15 @@ bool DayFault::Affects(node_id node) const
 
 std::vector<size_t> SalesDay::ItemsIn(std::string_view text) const
 {
-    const size_t first = FirstItemNumber(requests.size());
-    const size_t digits = std::to_string(first).size();
     std::vector<size_t> items;
 
     for (size_t hyphen = text.find('-'); hyphen != text.npos;
          hyphen = text.find('-', hyphen + 1)) {
-        const size_t end = std::min(hyphen + 1 + digits, text.size());
+        const size_t end = std::min(hyphen + 1 + kItemDigits, text.size());
         size_t number = 0;
 
         std::from_chars(text.data() + hyphen + 1, text.data() + end, number);
-        const size_t index = number - first;
+        const size_t index = number - kFirstItemNumber;
 
         if (index >= requests.size() || requests[index].action != SHOP_ADD)
             continue;
@@ -337,17 +325,7 @@ std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed)
 
     if (plan == nullptr)
         return std::nullopt;
-    return DrawDay(AsHandedOut(*plan), seed);
-}
-
-SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_ms, uint32_t requests,
-                        uint64_t seed)
-{
-    const std::vector<uint32_t> load((seconds + 1) / 2, 1);
-    const FaultPlan crash = {FaultKind::Crash, seconds * 1000 / 3, down_ms};
-    const DayRules *const rules = AsHandedOut(*FindDayPlan("full")).rules;
-
-    return DrawDay({rules, "restart", requests, load, {crash}}, seed);
+    return DrawDay(*plan, seed);
 }
 
 } // namespace judge

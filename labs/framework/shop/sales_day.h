@@ -83,12 +83,7 @@ constexpr uint32_t kSlowFactor = 8;
 // Returns the name of key 0 .. SHOP_PARTITIONS - 1, such as "cart:17".
 std::string ShopKeyName(uint32_t key);
 
-SalesDay DrawDay(const DayPlan &plan, uint64_t seed);
 // Returns the named day, or nullopt if there is no such day.
 std::optional<SalesDay> PlanSalesDay(const std::string &name, uint64_t seed);
-// Returns the day "restart", which has a constant load. One node crashes a
-// third of the way through, and restarts after `down_ms`.
-SalesDay PlanRestartDay(uint32_t seconds, uint32_t down_ms, uint32_t requests,
-                        uint64_t seed);
 
 } // namespace judge

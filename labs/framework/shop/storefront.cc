@@ -44,11 +44,10 @@ std::optional<Placement> PlacementOfMembers(Stage &stage, uint32_t members)
 
 Storefront::Storefront(const SalesDay &day, DayStore &store,
                        std::vector<ShopInstance> instances, uint32_t members,
-                       size_t requests, Observers observers)
+                       Observers observers)
     : day_(day), store_(store), setup_(store.TheStage().SetupOf(1)),
       instances_(std::move(instances)), observers_(std::move(observers)),
-      full_days_(std::max<size_t>(1, requests / kFullDayRequests)),
-      budget_(full_days_ * kMaxShopEvents)
+      budget_(kMaxShopEvents)
 {
     AnnounceMembers(members);
 }
@@ -145,8 +144,7 @@ void Storefront::CheckEventLimits()
     events_++;
     if (!budget_.Spend(1, store_.NowUs(), unanswered_.size()) ||
         events_ - events_before_instant_ > kMaxShopEventsAtOnce ||
-        calls_.size() > full_days_ * kMaxShopCalls ||
-        agenda_.size() > full_days_ * kMaxShopEvents)
+        calls_.size() > kMaxShopCalls || agenda_.size() > kMaxShopEvents)
         throw Violation{ViolationKind::Expectation,
                         "the shop does a bounded amount of work",
                         "it was stopped after " + std::to_string(events_) +

@@ -27,11 +27,10 @@ class Storefront
         std::function<void(const ShopActions::Call &)> on_put = {};
     };
 
-    // Opens the instances, with a view of the nodes 1 .. `members`. The limits
-    // on the shop's work depend on the expected number of `requests`.
+    // Opens the instances, with a view of the nodes 1 .. `members`.
     Storefront(const SalesDay &day, DayStore &store,
                std::vector<ShopInstance> instances, uint32_t members,
-               size_t requests, Observers observers);
+               Observers observers);
 
     // Schedules an action. Actions for the same time run in this order.
     void At(uint64_t time_us, std::function<void()> action);
@@ -97,8 +96,6 @@ class Storefront
     std::optional<Placement> placement_; // as announced to the shop
     std::vector<ShopInstance> instances_;
     const Observers observers_;
-    const uint64_t
-        full_days_; // the multiplier of the limits on the shop's work
     std::multimap<uint64_t, std::function<void()>> agenda_; // by time
     std::map<size_t, CustomerRequest> unanswered_;
     std::vector<StoreCall> calls_;

@@ -2,7 +2,6 @@
 // and checks the liveness budget that labs 2 and 3 share.
 #pragma once
 
-#include "judge/support/edition_rules.h"
 #include "simulator/sibling_workloads.h"
 
 #include <algorithm>
@@ -97,8 +96,7 @@ inline void ExpectLivenessInAnyCluster(Trial &t, const std::string &program)
     }
     // This outage is long enough to cause an overflow in backoff code that
     // shifts first and applies the cap afterwards.
-    if (HasRule(EditionRule::LongRuns))
-        ExpectLivenessBudget(t, cluster(/*n=*/2, /*retry_ms=*/5), 600 * 5, 1);
+    ExpectLivenessBudget(t, cluster(/*n=*/2, /*retry_ms=*/5), 600 * 5, 1);
 }
 
 } // namespace judge

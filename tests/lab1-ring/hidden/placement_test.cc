@@ -1,6 +1,5 @@
 // placement_test.cc: hidden tests of key placement under strategy 1
 // (part A) and strategies 2 and 3 (part B).
-#include "judge/support/edition_rules.h"
 #include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
@@ -23,8 +22,7 @@ GRADED_PROPERTY(Placement, IsIndependentOfJoinOrder, 20,
     for (node_id node = 0; node < 8; node++)
         if (t.Choose(2) == 1)
             nodes.push_back(node);
-    const size_t omitted = HasRule(EditionRule::IsolatedBoundaries) ? 1 : 0;
-    if (nodes.size() <= omitted)
+    if (nodes.size() <= 1)
         return;
     for (const node_id node : nodes)
         t.ExpectCode(DYN_OK, one.Join(node, /*weight=*/1), "ring_join");
@@ -40,10 +38,8 @@ GRADED_PROPERTY(Placement, IsIndependentOfJoinOrder, 20,
     }
     t.ExpectCode(DYN_OK, two.Leave(99), "ring_leave");
     const std::vector<Position> at = ChoosePositions(t, /*count=*/12);
-    const std::vector<Nodes> a =
-        one.PreferenceLists(at, nodes.size() - omitted);
-    const std::vector<Nodes> b =
-        two.PreferenceLists(at, nodes.size() - omitted);
+    const std::vector<Nodes> a = one.PreferenceLists(at, nodes.size() - 1);
+    const std::vector<Nodes> b = two.PreferenceLists(at, nodes.size() - 1);
     for (size_t i = 0; i < at.size(); i++)
         t.Expect(a[i] == b[i],
                  "two rings with the same members both return " + Show(a[i]),
@@ -88,8 +84,7 @@ GRADED_TEST(Placement, ComparesAll128Bits,
 {
     Twin twin(t, Tokens(1));
     const uint64_t top = uint64_t{1} << 63;
-    const bool isolated = HasRule(EditionRule::IsolatedBoundaries);
-    const uint64_t gap = isolated ? 1 : 0; // keeps positions off the tokens
+    const uint64_t gap = 1; // keeps positions off the tokens
 
     twin.JoinAt(1, {{7, 5}});
     twin.JoinAt(2, {{7, top}});
@@ -127,8 +122,7 @@ GRADED_TEST(Placement, ComparesAll128Bits,
     for (uint32_t index = 292; index < 300; index++)
         last.push_back(TokenOf(1, 1, index));
     heavy.CompareWalks(last, /*n=*/1);
-    if (isolated) // CompareWalks needs two members
-        heavy.Join(3, /*weight=*/1);
+    heavy.Join(3, /*weight=*/1); // CompareWalks needs two members
     heavy.Leave(1);
     heavy.CompareWalks(last, /*n=*/1);
 }

@@ -3,7 +3,6 @@
 #include "consistency/invented_values.h"
 #include "consistency/linearizable.h"
 #include "consistency/quorum_sizes.h"
-#include "judge/support/edition_rules.h"
 #include "lab2-quorum/register_fixture.h"
 #include "simulator/ageing.h"
 #include "simulator/single_node.h"
@@ -153,6 +152,18 @@ GRADED_WORLD(Register, NeverReusesVersionsAfterARestart, /*cases=*/2,
     world.Close();
 }
 
+void ExpectHealthyGetSeesPut(Trial &t, const Setup &setup)
+{
+    const char *const rule = "a get returns a put that all replicas have";
+    World world(t, setup);
+    RegisterClient client{&world, rule, BudgetMs(setup)};
+
+    client.Put(Node(1), "x", "a");
+    world.Quiet(setup.give_up_ms);
+    client.ExpectGet(Node(1), "x", "a");
+    world.Close();
+}
+
 // Catches an implementation that waits for more replies than configured, or
 // that returns a value that was never written.
 GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, /*cases=*/12,
@@ -169,16 +180,7 @@ GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, /*cases=*/12,
     Setup setup = RegisterOf(/*nodes=*/size.n, size.n, size.r, size.w);
 
     // A register that stores nothing never invents a value either.
-    if (HasRule(EditionRule::DurabilityChecks)) {
-        const char *const rule = "a get returns a put that all replicas have";
-        World healthy(t, setup);
-        RegisterClient client{&healthy, rule, BudgetMs(setup)};
-
-        client.Put(Node(1), "x", "a");
-        healthy.Quiet(setup.give_up_ms);
-        client.ExpectGet(Node(1), "x", "a");
-        healthy.Close();
-    }
+    ExpectHealthyGetSeesPut(t, setup);
     setup.faults = DrawFaults(t, Everything());
     World world(t, setup);
     AddClients(t, &world, Load{});

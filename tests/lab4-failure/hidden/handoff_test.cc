@@ -1,5 +1,4 @@
 // handoff_test.cc: hidden graded tests for hinted handoff.
-#include "judge/support/edition_rules.h"
 #include "lab4-failure/final_reads_fixture.h"
 #include "lab4-failure/handoff_fixture.h"
 #include "lab4-failure/peers_fixture.h"
@@ -74,8 +73,7 @@ GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, /*cases=*/4,
 {
     Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
 
-    if (HasRule(EditionRule::DurabilityChecks))
-        ExpectHintDeliveredAfterRestart(t);
+    ExpectHintDeliveredAfterRestart(t);
     setup.faults = DrawFaults(t, Everything());
     setup.faults.crashes = true;
     setup.faults.strike = 400;

@@ -32,7 +32,8 @@ def test_a_bug_in_the_smallest_case_is_found_with_every_seed(tmp_path: Path) -> 
     def with_seeds(*flags: str) -> list[workbench.Result]:
         return [run(out, SHARES, f"--seed={seed}", *flags) for seed in range(1, 7)]
 
-    assert "passed" in {each.verdict for each in with_seeds("--no-boundary-cases")}
+    # With --cases, the judge runs only random cases, and no boundary cases.
+    assert "passed" in {each.verdict for each in with_seeds("--cases=15")}
     assert {each.verdict for each in with_seeds()} == {"failed"}
     assert run(out, SHARES, "--case=10000").verdict == "failed"
     at_home = run(out, SHARES)

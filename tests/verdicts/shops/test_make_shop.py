@@ -41,6 +41,13 @@ def run(command, out, *options):
     )
 
 
+def run_on_real_processes(command, out, day):
+    done = run(command, out, f"--day={day}", "--real=1")
+    if "could not keep up" in done.stderr:
+        pytest.skip("this machine is too slow for a day on real processes")
+    assert done.returncode == 0, done.stderr
+
+
 def draw(out):
     subprocess.run(
         [sys.executable, "-m", "labs.experiments.lab5_scorecard", out]
@@ -132,23 +139,11 @@ def test_printed_lines_go_to_the_log(tmp_path):
 
 
 def test_a_day_on_real_processes_loses_nothing(reference, tmp_path):
-    options = "--day=restart --real=1 --seconds=4 --down=1 --rate=140"
-    done = run(reference, tmp_path, *options.split())
-    assert done.returncode == 0, done.stderr
-    assert card_in(tmp_path)["goal"]["missed"]["out_of"] == 240
+    run_on_real_processes(reference, tmp_path, "changes")
+    assert card_in(tmp_path)["goal"]["missed"]["out_of"] == 150
     lost = card_in(tmp_path)["goal"]["lost"]
     assert lost["count"] == 0 and lost["out_of"] > 0
     assert "on real processes" in draw(tmp_path)
-
-
-def test_a_node_can_stay_down_for_longer_than_in_a_script(reference, tmp_path):
-    options = "--day=restart --seconds=60 --down=30.5 --rate=17.5 --traces=0"
-    done = run(reference, tmp_path, *options.split())
-    assert done.returncode == 0, done.stderr
-    card = card_in(tmp_path)
-    (crash,) = card["timeline"]["faults"]
-    assert crash["end_ms"] - crash["begin_ms"] == 30_500
-    assert card["figures"]["convergence_ms"] is not None
 
 
 def test_a_short_day_does_not_claim_a_percentile_that_it_missed(tmp_path):
@@ -292,15 +287,9 @@ def test_the_parts_add_up_to_the_cost(choices):
 
 def test_the_rules_are_in_the_words_of_the_handout(reference, tmp_path):
     handout = re.sub(r"\*| \(0.1%\)", "", (ROOT / "handouts/lab5.md").read_text())
-    (lab := tmp_path / "lab.toml").write_text(
-        "edition = 4\n" + designs.LAB.path.read_text()
-    )
-    for options in ([], [f"--lab={lab}"]):
-        output = run(
-            reference, tmp_path, "--day=crashes", "--traces=0", *options
-        ).stdout
-        for rule in card_in(tmp_path)["goal"].values():
-            assert rule["rule"] in handout and rule["rule"] in output
+    output = run(reference, tmp_path, "--day=crashes", "--traces=0").stdout
+    for rule in card_in(tmp_path)["goal"].values():
+        assert rule["rule"] in handout and rule["rule"] in output
 
 
 def test_only_an_exhausted_hedging_budget_is_reported(starter, tmp_path):
@@ -341,11 +330,7 @@ def test_a_suspended_machine_is_blamed_and_gets_no_scorecard(reference, tmp_path
 
 def test_direct_reads_work_on_real_processes(tmp_path):
     command = designs.build(designs.tuned({"reads": 1, "strategy": 3, "hedge_ms": 0}))
-    run(
-        command,
-        tmp_path,
-        *"--day=restart --real=1 --seconds=3 --down=0.5 --rate=140".split(),
-    )
+    run_on_real_processes(command, tmp_path, "crashes")
     card = card_in(tmp_path)
     assert card["goal"]["lost"]["count"] == 0 < card["goal"]["lost"]["out_of"]
     assert any(
@@ -353,45 +338,19 @@ def test_direct_reads_work_on_real_processes(tmp_path):
     )
 
 
-# The six rules' counts and the cost, as reported by release 2.1.0 with seed 3.
-EDITION_4 = {
-    "full": ([0, 0, 20, 0, 0, 67], 6.162),
-    "crashes": ([0, 0, 0, 0, 0, 1], 6.2791),
-    "stalls": ([0, 0, 0, 0, 0, 8], 6.5919),
-    "outage": ([0, 0, 7, 0, 0, 7], 6.8602),
-    "blackout": ([0, 0, 0, 0, 0, 0], 9.0845),
-    "changes": ([0, 0, 0, 0, 0, 3], 8.3387),
+# The rules' counts and the cost of the reference shop, with seed 3.
+GRADED_DAYS = {
+    "full": ([0, 460, 0, 114, 0], 6.5198),
+    "stalls": ([0, 80, 0, 1, 0], 6.7956),
+    "changes": ([0, 0, 0, 0, 0, 3], 8.268),
 }
 
 
-def test_an_earlier_class_keeps_its_days_and_limits(tmp_path):
-    source = REFERENCE.replace("ATTEMPTS_MAX = 8", "ATTEMPTS_MAX = 5")
-    # A shop of that edition may assign the struct, without its newer fields.
-    whole_struct = "*settings = (struct shop_settings){3, 2, 2, 1, 30, 300, 500, 1000}"
-    source = source.replace("settings->retry_ms = 50", whole_struct)
-    command = build("edition 4", "return shop->view->nodes[i];", "break;", source)
-    (lab := tmp_path / "lab.toml").write_text(
-        "edition = 4\n" + designs.LAB.path.read_text()
-    )
-    for day, expected in EDITION_4.items():
-        card = designs.play([*command, f"--lab={lab}"], 3, day)
-        rules = card["goal"].values()
-        assert ([r["count"] for r in rules], card["figures"]["cost_ms"]) == expected
-        assert [r["limit"] for r in rules][:5] == [10, 0, 150, 10, 0]
-
-
-# The four rules' counts and the cost, as reported by release 2.2.0 with seed 3.
-EDITION_5 = {"full": ([0, 453, 0, 110], 6.523), "stalls": ([0, 80, 0, 1], 6.7964)}
-
-
-def test_a_class_of_edition_5_keeps_the_messages_of_its_store(tmp_path, reference):
-    (lab := tmp_path / "lab.toml").write_text(
-        "edition = 5\n" + designs.LAB.path.read_text()
-    )
-    for day, expected in EDITION_5.items():
-        card = designs.play([*reference, f"--lab={lab}"], 3, day)
-        counts = [rule["count"] for rule in card["goal"].values()]
-        assert (counts, card["figures"]["cost_ms"]) == expected
+@pytest.mark.parametrize("day", GRADED_DAYS)
+def test_a_class_is_regraded_on_the_same_day(reference, day):
+    card = designs.play(reference, 3, day)
+    counts = [rule["count"] for rule in card["goal"].values()]
+    assert (counts, card["figures"]["cost_ms"]) == GRADED_DAYS[day]
 
 
 def test_the_closing_picture_shows_the_harm_of_each_missing_mechanism():

@@ -72,8 +72,6 @@ def test_a_single_broken_rule_fails_a_test(name: str) -> None:
     out = build(name, source)
     text = text_of(judge(out, test))
     assert re.search(pattern, text) and len(re.findall(r"FAIL \d", text)) <= 1, text
-    if name in ("renewed cache", "idle repair"):
-        assert judge(out, test, "--edition=5").verdict == "passed"
 
 
 def missing(one_in: int) -> str:
@@ -142,7 +140,6 @@ def test_only_losses_count_on_secret_days(mistake: str, is_secret_day: str) -> N
         + MISTAKES[mistake],
     }
     out = build(f"secret {mistake}", edited(REFERENCE, edits))
-    assert judge(out, STALLS, "--edition=5", secret=7).verdict == "failed"
     result = judge(out, STALLS, secret=7)
     assert result.verdict == ("failed" if mistake == "loss" else "passed")
     if mistake == "loss":

@@ -218,7 +218,6 @@ LabFile LoadLab(const std::string &path)
     lab.handout = RequiredString(root, "handout", path);
     lab.is_subset = root.contains("track");
     lab.self_study = root["self_study"].value_or(false);
-    lab.edition = root["edition"].value_or(lab.edition);
     if (root.contains("harm_share"))
         lab.harm_share = root["harm_share"].value_or(-1.0);
     if (!(lab.harm_share >= 0 && lab.harm_share <= 1))
@@ -338,7 +337,6 @@ const std::set<std::string> &DeclaredLabels()
 void LoadTheLab()
 {
     the_lab = LoadLab(TheOptions().lab);
-    the_lab.edition = TheOptions().edition.value_or(the_lab.edition);
     Declare(the_lab);
     std::fill_n(lab_kinds, LAB_KIND_COUNT, message_schema{});
     for (const LabMessage &kind : the_lab.messages)

@@ -74,8 +74,6 @@ struct LabFile {
     bool self_study = false;
     // Failures with a Harm together cost at least this fraction of the points.
     double harm_share = 0.1;
-    // The edition that the class was handed. The default means the current one.
-    uint64_t edition = UINT32_MAX;
 };
 
 // Parses the file at `path`. On error, throws std::runtime_error with a message

@@ -43,8 +43,6 @@ Used by the grader:
   --wrap=WORD              prefix the host's command with this word (repeatable)
   --symbolizer=WORD        one word of the symbolizer's command (repeatable)
   --race=FILE              read the secret seed of races from this file
-  --edition=N              apply the rules of this edition
-  --no-boundary-cases      skip the cases with extreme choices
   --classify-minor-errors  after a minor error, check whether the rest passes
 
 Used between the judge's own processes:
@@ -140,8 +138,6 @@ void ParseOptions(int *argc, char **argv)
             options.seed_given = true;
         } else if (flag == "--race")
             options.race = NumberFromFile(flag, value);
-        else if (flag == "--edition")
-            options.edition = NumberFromOption(flag, value);
         else if (flag == "--case")
             options.only_case = NumberFromOption(flag, value);
         else if (flag == "--direct")
@@ -166,8 +162,6 @@ void ParseOptions(int *argc, char **argv)
             options.jobs = NumberFromOption(flag, value);
         else if (flag == "--standard-cases")
             options.standard_cases = true;
-        else if (flag == "--no-boundary-cases")
-            options.boundary_cases = false;
         else if (flag == "--classify-minor-errors")
             options.classify_minor_errors = true;
         else if (flag == "--ignore-minor-errors")

@@ -39,8 +39,6 @@ struct Options {
     // Whether to run the cases that determine a grade, which are the same for
     // every seed. This is the default if no seed is given.
     bool standard_cases = false;
-    bool boundary_cases = true; // false for classes that predate these cases
-    std::optional<uint64_t> edition; // overrides the edition in lab.toml
     // Whether to repeat a test after a minor error, and whether this process is
     // a real node in such a repetition (see judge/calls/minor_errors.h).
     bool classify_minor_errors = false, ignore_minor_errors = false;

@@ -1,7 +1,5 @@
 #include "runner/output/score_summary.h"
 
-#include "judge/support/edition_rules.h"
-
 #include <algorithm>
 #include <cstdio>
 
@@ -81,7 +79,7 @@ void ScoreSummary::PrintGradingRules() const
         has_hidden |= part.hidden_points > 0 && CountsOf(part).ran > 0;
     if (has_hidden)
         std::printf("  Some of these points come from hidden tests.\n");
-    if (has_minor_error_ && HasRule(EditionRule::CarryForward))
+    if (has_minor_error_)
         std::printf("  Leaks and recoverable undefined behaviour cost at most "
                     "5%% of the lab, but they\n  can hide other failures that "
                     "cost more. Fix them, and rerun the tests.\n");

@@ -2,7 +2,7 @@
 //
 //     lab5-shop --shop=HOST --lab=FILE --out=FOLDER [--day=NAME] [--seed=N]
 //               [--real=1] [--traces=0] [--store=TEXT] [--store-host=HOST]
-//               [--seconds=N --down=N --rate=N] [--without=MECHANISM]
+//               [--without=MECHANISM]
 //
 // Prints a summary, and writes scorecard.json, shop.log and store.log to the
 // folder. The exit status is 0 if the day was played, whether or not the goal
@@ -44,11 +44,9 @@ FILE *const console = stdout, *const errors = stderr;
 ShopOptions ParseShopOptions(int argc, char **argv)
 {
     ShopOptions options = {
-        {"shop", ""},      {"lab", ""},       {"out", ""},
-        {"day", "full"},   {"seed", "1"},     {"real", "0"},
-        {"traces", "1"},   {"store", ""},     {"store-host", ""},
-        {"isolated", "0"}, {"seconds", "60"}, {"down", "15"},
-        {"rate", "1000"},  {"without", ""}};
+        {"shop", ""},       {"lab", ""},       {"out", ""},     {"day", "full"},
+        {"seed", "1"},      {"real", "0"},     {"traces", "1"}, {"store", ""},
+        {"store-host", ""}, {"isolated", "0"}, {"without", ""}};
 
     for (int i = 1; i < argc; i++) {
         const std::string argument = argv[i];
@@ -66,37 +64,6 @@ ShopOptions ParseShopOptions(int argc, char **argv)
     return options;
 }
 
-double NumberOf(const ShopOptions &options, const std::string &name,
-                const std::string &variable, uint32_t min, uint32_t max)
-{
-    const std::string &text = options.at(name);
-    char *end = nullptr;
-    const double number = std::strtod(text.c_str(), &end);
-
-    if (text.empty() || *end != '\0' || !(number >= min && number <= max))
-        throw std::runtime_error(variable + " must be between " +
-                                 std::to_string(min) + " and " +
-                                 std::to_string(max) + ", not " + Quoted(text));
-    return number;
-}
-
-// The day of `make bench-outage`. RATE counts calls, and a typical request
-// makes 7/3 of them.
-SalesDay RestartDayOf(const ShopOptions &options, uint64_t seed)
-{
-    constexpr uint32_t kMaxSeconds = 24 * 3600;
-    constexpr uint32_t kMaxCalls = 10 * 1000 * 1000; // all are kept in memory
-    const auto seconds =
-        uint32_t(NumberOf(options, "seconds", "SECONDS", 3, kMaxSeconds));
-    const double down_s =
-        NumberOf(options, "down", "DOWN", 0, 2 * seconds / 3 - 1);
-    const double rate =
-        NumberOf(options, "rate", "RATE", 1, kMaxCalls / seconds);
-
-    return PlanRestartDay(seconds, uint32_t(1000 * down_s),
-                          uint32_t(seconds * rate * 3 / 7), seed);
-}
-
 SalesDay DayOf(const ShopOptions &options)
 {
     const std::optional<uint64_t> seed = ReadNumber(options.at("seed"));
@@ -105,8 +72,6 @@ SalesDay DayOf(const ShopOptions &options)
         throw std::runtime_error(
             "SEED must be a number such as 42 or 0x2a, not " +
             Quoted(options.at("seed")));
-    if (options.at("day") == "restart")
-        return RestartDayOf(options, *seed);
     const std::optional<SalesDay> day = PlanSalesDay(options.at("day"), *seed);
 
     if (!day)
@@ -205,9 +170,8 @@ bool IsMachineAtFault(const SalesDay &day, const DayRecord &real)
 {
     if (real.HasStalled())
         return true;
-    // Slowness cannot explain a lost item. The "restart" day benchmarks the
-    // machine itself, so its results are always shown.
-    if (!real.items.lost.requests.empty() || day.name == "restart")
+    // Slowness cannot explain a lost item.
+    if (!real.items.lost.requests.empty())
         return false;
     const DayRecord simulated = PlayDay(day, StoreMode::Simulated);
 
