@@ -176,19 +176,10 @@ def test_only_stubs_in_use_are_listed(
     assert output == b"f\n" * is_listed
 
 
-def test_only_files_from_before_an_update_keep_the_old_rules(tmp_path: Path) -> None:
+def test_a_missing_return_is_an_error_in_every_folder(tmp_path: Path) -> None:
     home = class_folder(tmp_path / "labs", "lab1")
-    ring, host = home / "starter/ring.c", "build/hosts/starter/lab1/host"
-    ring.write_text(re.sub(r"edition \d+", "edition 5", ring.read_text()))
-    append(ring, "int f(int a) { if (a) return 1; a++; }")
-    assert "error: 'f'" in make(home, host, status=2)
+    append(home / "starter/ring.c", "int f(int a) { if (a) return 1; a++; }")
+    assert "error: 'f'" in make(home, "handin", status=2)
 
     (home / ".self-study").touch()
-    make(home, host)
-    (home / ".self-study").unlink()
-    (home / host).unlink()
-    make(home, "handin", status=2)
-
-    write_files(home, {"old/packed": b"the files of an earlier release"})
-    run("sh", "labs/framework/scripts/after-unpack.sh", "old", cwd=home)
-    make(home, "handin")
+    assert "error: 'f'" in make(home, "build/hosts/starter/lab1/host", status=2)

@@ -1,7 +1,6 @@
 """Grades work that builds on provided code, from current and earlier packages."""
 
 import json
-import re
 
 import pytest
 
@@ -13,7 +12,6 @@ from labs.course.lab import ROOT
 from labs.course.lab_loader import lab_of
 from labs.course.starter import PROVIDED, provided_files
 from labs.course.syllabus import Syllabus, chosen
-from tests.verdicts import workbench
 
 CORE = chosen(lab_of("lab3"), Syllabus("core"))
 TESTS = "--", "-k", "GetReturnsLatestPut"
@@ -59,13 +57,3 @@ def test_provided_code_is_not_the_students_own(files):
     assert ranked(CORE, files, 1) == []
     (lines,) = own_code(CORE, [Document("ada", files)])
     assert len("".join(lines).split()) < 20
-
-
-def test_a_copy_of_an_earlier_releases_header_still_builds(tmp_path):
-    lab, header = lab_of("lab4"), "merkle_subtrees.h"
-    text = (ROOT / "solution/provided" / header).read_text()
-    text = text.replace("struct merkle_item *item[", "const struct merkle_item *item[")
-    text = re.sub(r" If it has at\n.* in a merkle_items\.", "", text)
-    (tmp_path / header).write_text(text)
-    (tmp_path / "merkle.c").write_text((ROOT / "starter/core/merkle.c").read_text())
-    assert workbench.build(lab, tmp_path, tmp_path) == (0, "")

@@ -73,7 +73,7 @@ def _build_host(work: Workspace, choice: Choice, out: Path) -> list[Path]:
             path = out / f"{module}.c"
             path.write_bytes(work.starter(module).read_bytes())
         inputs.append(path)
-    # The tests already enforced this edition's rules, so exempt every file here.
+    # A missing return is reported later, and must not stop this build.
     earlier = " ".join(path.name for path in inputs)
     work.run(kit / "build-host.sh", kit, out, store.lab, *inputs, EARLIER_FILES=earlier)
     return list(map(Path, (out / "sources").read_text("utf-8").splitlines()))

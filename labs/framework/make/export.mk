@@ -2,6 +2,6 @@
 
 .PHONY: export
 export: $(if $(DIR),kit) | $(B)/deps-step ## [store] write your store to a standalone project: DIR=~/my-dynamo PROGRAM=
-	@EDITION=$(edition_$(firstword $(labs))) $(PY) -u -m labs.framework.export $(call flag,--folder=,$(DIR)) --source=$(SRC) --build=$(B) --hosts=$(H) \
+	@$(PY) -u -m labs.framework.export $(call flag,--folder=,$(DIR)) --source=$(SRC) --build=$(B) --hosts=$(H) \
 	    $(call flag,--program=,$(PROGRAM)) $(foreach l,$(or $(all_labs),$(labs)),$(files_$l)) || \
 	    { sh $(F)/scripts/full-disk.sh; exit 1; }

@@ -7,13 +7,12 @@
 #   needs_lab2 := ring.c                 the required files from earlier labs
 #   given_lab2 :=                        those of them that the course always provides
 #   source_kb_lab2 := 256                limits on the files, with split_files_lab2
-#   edition_lab2 := 6                    in a package, the edition of the class
 #   store_lab5 := lab4                   for a lab without nodes, the store that it runs
-#   added_files += outage.c              files that earlier packages did not ask for
+#   optional_files += race.c             the files of optional parts
 #   declared_programs += chain:lab6      the names in its [[program]] tables
 labs :=
 declared_programs :=
-added_files :=
+optional_files :=
 ifneq ($(skips_setup),)
 else ifneq ($(writing_goals),)
 include $(B)/labs.mk

@@ -53,15 +53,6 @@ installed() {
     cat labs/packed labs/*/checksums
 }
 
-# When a package of edition 6 or later first updates an older folder, lists the files that
-# must keep building (see hosts.mk). A course's starters have no edition comment, because
-# its packages always have the class's edition.
-record_older_files() {
-    [ -f "$build/packed" ] && ! grep -q missing-returns.awk "$build/packed" &&
-        grep -qs 'Package edition' labs/starter/* || return 0
-    write_file labs/older-files files_before_edition_6 starter
-}
-
 # create TEMPLATE FILE NOUN copies TEMPLATE to FILE, unless FILE exists. NOUN describes
 # the contents in the message to the student.
 create() {
@@ -98,7 +89,7 @@ if ! installed | cmp -s - "$build/packed"; then
     unpacked=yes
     # A disabled lab keeps its handout, and the templates that identify unedited starters.
     earlier=$(grep -hsvE '  (handouts|labs/starter)/' "$build/packed" labs/*/checksums)
-    check_unpacked && record_older_files && reset_build && disable_incompatible_labs &&
+    check_unpacked && reset_build && disable_incompatible_labs &&
         delete_obsolete_files "$earlier" && set_aside_unknown_sources || exit
     # A .gitignore inside the build directory avoids overwriting the student's own.
     write_file "$build/.gitignore" echo '*' && write_file "$build/packed" installed || exit

@@ -117,10 +117,9 @@ builds() {
         { cat "$stage/log" >&2; return 1; }
 }
 
-# Since edition 8, the grader replaces a file that does not build with its starter.
+# The grader replaces a file that does not build with its starter.
 warn_about_starter() {
-    [ ! -e .self-study ] && [ -s "$host/culprits" ] && [ "$files" != "${files#* }" ] &&
-        [ "$(lab_value "$lab" edition)" -ge 8 ] || return 0
+    [ ! -e .self-study ] && [ -s "$host/culprits" ] && [ "$files" != "${files#* }" ] || return 0
     read -r culprit <"$host/culprits"
     for name in $files; do
         case $culprit in "$name" | "${name%.c}"_*) ;; *) continue ;; esac

@@ -3,7 +3,7 @@
 #     awk -f labs/framework/scripts/lab-variables.awk labs/lab1-ring/lab.toml ...
 #
 # Scripts read these variables through lab_value in student-files.sh. Lists, except for
-# `added_files`, may span multiple lines. The default limits are those of labs/course/lab.py.
+# a part's `files`, may span multiple lines. The default limits are those of labs/course/lab.py.
 FNR == 1 {
     split(FILENAME, path, "/")
     lab = path[2]
@@ -18,18 +18,24 @@ FNR == 1 {
     gsub(/[\t\r]/, " ")
     sub(/^ +/, "")
 }
-/^([a-z]+_kb|attachments_max|entries|split_files|edition) *=/ {
+/^([a-z]+_kb|attachments_max|entries|split_files) *=/ {
     split($0, words, /[ =#]+/)
     gsub(/_/, "", words[2])
     printf "%s_%s := %d\n", words[1], lab, words[2]
 }
-/^added_files *=/ {
-    added = $0
-    gsub(/^[^=]*=|#.*|[][",]/, " ", added)
-    printf "added_files +=%s\n", added
+key == "done" && /^files *=/ {
+    part_files = $0
+    gsub(/^[^=]*=|#.*|[][",]/, " ", part_files)
+}
+/^optional *= *true/ { is_optional = 1 }
+is_optional && part_files != "" {
+    printf "optional_files +=%s\n", part_files
+    part_files = ""
 }
 /^\[/ {
     key = "done"
+    part_files = ""
+    is_optional = 0
     in_program = /^\[\[ *program *\]\]/
 }
 in_program && /^name *=/ {

@@ -12,7 +12,7 @@ has_several_labs() {
     [ $# -gt 1 ]
 }
 
-# lab_value LAB NAME prints one of the variables of lab-variables.awk, such as edition.
+# lab_value LAB NAME prints one of the variables of lab-variables.awk, such as side_trips.
 lab_value() {
     awk -f "${0%/*}/lab-variables.awk" "labs/$1"-*/lab.toml | sed -n "s/^$2_$1 := *//p" | tail -n 1
 }
@@ -36,11 +36,6 @@ bare_code() {
 is_starter() {
     set -- "$1" "${2:-labs/starter/$(basename "$1" .c)}"
     cmp -s "$1" "$2" || { [ -f "$1" ] && [ -f "$2" ] && [ "$(bare_code "$1")" = "$(bare_code "$2")" ]; }
-}
-
-# Prints the names of the C files in folder $1 that lack the comment of edition 6 or later.
-files_before_edition_6() {
-    (cd "$1" && grep -sLE 'Package edition ([6-9]|[1-9][0-9])' -- *.c) | grep -x '[a-z0-9]*[.]c' | xargs
 }
 
 from_first_include() {

@@ -61,31 +61,30 @@ def test_no_lab_reuses_an_object_built_from_another_source(
         shutil.rmtree(hosts, ignore_errors=True)
 
 
-def test_the_starter_replaces_a_file_that_earlier_packages_lacked(
+def test_the_starter_replaces_the_missing_file_of_an_optional_part(
     judge_built: None, tmp_path: Path
 ) -> None:
     hosts = ROOT / "build/hosts" / str(tmp_path).replace("/", "_")
-    host = (hosts / "lab4/host").relative_to(ROOT)
+    host = (hosts / "lab5/host").relative_to(ROOT)
 
     def make(*arguments: str) -> subprocess.CompletedProcess[str]:
         command = ["make", "-C", str(ROOT), f"SRC={tmp_path}", *arguments]
         return subprocess.run(command, capture_output=True, text=True)
 
-    def outage_source() -> Path:
-        sources = (hosts / "lab4/sources").read_text().split()
-        return next(ROOT / name for name in sources if name.endswith("/outage.c"))
+    def race_source() -> Path:
+        sources = (hosts / "lab5/sources").read_text().split()
+        return next(ROOT / name for name in sources if name.endswith("/race.c"))
 
     try:
-        for name in set(lab_of("lab4").files) - {"outage.c"}:
+        for name in set(lab_of("lab5").files) - {"race.c"}:
             shutil.copy(ROOT / "starter" / name, tmp_path)
-        assert f"There is no outage.c in {tmp_path}" in make(str(host)).stdout
-        assert outage_source().read_text() == (ROOT / "starter/outage.c").read_text()
-        assert f"--host=lab4={host}" in make("-n", "cluster").stdout
-        shutil.copy(ROOT / "solution/outage.c", tmp_path)
+        assert f"There is no race.c in {tmp_path}" in make(str(host)).stdout
+        assert race_source().read_text() == (ROOT / "starter/race.c").read_text()
+        shutil.copy(ROOT / "solution/race.c", tmp_path)
         assert "There is no" not in make(str(host)).stdout
-        assert outage_source() == tmp_path / "outage.c"
-        (tmp_path / "merkle.c").unlink()
-        assert "merkle.c" in make(str(host)).stderr
+        assert race_source() == tmp_path / "race.c"
+        (tmp_path / "shop.c").unlink()
+        assert "shop.c" in make(str(host)).stderr
     finally:
         shutil.rmtree(hosts, ignore_errors=True)
 
@@ -98,3 +97,13 @@ def test_every_search_runs_in_a_course_that_omits_tests(tmp_path: Path) -> None:
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
     assert "Race.LosesAWrite" in done.stdout, done.stderr
     assert "TruncatedStore.LosesAWrite" in done.stdout
+
+
+def test_an_extracted_submission_runs_a_cluster_without_omitted_files(
+    judge_built: None, tmp_path: Path
+) -> None:
+    for name in set(lab_of("lab4").files) - {"outage.c"}:
+        shutil.copy(ROOT / "starter" / name, tmp_path)
+    (tmp_path / ".reference-files").write_text("outage.c\n")
+    command = ["make", "-n", "-C", str(ROOT), f"SRC={tmp_path}", "cluster"]
+    assert "--host=lab4=" in subprocess.check_output(command, text=True)

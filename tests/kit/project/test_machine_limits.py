@@ -65,16 +65,13 @@ def test_a_judge_that_cannot_be_executed_gets_one_message(tmp_path):
     assert output.startswith("Programs cannot run") and output.count("\n") == 1
 
 
-@pytest.mark.parametrize("edition, warns", [("", True), ("5", False)])
-def test_gcc_11_warns_if_the_class_checks_uninitialised_variables(
-    tmp_path, edition, warns
-):
+def test_gcc_11_warns_that_it_misses_uninitialised_variables(tmp_path):
     gcc = '#!/bin/sh\n[ "$1" != -dumpversion ] || exec echo 11\n'
     # A ccache wrapper on PATH would call this script again.
     gcc += f'exec {shutil.which("gcc", path=os.defpath)} "$@"\n'
     write_files(tmp_path, {"gcc": gcc.encode(), "ring.c": whole("ring.c").encode()})
     (tmp_path / "gcc").chmod(0o755)
-    variables = {"PATH": f"{tmp_path}:{os.environ['PATH']}", "EDITION": edition}
+    variables = {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
     built = build_host("lab1", [tmp_path / "ring.c"], tmp_path / "out", **variables)
     assert built.returncode == 0, built.stderr
-    assert ("gcc 11 may miss uninitialised variables" in built.stderr) == warns
+    assert "gcc 11 may miss uninitialised variables" in built.stderr

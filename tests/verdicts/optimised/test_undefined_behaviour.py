@@ -104,16 +104,13 @@ def test_a_harmless_one_in_an_earlier_file_still_passes(tmp_path: Path) -> None:
     assert failure(tmp_path) == ""
 
 
-def test_the_class_decides_whether_a_missing_return_counts(tmp_path: Path) -> None:
+def test_a_missing_return_builds_only_in_an_earlier_labs_file(tmp_path: Path) -> None:
     """The builds share a folder, to check that a rule change forces a rebuild."""
     text = MISSING + CALLS_F
-    build(tmp_path, text, EDITION="5")
-    assert failure(tmp_path) == ""
-    build(tmp_path, text, EDITION="6", EARLIER_FILES="quorum.c ring.c")
+    build(tmp_path, text, EARLIER_FILES="quorum.c ring.c")
     assert "f must return a value" in failure(tmp_path)
-    build(tmp_path, text, status=1, EDITION="6", EARLIER_FILES="quorum.c")
-    text += "/* Package edition 5. Keep this line. */\n"
-    build(tmp_path, text, status=1, EDITION="6")
+    build(tmp_path, text, status=1, EARLIER_FILES="quorum.c")
+    build(tmp_path, text, status=1)
 
 
 def test_a_split_file_follows_its_main_file(tmp_path: Path) -> None:
@@ -121,7 +118,6 @@ def test_a_split_file_follows_its_main_file(tmp_path: Path) -> None:
     text = "int f(int a);\n" + CALLS_F
     assert "ring_more.c:1: error: 'f'" in build(tmp_path, text, status=1)
     build(tmp_path, text, EARLIER_FILES="ring.c")
-    build(tmp_path, text, EDITION="5")
 
 
 def test_warnings_precede_the_verdict_on_every_run(tmp_path: Path) -> None:

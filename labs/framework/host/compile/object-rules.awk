@@ -3,7 +3,7 @@
 #
 #     readelf -SsW ring.o ours.o | awk -v objects=ring.o -v names=FILE -v rejected=LIST \
 #         -v unknown=UNKNOWN -v unlinked=UNLINKED -v kit=KIT -v archive=ARCHIVE \
-#         -v allows_c23=0 -f declared-symbols.awk -f system-library.awk -f library.awk \
+#         -f declared-symbols.awk -f system-library.awk -f library.awk \
 #         -f object-rules.awk allowed-symbols.txt heap.syms -
 #
 # Prints one line per violation. Also writes one line per object to FILE, with the
@@ -279,8 +279,6 @@ BEGIN {
     # The functions that labs/framework/host/libc_extras.c replaces.
     replaced = "^(v?asprintf|memalign|strlcpy|strlcat|setv?buf|setbuffer|setlinebuf|" \
         "write|v?dprintf)$"
-    # With allows_c23, these functions are allowed if the C library has them.
-    c23 = "^(stdc_[a-z_]+_u(c|s|i|l|ll)|(exp(2|10)m1|log(2|10)?p1|(a?(sin|cos|tan)|atan2)pi)[fl]?)$"
 }
 
 FNR == 1 { files++ }
@@ -391,8 +389,7 @@ END {
                 guards[object] = guards[object] " --redefine-sym=" name "=host_" name
             else if (is_omitted_callback(name) && family_of[object] ~ /^(masking|dvv)$/)
                 stub_candidates[name]
-            else if (!(name in provided) && name !~ allowed &&
-                     !(allows_c23 && name ~ c23 && is_in_library(name)))
+            else if (!(name in provided) && name !~ allowed)
                 forbid(object, name)
         }
     }
