@@ -6,7 +6,7 @@ import argparse
 import sys
 from collections.abc import Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cache, partial
 from pathlib import Path
 
 from grader.cli import class_setup, stored_options
@@ -31,15 +31,36 @@ from grader.rosters import (
 from grader.run import reference_files
 from grader.scores import class_results, grade_changes, stale_marks
 from grader.scores.entries import LabResults
+from labs.course.course_file import Course
+from labs.course.errors import UserError
 from labs.course.lab import Lab
-from labs.course.lab_loader import all_labs, find_lab, load_lab
+from labs.course.lab_loader import all_labs, find_lab, invalid_labs, load_lab
+
+
+def skipped_labs(course: Course) -> dict[str, UserError]:
+    """Returns the errors of the invalid labs that a command without --lab omits."""
+    errors = invalid_labs().items()
+    return {lab: error for lab, error in errors if course.assigns(lab)}
+
+
+@cache  # a command looks up its labs several times
+def _warn_of_skipped_lab(lab_id: str, reason: str) -> None:
+    print(f"Warning: skipping {lab_id}: {reason}.", file=sys.stderr)
+
+
+def _default_labs(course: Course) -> list[Lab]:
+    found = [lab for lab in all_labs() if course.assigns(lab.id)]
+    for lab_id, error in skipped_labs(course).items():
+        if not found:
+            raise error
+        _warn_of_skipped_lab(lab_id, str(error))
+    return found
 
 
 def labs(args: argparse.Namespace) -> list[Lab]:
     """Returns the kit's version of the selected labs."""
     names = [name for word in args.lab or () for name in word.split(",")]
-    names = names or list(args.course.labs)
-    found = [load_lab(find_lab(name)) for name in names] or all_labs()
+    found = [load_lab(find_lab(name)) for name in names] or _default_labs(args.course)
     if len({lab.id for lab in found}) != len(found):
         raise GraderError(f"--lab {','.join(names)}: each lab may be listed only once")
     return [lab_copies.completed(lab) for lab in found]

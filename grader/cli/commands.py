@@ -214,7 +214,7 @@ def diff(args: argparse.Namespace) -> int:
 
 
 def check(args: argparse.Namespace) -> int:
-    failed = False
+    failed = not args.lab and bool(arguments.skipped_labs(args.course))
     installed.build(args.course, arguments.labs(args), arguments.options(args))
     for lab in arguments.labs(args):
         problems, omitted = check_judges(lab, arguments.options(args).judges)

@@ -26,7 +26,7 @@ from grader.scores import class_results
 from labs.course import course_file, frozen, site_files
 from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab
-from labs.course.lab_loader import lab_of
+from labs.course.lab_loader import invalid_labs, lab_of
 from labs.course.site_draft import Draft, drafting
 
 ALL = "all"  # the value of --lab that selects every lab
@@ -94,7 +94,8 @@ def _package_fingerprint(lab: Lab, draft: Draft) -> str:
 
 def _released(course: Course, out: Path) -> dict[str, str]:
     """Returns the current fingerprint of each lab that is on the website."""
-    return {lab: _fingerprint(course, lab) for lab in site_files.released(out, course)}
+    released, invalid = site_files.released(out, course), invalid_labs()
+    return {lab: _fingerprint(course, lab) for lab in released if lab not in invalid}
 
 
 def _home_fingerprint(course: Course) -> str:
@@ -218,16 +219,27 @@ def _freeze_all_or_none(args: argparse.Namespace) -> None:
         raise
 
 
+def _valid_released_labs(course: Course, draft: Draft) -> list[str]:
+    """The files of an invalid lab stay on the website, but cannot be rebuilt."""
+    released, invalid = site_files.released(draft.site, course), invalid_labs()
+    for lab_id in (each for each in released if each in invalid):
+        draft.report(
+            f"Warning: the home page omits {lab_id} until you fix it and run handout "
+            f"again: {invalid[lab_id]}."
+        )
+    return [each for each in released if each not in invalid]
+
+
 def _release(args: argparse.Namespace, draft: Draft) -> None:
     """Builds and publishes the selected labs. Nothing is frozen unless that works."""
     course = args.course
     site_files.check_assigned(draft.site, course)
-    released = site_files.released(draft.site, course)
+    released = _valid_released_labs(course, draft)
     _select(args, released)
     setups = _setups(args)
     labs = [setup.lab for setup in setups]
     selected = {lab.id for lab in labs}
-    _withdraw(course.labs.keys() - {*released, *selected}, draft)
+    _withdraw(course.labs.keys() - {*released, *selected, *invalid_labs()}, draft)
     labs += _stale(set(released) - selected, course, draft)
     kit_check.before_publishing(course, labs)
     planned = _planned_course(course, setups, draft.folder / "course")

@@ -89,10 +89,13 @@ def build(
     course: Course, labs: Sequence[Lab], options: Options, target: str = "grading"
 ) -> None:
     """Builds the prerequisites for grading these labs, or another make target. In a
-    checkout without a course, runs make only if a reference object is missing."""
+    checkout without a course, runs make only if a reference object is missing, or to
+    verify a lab's own programs and messages."""
     names = {name for lab in labs for name in lab.sources}
     objects = [reference_object(options.reference, name) for name in names]
     needed = _builds_on_demand(course) or not all(map(Path.exists, objects))
+    if (ROOT / "solution").is_dir():  # the autograder's labs were verified earlier
+        needed |= any(lab.programs or lab.has_messages for lab in labs)
     if needed and labs and options.judges == Options.judges:
         _make(target, *_puzzle_tools(labs), _lab_variable(labs))
 

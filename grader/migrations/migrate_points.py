@@ -22,7 +22,6 @@ from labs.course.errors import UserError
 from labs.course.frozen import Frozen
 from labs.course.history import FIRST, SECOND, as_of
 from labs.course.lab import EDITION, Lab, Test
-from labs.course.lab_loader import load_lab
 from labs.course.syllabus import Syllabus
 from labs.course.toml_reader import read_toml
 
@@ -60,11 +59,11 @@ def load(lab: Lab, out: Path) -> tuple[Frozen | None, Settings]:
 
 
 def _stored_selection(path: Path) -> Syllabus | None:
-    stored = load_lab(path) if path.is_file() else None
-    if stored is None or stored.origin is None:  # not written by the grader
+    table = read_toml(path) if path.is_file() else {}
+    if "origin" not in table:  # the file was not written by the grader
         return None
-    parts = tuple(part.id for part in stored.parts)
-    return Syllabus(stored.track, () if read_toml(path).get("whole_track") else parts)
+    parts = () if table.get("whole_track") else (part["id"] for part in table["part"])
+    return Syllabus(table.get("track", "full"), tuple(parts))
 
 
 def _lost_selection(

@@ -20,7 +20,7 @@ EXPORT = "export DIR=~/my-dynamo"
 
 
 class Folder:
-    """Has the labs' real lab.toml files, and placeholders for their other files."""
+    """Has the labs' real descriptions, and placeholders for their other files."""
 
     def __init__(self, home: Path, labs: list[Lab]) -> None:
         self.home = home
@@ -30,8 +30,8 @@ class Folder:
             for name in package.selected(lab):
                 if lab.slug in name:
                     self.write(name)
-            toml = package.public_lab_toml(lab).decode()
-            self.write(f"labs/{lab.slug}/lab.toml", toml)
+            for name, data in package.description(lab).items():
+                self.write(name, data.decode())
             self.write(f"labs/{lab.slug}/checksums", f"0  labs/starter/{lab.id}\n")
             self.write(f"labs/starter/{lab.id}", "/* new comment */ int stub;")
             self.write(f"starter/{lab.id}.c", "/* old\n * comment */\nint stub;")

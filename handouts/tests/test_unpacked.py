@@ -236,7 +236,7 @@ def test_git_ignores_only_build_products(packed: Path, tmp_path: Path) -> None:
     subprocess.run(["git", "init", "-q"], cwd=home, check=True)
     untracked = ["git", "ls-files", "--others", "--exclude-standard"]
     files = subprocess.check_output(untracked, cwd=home, text=True).split()
-    assert (home / "build/labs.mk").exists() and "starter/ring.c" in files
+    assert (home / "build/packed").exists() and "starter/ring.c" in files
     assert not [name for name in files if name.startswith("build/")]
     assert {"labs/ring.o", "labs/framework/lib/router.c"} <= set(files)
 
@@ -245,14 +245,8 @@ def test_part_letters_are_case_insensitive(packed: Path, tmp_path: Path) -> None
     home = unpack(packed, tmp_path)
 
     def chosen(part: str, status: int = 0) -> str:
-        words = [
-            "sh",
-            "labs/framework/scripts/choose-tests.sh",
-            part,
-            "",
-            "labs/lab1-ring/lab.toml",
-        ]
-        return run(*words, cwd=home, status=status)
+        script = "labs/framework/scripts/choose-tests.sh"
+        return run("sh", script, part, "", "labs/lab1-ring", cwd=home, status=status)
 
     assert chosen("b") == chosen("B") and "Strategy3." in chosen("b")
     assert "no part 'Z'. Choose one of: tokens partitions metrics" in chosen("Z", 1)

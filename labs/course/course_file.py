@@ -5,17 +5,15 @@ The recommended courses in recommended/ have the same format.
 
 from __future__ import annotations
 
-from collections.abc import Collection
 from dataclasses import dataclass, field
 from datetime import datetime, tzinfo
-from difflib import get_close_matches
 from pathlib import Path
 from zoneinfo import ZoneInfo
 
 from labs.course import puzzles, time_zones, typed_toml
 from labs.course.errors import UserError
-from labs.course.lab import ROOT, Lab
-from labs.course.lab_loader import lab_of
+from labs.course.lab import Lab
+from labs.course.lab_loader import all_labs, id_of, lab_of, lab_paths
 from labs.course.syllabus import Syllabus, chosen, parse, toml_value
 from labs.course.toml_reader import Reader
 
@@ -81,6 +79,9 @@ class Course:
     def title(self) -> str:
         return ", ".join(filter(None, (self.name, self.term)))
 
+    def assigns(self, lab_id: str) -> bool:
+        return self.is_implicit or lab_id in self.labs
+
     def results(self, lab_id: str) -> Path:
         """Returns a lab's results folder."""
         return self.folder / "grades" / lab_id
@@ -102,20 +103,13 @@ class Course:
         return [chosen(lab_of(lab), selection) for lab, selection in self.labs.items()]
 
 
-def _check_keys(reader: Reader, known: Collection[str]) -> None:
-    for key in reader.table:
-        if key not in known:
-            choices = get_close_matches(key, known, 1, 0.8) or known
-            raise reader.error(f"has the unknown key {key!r}; use {', '.join(choices)}")
-
-
-def _syllabus(reader: Reader, lab: str) -> Syllabus:
+def _syllabus(reader: Reader, lab: Lab | None) -> Syllabus:
     parts = reader.table.get("parts")
     if isinstance(parts, list):
         reader.table["parts"] = ",".join(map(str, parts))
     track, parts = reader.text("track", "core"), reader.text("parts", "all")
     try:
-        return parse(track.strip().lower() or "core", parts, lab_of(lab))
+        return parse(track.strip().lower() or "core", parts, lab)
     except UserError as error:
         raise reader.error(f"is invalid: {error}") from None
 
@@ -140,19 +134,20 @@ def due_text(due: datetime) -> str:
 def load(path: Path) -> Course:
     table = typed_toml.parse(path, typed_toml.read_text(path))
     top = Reader(path, "the file", table)
-    ids = sorted(p.parent.name.split("-")[0] for p in ROOT.glob("labs/*/lab.toml"))
-    _check_keys(top, [*_TEXTS, "timezone", *ids])
+    ids = [id_of(each) for each in lab_paths()]
+    valid = {lab.id: lab for lab in all_labs()}  # the others fail when they are used
+    top.check_keys([*_TEXTS, "timezone", *ids])
     zone = _zone(top)
     labs, due, puzzle_points, checkoffs, includes = {}, {}, {}, {}, {}
     for lab in (each for each in ids if each in table):
         reader = Reader(path, f"[{lab}]", table[lab])
-        _check_keys(reader, _LAB_KEYS)
-        labs[lab] = _syllabus(reader, lab)
+        reader.check_keys(_LAB_KEYS)
+        labs[lab] = _syllabus(reader, valid.get(lab))
         if "due" in table[lab]:
             typed = typed_toml.due_date(f"{path}: in [{lab}],", table[lab]["due"])
             due[lab] = in_zone(typed, zone)
         if points := reader.other_points("puzzles", "for each puzzle"):
-            if not puzzles.paths(lab_of(lab)):
+            if lab in valid and not puzzles.paths(valid[lab]):
                 raise reader.error("has no puzzles; remove that line")
             puzzle_points[lab] = points
         if points := reader.other_points("checkoff", "for the check-off"):

@@ -1,9 +1,14 @@
-"""Finds, parses and validates the lab.toml files."""
+"""Finds, parses and validates the lab.toml files.
+
+Every rule about that file is enforced here. The judge reads only files that have passed
+these checks, and make and the shell scripts read the output of lab_facts.py.
+"""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import replace
 from functools import cache
 from pathlib import Path
@@ -24,10 +29,39 @@ from labs.course.lab import (
     Test,
     latest_name,
 )
-from labs.course.toml_reader import Reader, read_toml
+from labs.course.toml_reader import MAX_INTEGER, Reader, read_toml
 
 HISTORY = "history.toml"
-HISTORY_FILES = ("renamed.toml", HISTORY)  # an instructor's lab may have the older name
+
+# The keys of each table.
+_TOP_KEYS = """id slug title handout files needs store harm_share limits proof program
+    part test""".split()
+_PART_KEYS = "id name title anchor points files core after optional".split()
+_TEST_KEYS = "name part suite weight points hint core robustness real".split()
+# Further keys in the files that the kit generates for packages and the autograder.
+_GENERATED_TOP_KEYS = "track given self_study side_trips step edition".split()
+_GENERATED_PART_KEYS = ("hidden_points", "added", "added_files")
+_GENERATED_TEST_KEYS = ("retired", "step", "since")
+
+# The values that a [[program]] can use, and the names that it cannot. They correspond
+# to the tables in labs/framework/base/programs.c.
+PROTOCOLS = ("own", "register", "versions")
+GUARANTEES = ("none", "no-invented-values", "safe", "linearizable", "no-lost-writes")
+KIT_PROGRAMS = "ring register masking vclock dvv dynamo failure ping".split()
+
+_JUDGE_LIMITS = ("hang_s", "heap_mb", "output_kb")
+_MAX_JUDGE_LIMIT = 2**20  # larger values could overflow the judge's arithmetic
+# IDs and file names become words in makefiles and shell commands.
+_PLAIN_NAME = re.compile(r"\w[\w.+-]*")
+
+
+def lab_paths(root: Path = ROOT) -> list[Path]:
+    return sorted(root.glob("labs/*/lab.toml"))
+
+
+def id_of(path: Path) -> str:
+    """Returns the ID of a kit's lab without parsing its lab.toml."""
+    return path.parent.name.split("-")[0]
 
 
 def find_lab(name: str, root: Path = ROOT) -> Path:
@@ -37,13 +71,12 @@ def find_lab(name: str, root: Path = ROOT) -> Path:
         return path.resolve()
     if (path / "lab.toml").is_file():
         return (path / "lab.toml").resolve()
-    found = sorted(root.glob(f"labs/{name}*/lab.toml"))
     exact = [
-        f for f in found if f.parent.name.split("-")[0] == name or f.parent.name == name
+        each for each in lab_paths(root) if name in (id_of(each), each.parent.name)
     ]
     if len(exact) == 1:
         return exact[0]
-    available = ", ".join(f.parent.name for f in sorted(root.glob("labs/*/lab.toml")))
+    available = ", ".join(each.parent.name for each in lab_paths(root))
     raise UserError(f"there is no lab {name!r}; available labs: {available or 'none'}")
 
 
@@ -60,63 +93,76 @@ def read_points(path: Path, table: Any) -> Iterator[Test]:
 
 def load_lab(path: Path) -> Lab:
     """Loads and validates a lab.toml. Raises UserError if the file is invalid."""
-    return parse_lab(path, read_toml(path))
+    lab = parse_lab(path, read_toml(path))
+    if (path.parent.parent / "framework").is_dir():
+        _check_place_in_kit(lab)
+    return lab
+
+
+def _check_place_in_kit(lab: Lab) -> None:
+    """Checks that a lab matches its folder's name, and reuses no program name of an
+    earlier lab."""
+    for key, name in {"id": id_of(lab.path), "slug": lab.home.name}.items():
+        if getattr(lab, key) != name:
+            raise UserError(f'{lab.path}: its folder\'s name requires {key} = "{name}"')
+    owners: dict[str, str] = {}
+    for path in lab_paths(lab.root) if lab.programs else ():
+        if path < lab.path:
+            with suppress(UserError):  # that lab's own commands report its mistake
+                programs = parse_lab(path, read_toml(path)).programs
+                owners |= {program.name: id_of(path) for program in programs}
+    for name in (program.name for program in lab.programs if program.name in owners):
+        raise UserError(
+            f"{lab.path}: {owners[name]} already has a program named {name!r}; choose "
+            "another name"
+        )
 
 
 def parse_lab(path: Path, table: dict[str, Any]) -> Lab:
-    """Like load_lab(), for a table that was read from `path`."""
+    """Parses and validates a table that was read from `path`."""
     top = Reader(path, "the file", table)
-    files, needs = table.get("files"), table.get("needs", [])
-    if not (
-        isinstance(files, list) and files and all(_is_plain_name(f) for f in files)
-    ):
-        raise top.error('needs files = ["name.c", ...], with plain file names')
-    if not (isinstance(needs, list) and all(_is_plain_name(f) for f in needs)):
-        raise top.error('must give needs as ["name.c", ...], with plain file names')
+    top.check_keys(_TOP_KEYS, _GENERATED_TOP_KEYS)
+    files, needs = top.texts("files"), top.texts("needs")
+    if not files:
+        raise top.error('needs files = ["name.c", ...]')
+    for name in (*files, *needs):
+        if not _PLAIN_NAME.fullmatch(name):
+            raise top.error(f"lists {name!r}; use plain file names, such as ring.c")
     if len({*files, *needs}) != len(files) + len(needs):
         raise top.error("lists the same file twice in files and needs")
-    limits = Reader(path, "[limits]", table.get("limits", {}))
-    if "harm_share" in limits.table:
-        raise limits.error("cannot contain harm_share; move it above the first table")
-    defaults = Limits()
-    parts = _parts(path, table.get("part"), [*files, *needs])
+    parts = _parts(top, files + needs)
+    _check_steps(top, parts)
     renamed, changes = _former_tests(path, top.text("slug"))
     tests = [
         replace(test, **changes[test.name]) if test.name in changes else test
-        for test in _tests(path, table.get("test"), parts, renamed)
+        for test in _tests(top, parts, renamed)
     ]
     return Lab(
         path=path,
-        id=top.text("id"),
-        slug=top.text("slug"),
+        id=_word(top, "id"),
+        slug=_word(top, "slug"),
         title=top.text("title"),
-        files=tuple(files),
-        needs=tuple(needs),
+        files=files,
+        needs=needs,
         handout=top.text("handout", ""),
-        limits=Limits(
-            **{
-                key: limits.count(key, getattr(defaults, key), int(key != "shrink_s"))
-                for key in Limits.__dataclass_fields__
-            }
-        ),
-        proof=_proof(path, table.get("proof", {}), files[0]),
+        limits=_limits(Reader(path, "[limits]", table.get("limits", {}))),
+        proof=_proof(Reader(path, "[proof]", table.get("proof", {})), files[0]),
         parts=tuple(parts),
         tests=tuple(tests),
         by_name={test.name: test for test in tests},
         renamed=renamed,
         edition=top.count("edition", EDITION),
-        track=top.text("track", "full"),
-        origin=Path(top.text("origin")) if "origin" in table else None,
-        given=tuple(table.get("given", [])),
-        store=top.text("store", ""),
+        track=top.choice("track", TRACKS, "full"),
+        given=top.names("given", needs),
+        store=_word(top, "store") if table.get("store", "") != "" else "",
         harm_share=top.fraction("harm_share", DEFAULT_HARM_SHARE),
         self_study=top.flag("self_study", False),
-        programs=_programs(path, table.get("program", [])),
+        programs=_programs(top),
     ).with_divided_points()
 
 
 def history_files(folder: Path) -> list[Path]:
-    return [folder / name for name in HISTORY_FILES if (folder / name).is_file()]
+    return list(folder.glob(HISTORY))
 
 
 def former_names(path: Path, table: dict[str, Any]) -> dict[str, str | None]:
@@ -143,44 +189,69 @@ def _former_tests(path: Path, slug: str) -> tuple[dict[str, str], dict[str, Any]
     return renamed, changes
 
 
-def _is_plain_name(name: object) -> bool:
-    return (
-        isinstance(name, str)
-        and name not in ("", ".", "..")
-        and "/" not in name
-        and name.isprintable()
-    )
+def _word(reader: Reader, key: str) -> str:
+    word = reader.text(key)
+    if not _PLAIN_NAME.fullmatch(word):
+        raise reader.error(f"needs {key} to be one word, not {word!r}")
+    return word
 
 
-def _programs(path: Path, tables: Any) -> tuple[Program, ...]:
-    programs = []
-    for table in tables if isinstance(tables, list) else [None]:
-        reader = Reader(path, "each [[program]]", table)
-        if unknown := sorted(table.keys() - Program.__dataclass_fields__.keys()):
-            raise reader.error(
-                f"may have only name, protocol and guarantee, not {unknown[0]}"
-            )
-        programs.append(Program(**{key: reader.text(key) for key in ("name", *table)}))
-    return tuple(programs)
+def _limits(reader: Reader) -> Limits:
+    if "harm_share" in reader.table:
+        raise reader.error("cannot contain harm_share; move it above the first table")
+    reader.check_keys(Limits.__dataclass_fields__)
+    values = {}
+    for key, default in vars(Limits()).items():
+        minimum = 0 if key == "shrink_s" else 1
+        maximum = _MAX_JUDGE_LIMIT if key in _JUDGE_LIMITS else MAX_INTEGER
+        values[key] = reader.count(key, default, minimum, maximum)
+    return Limits(**values)
 
 
-def _proof(path: Path, table: Any, first: str) -> Proof:
-    reader = Reader(path, "[proof]", table)
-    explored = table.get("explored", [])
-    if not (isinstance(explored, list) and all(isinstance(t, str) for t in explored)):
-        raise reader.error('must give explored as ["Suite.Test", ...]')
+def _programs(top: Reader) -> tuple[Program, ...]:
+    programs: dict[str, Program] = {}
+    for reader in top.tables("program"):
+        reader.check_keys(Program.__dataclass_fields__)
+        name = reader.text("name")
+        if not re.fullmatch("[a-z][a-z0-9_]*", name):
+            raise reader.error(f"needs a name of one lowercase word, not {name!r}")
+        if name in KIT_PROGRAMS:
+            raise reader.error(f"reuses the name {name!r} of one of the kit's programs")
+        if name in programs:
+            raise reader.error(f"reuses the name {name!r} of an earlier program")
+        programs[name] = Program(
+            name,
+            reader.choice("protocol", PROTOCOLS, Program.protocol),
+            reader.choice("guarantee", GUARANTEES, Program.guarantee),
+        )
+    return tuple(programs.values())
+
+
+def _proof(reader: Reader, first_file: str) -> Proof:
+    reader.check_keys(Proof.__dataclass_fields__)
     return Proof(
-        reader.text("file", first),
+        reader.text("file", first_file),
         reader.count("repeats", Proof.repeats),
         reader.text("mistake", ""),
-        tuple(explored),
+        reader.texts("explored"),
     )
 
 
-def _parts(path: Path, tables: Any, files: list[str]) -> list[Part]:
+def _check_steps(top: Reader, parts: list[Part]) -> None:
+    """Checks a package's order of work, which only the judge reads."""
+    top.names("side_trips", [part.name for part in parts])
+    for reader in top.tables("step"):
+        reader.check_keys(("anchor", "rules"))
+        reader.text("anchor")
+        reader.texts("rules")
+
+
+def _parts(top: Reader, files: tuple[str, ...]) -> list[Part]:
     parts: list[Part] = []
-    for number, table in enumerate(tables if isinstance(tables, list) else [], 1):
-        reader = Reader(path, f"[[part]] number {number}", table)
+    readers = top.tables("part")
+    for reader in readers:
+        reader.check_keys(_PART_KEYS, _GENERATED_PART_KEYS)
+        reader.other_points("hidden_points", "of its hidden tests")
         core = reader.flag("core", True)
         after = reader.table.get("after", [])
         before = [part.id for part in parts]
@@ -189,14 +260,14 @@ def _parts(path: Path, tables: Any, files: list[str]) -> list[Part]:
                 'must give after as ["A", ...], listing only earlier parts'
             )
         part = Part(
-            reader.text("id"),
+            _word(reader, "id"),
             reader.text("title"),
             reader.text("anchor", ""),
             core,
             tuple(after),
             reader.names("added", TRACKS),
             reader.names("added_files", files),
-            reader.points() if "points" in tables[0] | table else None,
+            reader.points() if "points" in readers[0].table | reader.table else None,
             reader.flag("optional", False),
             reader.text("name", ""),
             reader.names("files", files),
@@ -212,13 +283,15 @@ def _parts(path: Path, tables: Any, files: list[str]) -> list[Part]:
             raise reader.error("has points, so every other part needs points too")
         parts.append(part)
     if not parts:
-        raise UserError(f"{path}: there is no [[part]]")
+        raise UserError(f"{top.path}: there is no [[part]]")
     return parts
 
 
 def _with_worth(test: Test, reader: Reader, weighted: bool) -> Test:
     """Reads a test's weight, or its points if the lab's parts have none."""
     if not weighted:
+        if "weight" in reader.table:
+            raise reader.error("cannot have a weight, because its part has no points")
         core = reader.other_points("core", "on the core track")
         return replace(test, points=reader.points(), core=core)
     if "points" in reader.table:
@@ -227,55 +300,64 @@ def _with_worth(test: Test, reader: Reader, weighted: bool) -> Test:
     return replace(test, weight=reader.points("weight", 1), core=None if on_core else 0)
 
 
-def _tests(
-    path: Path, tables: Any, parts: list[Part], renamed: dict[str, str]
-) -> list[Test]:
+def _tests(top: Reader, parts: list[Part], renamed: dict[str, str]) -> list[Test]:
     tests: list[Test] = []
     seen: set[str] = set()
-    for number, table in enumerate(tables if isinstance(tables, list) else [], 1):
-        reader = Reader(path, f"test number {number}", table)
+    weighted = parts[0].weight is not None
+    for reader in top.tables("test"):
+        if "name" in reader.table:
+            reader.where = f"test {reader.text('name')}"
+        reader.check_keys(_TEST_KEYS, _GENERATED_TEST_KEYS)
         name = latest_name(reader.text("name"), renamed)
-        reader.where = f"test {name}"
         test = Test(
             name,
             reader.text("part"),
-            reader.text("suite"),
+            reader.choice("suite", SUITES, None),
             points=0,
             hint=reader.text("hint", ""),
             robustness=reader.flag("robustness", False),
             retired=reader.flag("retired", False),
-            since=reader.count("since", EDITION) if "since" in table else None,
-            real=reader.flag("real", False) if "real" in table else None,
+            since=reader.count("since", EDITION) if "since" in reader.table else None,
+            real=reader.flag("real", False) if "real" in reader.table else None,
         )
-        test = _with_worth(test, reader, weighted=parts[0].weight is not None)
+        test = _with_worth(test, reader, weighted)
         if name in seen:
             raise reader.error("is listed twice, so it would count twice")
-        if "." not in name or not name.isascii() or set(name) & set(":*?- /[]"):
+        if not re.fullmatch(r"\w+\.[\w.]+", name, re.ASCII):
             raise reader.error("must have a name of the form Suite.Name")
         if test.part not in (part.id for part in parts):
             raise reader.error(
                 f"refers to part {test.part!r}, which no [[part]] defines"
-            )
-        if test.suite not in SUITES:
-            raise reader.error(
-                f"has the unknown suite {test.suite!r}; use public or hidden"
             )
         if test.suite == "hidden" and not test.hint.strip():
             raise reader.error("is hidden and needs a hint for the students")
         seen.add(name)
         tests.append(test)
     if not tests:
-        raise UserError(f"{path}: no tests are listed; add test = [...]")
+        raise UserError(f"{top.path}: no tests are listed; add test = [...]")
     return tests
 
 
 _load_cached = cache(load_lab)
 
 
+def _try_labs(root: Path) -> Iterator[tuple[Path, Lab | UserError]]:
+    for path in lab_paths(root):
+        try:
+            yield path, _load_cached(path) if root == ROOT else load_lab(path)
+        except UserError as error:
+            yield path, error
+
+
 def all_labs(root: Path = ROOT) -> list[Lab]:
-    """Returns the labs of a kit. The running kit's labs are loaded only once."""
-    paths = sorted(root.glob("labs/*/lab.toml"))
-    return [_load_cached(path) if root == ROOT else load_lab(path) for path in paths]
+    """Returns a kit's valid labs, so that a mistake in one lab does not stop the
+    others. The running kit's labs are loaded only once."""
+    return [lab for _, lab in _try_labs(root) if isinstance(lab, Lab)]
+
+
+def invalid_labs(root: Path = ROOT) -> dict[str, UserError]:
+    """Returns the error of each lab that all_labs() omits, by lab ID."""
+    return {id_of(path): e for path, e in _try_labs(root) if isinstance(e, UserError)}
 
 
 def lab_of(name: str) -> Lab:

@@ -15,7 +15,7 @@ import sys
 from pathlib import Path
 
 from labs.course.errors import UserError
-from labs.course.lab_loader import all_labs
+from labs.course.lab_loader import all_labs, id_of, lab_paths
 
 ROOT = Path(__file__).resolve().parents[2]
 TEMPLATES = ROOT / "labs/framework/new-lab"
@@ -107,7 +107,7 @@ def create_lab(name: str, kind: str) -> None:
     if kind not in KINDS:
         raise UserError(f"there is no KIND {kind!r}; use {' or '.join(KINDS)}")
     check_name(name)
-    number = 1 + max(int(re.sub(r"\D", "", lab.id) or 0) for lab in all_labs())
+    number = 1 + max(int(re.sub(r"\D", "", id_of(path)) or 0) for path in lab_paths())
     texts = lab_texts(name, kind, number)
     for path in texts:
         if (ROOT / path).exists():

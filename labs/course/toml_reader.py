@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import re
 import sys
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
+from difflib import get_close_matches
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -17,6 +18,7 @@ else:  # Before Python 3.11, pytest depends on toml, so every grading machine ha
     import toml as tomllib
 
 MAX_TOML_DEPTH = 50
+MAX_INTEGER = 2**63 - 1  # TOML's limit, which Python's parser does not enforce
 
 
 class Reader:
@@ -31,18 +33,55 @@ class Reader:
     def error(self, problem: str) -> UserError:
         return UserError(f"{self.path}: {self.where} {problem}")
 
+    def check_keys(
+        self, known: Collection[str], unlisted: Collection[str] = ()
+    ) -> None:
+        """Rejects any other key. The message never suggests the keys in `unlisted`."""
+        for key in self.table:
+            if key not in known and key not in unlisted:
+                choices = ", ".join(get_close_matches(key, known, 1, 0.75) or known)
+                raise self.error(f"has the unknown key {key!r}; use {choices}")
+
+    def tables(self, key: str) -> list[Reader]:
+        """Returns a reader for each table in an array of tables."""
+        tables = self.table.get(key, [])
+        if not isinstance(tables, list):
+            raise self.error(f"must give {key} as a list of tables; use [[{key}]]")
+        return [
+            Reader(self.path, f"[[{key}]] number {number}", table)
+            for number, table in enumerate(tables, 1)
+        ]
+
     def text(self, key: str, default: str | None = None) -> str:
         value = self.table.get(key, default)
         if not isinstance(value, str) or (default is None and not value.strip()):
             raise self.error(f'needs {key} = "..."')
         return value
 
-    def count(self, key: str, default: int, minimum: int = 1) -> int:
+    def texts(self, key: str) -> tuple[str, ...]:
+        value = self.table.get(key, [])
+        if not isinstance(value, list) or not all(type(each) is str for each in value):
+            raise self.error(f'must give {key} as a list of strings: ["...", ...]')
+        return tuple(value)
+
+    def choice(self, key: str, allowed: Sequence[str], default: str | None) -> str:
+        value = self.text(key, default)
+        if value not in allowed:
+            raise self.error(
+                f"has the unknown {key} {value!r}; use {' or '.join(allowed)}"
+            )
+        return value
+
+    def count(
+        self, key: str, default: int, minimum: int = 1, maximum: int = MAX_INTEGER
+    ) -> int:
         value = self.table.get(key, default)
         if type(value) is not int or value < minimum:
             raise self.error(
                 f"needs {key} to be an integer of at least {minimum}, not {value!r}"
             )
+        if value > maximum:
+            raise self.error(f"needs {key} to be at most {maximum}, not {value}")
         return value
 
     def flag(self, key: str, default: bool) -> bool:
@@ -128,7 +167,7 @@ _parse_cached = lru_cache(maxsize=64)(parse_toml)
 def read_toml(path: Path) -> dict[str, Any]:
     """Reads a TOML file. The result is shared, so callers must not modify it."""
     try:
-        return _parse_cached(path.read_text("utf-8-sig"))
+        return _parse_cached(path.read_bytes().decode("utf-8-sig"))
     except OSError as error:
         raise UserError(f"cannot read {path}: {error.strerror}") from None
     except ValueError as error:

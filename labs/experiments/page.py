@@ -81,9 +81,12 @@ def command_for(lab: str, tests: str) -> str:
 
     If no test in the course matches, the command runs all tests.
     """
-    (description,) = ROOT.glob(f"labs/{lab}-*/lab.toml")
-    names = re.findall(r'\bname = "(.*?)"', description.read_text(encoding="utf-8"))
-    matching = any(fnmatchcase(name, tests) for name in names)
+    # Only packages have this list. The repository has every test.
+    listed = next(ROOT.glob(f"labs/{lab}-*/tests.txt"), None)
+    matching = listed is None or any(
+        fnmatchcase(line.split()[0], tests)
+        for line in listed.read_text("utf-8").splitlines()
+    )
     option = f" 'T={tests}'" if matching else ""
     return f"<code>make test-{lab}{option}</code>"
 

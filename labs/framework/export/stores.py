@@ -117,7 +117,11 @@ class Workspace:
     source: Path
     build: Path
     hosts: Path
-    assigned: frozenset[str]  # the modules that the folder's labs ask for
+    labs: dict[str, list[str]]  # the modules that each of the folder's labs asks for
+
+    @property
+    def assigned(self) -> set[str]:
+        return {module for modules in self.labs.values() for module in modules}
 
     @property
     def is_repository(self) -> bool:

@@ -7,6 +7,8 @@
  *     host --replay FILE [--heap-mb=N] [--fill=N] [--quiet]
  *         Replays the calls in a saved script, and prints each call and its
  *         result unless --quiet is given.
+ *     host --programs
+ *         Lists the names of the node programs.
  *
  * A host contains no tests and no expected values. It executes the calls that
  * it receives and sends back the results of the student's functions. A frame
@@ -230,6 +232,12 @@ static void serve(int in, int out, bool show)
     free(inbox.data);
 }
 
+static void list_programs(void)
+{
+    for (size_t i = 0; lab_programs[i] != NULL; i++)
+        dprintf(STDOUT_FILENO, "%s\n", lab_programs[i]->name);
+}
+
 int main(int argc, char **argv)
 {
     const char *script = NULL;
@@ -239,6 +247,10 @@ int main(int argc, char **argv)
     int rv;
 
     handle_version_option(argc, argv);
+    if (argc == 2 && strcmp(argv[1], "--programs") == 0) {
+        list_programs();
+        _exit(0); /* skip destructors */
+    }
     for (int i = 1; i < argc; i++) {
         if (strncmp(argv[i], "--heap-mb=", 10) == 0)
             heap_mb = strtoul(argv[i] + 10, NULL, 10);

@@ -92,30 +92,46 @@ void Store(LaunchOptions *options, const std::string &name,
         options->values[name] = value;
 }
 
-// Loads the declarations of every lab that has a host program. Each lab's
+// Returns the path of a lab's lab.toml, or "" if there is none. The lab's
 // folder is a sibling of the folder that contains the --lab file, and its name
 // starts with the lab's ID.
-void DeclareLabs(LaunchOptions *options)
+std::string FindLabFile(const LaunchOptions &options, const std::string &id)
 {
     namespace fs = std::filesystem;
     const fs::path labs =
-        fs::path(options->Text("lab")).parent_path().parent_path();
+        fs::path(options.Text("lab")).parent_path().parent_path();
     std::error_code ignored;
 
-    for (const auto &[id, host] : options->hosts)
-        for (const auto &entry : fs::directory_iterator(labs, ignored)) {
-            const fs::path &folder = entry.path();
-            const fs::path file = folder / "lab.toml";
+    for (const auto &entry : fs::directory_iterator(labs, ignored))
+        if (entry.path().filename().string().rfind(id + "-", 0) == 0 &&
+            fs::exists(entry.path() / "lab.toml", ignored))
+            return entry.path() / "lab.toml";
+    return "";
+}
 
-            if (folder.filename().string().rfind(id + "-", 0) != 0 ||
-                !fs::exists(file, ignored))
-                continue;
+// Loads the declarations of every lab that has a host program. A lab that
+// cannot be loaded is skipped, so that the others still run.
+void DeclareLabs(LaunchOptions *options)
+{
+    const auto hosts = options->hosts;
+
+    for (const auto &[id, host] : hosts) {
+        const std::string file = FindLabFile(*options, id);
+
+        if (file.empty())
+            continue;
+        try {
             const LabFile lab = LoadLab(file);
 
             Declare(lab);
             if (!lab.programs.empty())
                 options->lab_files[id] = file;
+        } catch (const std::runtime_error &error) {
+            std::fprintf(stderr, "Skipping %s: %s.\n", id.c_str(),
+                         error.what());
+            options->hosts.erase(id);
         }
+    }
 }
 
 uint32_t ConfigValue(const LaunchOptions &options, std::string name,

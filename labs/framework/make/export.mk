@@ -3,5 +3,5 @@
 .PHONY: export
 export: $(if $(DIR),kit) | $(B)/deps-step ## [store] write your store to a standalone project: DIR=~/my-dynamo PROGRAM=
 	@$(PY) -u -m labs.framework.export $(call flag,--folder=,$(DIR)) --source=$(SRC) --build=$(B) --hosts=$(H) \
-	    $(call flag,--program=,$(PROGRAM)) $(foreach l,$(or $(all_labs),$(labs)),$(files_$l)) || \
+	    $(call flag,--program=,$(PROGRAM)) $(foreach l,$(or $(all_labs),$(labs)),$(files_$l:%=$l:%)) || \
 	    { sh $(F)/scripts/full-disk.sh; exit 1; }

@@ -71,6 +71,19 @@ static void ExcludeUngradedTests()
     }
 }
 
+// Lists the tests. With --lab, first checks that the judge can load that lab.
+static int ListTests()
+{
+    try {
+        if (!judge::TheOptions().lab.empty())
+            judge::LoadTheLab();
+    } catch (const std::exception &error) {
+        std::fprintf(stderr, "judge: %s\n", error.what());
+        return 3;
+    }
+    return RUN_ALL_TESTS();
+}
+
 int main(int argc, char **argv)
 {
     handle_version_option(argc, argv);
@@ -93,7 +106,7 @@ int main(int argc, char **argv)
     // the judge can reap them.
     prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
     if (testing::GTEST_FLAG(list_tests))
-        return RUN_ALL_TESTS();
+        return ListTests();
     delete testing::UnitTest::GetInstance()->listeners().Release(
         testing::UnitTest::GetInstance()->listeners().default_result_printer());
     const judge::Options &options = judge::TheOptions();

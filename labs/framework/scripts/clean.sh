@@ -13,7 +13,7 @@ shift
 
 for product in "$@" *.[ao] *.stamp compile_commands.json confine cross deb deps-* diagrams dynamo-load \
     dynamo-node examples export export-* failures former-includes fuzz handin handouts install-failed-* \
-    judge judge-compiled kit labs.mk labs.mk.* linked package packaged-files plain practice progress-*.log* \
+    judge judge-compiled kit lab-facts linked package packaged-files plain practice progress-*.log* \
     progress-failures puzzles pycache reference starter unfinished; do
     [ ! -e "$product" ] || [ -e "$product/cluster.json" ] || rm -rf "./$product" || exit
 done

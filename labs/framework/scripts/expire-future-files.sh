@@ -9,7 +9,7 @@
 cd "$1" 2>/dev/null || exit 0
 # A file server's clock may be ahead of ours, so confirm each match against a new file.
 # shellcheck disable=SC2016
-find hosts kit judge judge-compiled reference plain puzzles starter confine dynamo-node dynamo-load labs.mk \
+find hosts kit judge judge-compiled reference plain puzzles starter confine dynamo-node dynamo-load \
     -type f -newermt now -exec sh -c '
     now=$(mktemp now.XXXXXX) || exit
     find "$@" -newer "$now" -print0 | xargs -0r touch -c -t 200001010000

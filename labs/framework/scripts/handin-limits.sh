@@ -4,19 +4,14 @@
 #     sh handin-limits.sh LAB FOLDER
 #
 # Fails if the grader could refuse the files in FOLDER, and warns if the markers would
-# not get one of them. The package's lab.toml has the limits from labs/course/lab.py.
+# not get one of them. The package's variables.mk has the limits from labs/course/lab.py.
 set -u
 export LC_ALL=C
 lab=$1 folder=$2
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "${0%/*}/student-files.sh"
 
-# If the lab's package is older than this script, the limit comes from a newer package.
-limit() {
-    for toml in "labs/$lab"-*/lab.toml labs/*/lab.toml; do
-        lab_value "$(lab_in "$toml")" "$1" | grep . && return
-    done
-}
+limit() { lab_value "$lab" "$1"; }
 
 size_text() {
     if [ "$1" -lt 1024 ]; then echo "$1 KB"; else echo "$((($1 + 1023) / 1024)) MB"; fi

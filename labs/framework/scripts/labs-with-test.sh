@@ -12,10 +12,8 @@ part=$1 tests=$2 scripts=${0%/*}
 case $part$tests in ?) exit ;; esac
 for toml in labs/*/lab.toml; do
     home=${toml%/*}
-    names=$(cat "$home/history.toml" "$home/renamed.toml" 2>/dev/null |
-        FILTER=$tests awk -f "$scripts/current-names.awk")
-    if sh "$scripts/choose-tests.sh" "$part" "$names" "$toml" >/dev/null ||
-        grep -qsF "HUNT(${names%%.*}, ${names#*.}," "tests/${home#labs/}/hunts_test.cc"; then
+    if sh "$scripts/choose-tests.sh" "$part" "$tests" "$home" >/dev/null ||
+        grep -qsF "HUNT(${tests%%.*}, ${tests#*.}," "tests/${home#labs/}/hunts_test.cc"; then
         lab_in "$home"
     fi
 done

@@ -15,7 +15,8 @@ scripts=${0%/*} finished=$hosts/finished
 . "$scripts/student-files.sh"
 
 exists() { [ -e "$1" ]; }
-tests_of() { awk -f "$scripts/list-tests.awk" "labs/$1"-*/lab.toml | awk '$4 == "test"'; }
+# labs/course/lab_facts.py describes the format of tests.txt.
+tests_of() { awk '$4 == "test"' "labs/$1"-*/tests.txt; }
 has_shop() { tests_of "$1" | grep -q '^Shop[.]'; }
 # In self-study, the shop's lab comes last. It begins with two experiments.
 has_ending() { [ -e .self-study ] && has_shop "$1"; }
@@ -51,7 +52,7 @@ is_finished() {
 }
 
 # unfinished_parts LAB main|side [PATTERN] prints the parts with a test that has never run,
-# or last failed. PATTERN selects the lines of list-tests.awk to consider.
+# or last failed. PATTERN selects the lines of tests.txt to consider.
 unfinished_parts() {
     tests_of "$1" | grep "${3:-}" | awk -v file="$hosts/failures/last-run" -v kind="$2" \
         -v side_trips=" $(lab_value "$1" side_trips) " '
@@ -139,30 +140,23 @@ suggest_step() {
     exit "$status"
 }
 
-# Prints the current lab's [[stop]] tables as lines of the form STEP ANCHOR ADVICE. A stop
-# is a section of the handout that has no tests, and that should be read after STEP.
-stops() {
-    sed -n '/^\[\[stop]]$/,/^$/ s/^[a-z]* = "\(.*\)"$/\1/p' "labs/$current"-*/lab.toml | paste - - -
-}
-
 step_has_passed() {
     ! tests_of "$current" | sed -n "/ test .* $1\$/s/ .*//p" | while read -r name; do
         grep -qs "^$name passed" "$hosts/failures/last-run" || echo "$name"
     done | grep -q .
 }
 
-# Suggests each stop once, as soon as the step before it passes.
+# Suggests each stop once, as soon as the step before it passes. A stop is a section of the
+# handout that has no tests.
 suggest_stops() {
     case $ended in test | selection) ;; *) return ;; esac
     while read -r after anchor advice; do
-        if [ -z "$anchor" ] || [ -e "$finished/$current-$anchor" ] || ! step_has_passed "$after"; then continue; fi
+        if [ -e "$finished/$current-$anchor" ] || ! step_has_passed "$after"; then continue; fi
         set --
         [ "$anchor" != cluster ] || set -- "cluster LAB=$current"
         suggest "$advice: handouts/$current.html#$anchor" "$@"
         touch "$finished/$current-$anchor"
-    done <<STOPS
-$(stops)
-STOPS
+    done <"$(echo "labs/$current"-*/stops.txt)"
 }
 
 has_section() { grep -qs "id=\"$1\"" "handouts/$current.html"; }

@@ -10,7 +10,7 @@ set -u
 lab=$1 folder=$2
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "${0%/*}/student-files.sh"
-affects_host="^labs/(include/|provided/|reference/|framework/(base|env|host|lib|wire)/|$lab-[^/]*/([^/]*[.][ch]|lab.toml)$)"
+affects_host="^labs/(include/|provided/|reference/|framework/(base|env|host|lib|wire)/|$lab-[^/]*/([^/]*[.][ch]|lab.toml|variables.mk)$)"
 
 packaged=$(packaged_files "labs/$lab"-*/checksums | grep -E '^(Makefile|labs/)' | grep -v '^labs/judges/')
 relevant=$(echo "$packaged" | grep -E "$affects_host")

@@ -12,9 +12,9 @@ has_several_labs() {
     [ $# -gt 1 ]
 }
 
-# lab_value LAB NAME prints one of the variables of lab-variables.awk, such as side_trips.
+# lab_value LAB NAME prints a variable from the lab's variables.mk, such as source_kb.
 lab_value() {
-    awk -f "${0%/*}/lab-variables.awk" "labs/$1"-*/lab.toml | sed -n "s/^$2_$1 := *//p" | tail -n 1
+    sed -n "s/^$2_$1 := //p" "labs/$1"-*/variables.mk
 }
 
 has_graded_puzzles() {

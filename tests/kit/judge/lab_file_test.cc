@@ -1,5 +1,5 @@
-// lab_file_test.cc: tests the lab.toml parser. Points are defined only in that
-// file, so any mistake in it must be reported before grading starts.
+// lab_file_test.cc: tests how the judge reads lab.toml. The rules for that file
+// are tested in tests/kit/project/test_lab_toml.py.
 #include "judge/support/lab_file.h"
 
 #include <cstdio>
@@ -60,15 +60,13 @@ class LabFileTest : public testing::Test
         testing::TempDir() + "lab-" + std::to_string(getpid()) + ".toml";
 };
 
-TEST_F(LabFileTest, HasAHarmShareFromZeroToOne)
+TEST_F(LabFileTest, HasAHarmShare)
 {
     const std::string head = kHead;
 
     EXPECT_EQ(Load(head).harm_share, 0.1);
     EXPECT_EQ(Load(head + "harm_share = 0\n").harm_share, 0);
     EXPECT_EQ(Load(head + "harm_share = 0.25\n").harm_share, 0.25);
-    ExpectRejected(head + "harm_share = 10\n", "from 0 to 1");
-    ExpectRejected(head + "harm_share = \"10%\"\n", "from 0 to 1");
 }
 
 TEST_F(LabFileTest, IsParsed)
@@ -115,77 +113,18 @@ TEST_F(LabFileTest, IsRejectedIfMissingOrNotToml)
     ExpectRejected("\xff\xfe", "line 1");
 }
 
-TEST_F(LabFileTest, IsRejectedIfAKeyIsMissingOrHasTheWrongType)
+// A student can edit the file after it was validated.
+TEST_F(LabFileTest, IsRejectedIfAKeyCannotBeRead)
 {
-    ExpectRejected("", "id");
-    ExpectRejected("id = \"lab1\"\ntitle = \"x\"\n", "handout");
-    ExpectRejected("id = 1\ntitle = \"x\"\nhandout = \"y\"\n", "id");
-    ExpectRejected(std::string(kHead) + "[[part]]\nid = \"A\"\ntitle = \"x\"\n",
-                   "anchor");
-    ExpectRejected(std::string(kHead) + kPart + "[[test]]\npart = \"A\"\n",
-                   "name");
-    ExpectRejected(std::string(kHead) + kPart + "[[test]]\nname = \"S.One\"\n",
-                   "part");
-}
+    const std::string head = kHead;
 
-TEST_F(LabFileTest, IsRejectedIfSectionsAreNotTables)
-{
-    ExpectRejected(std::string("part = [\"A\"]\n") + kHead, "part");
-    ExpectRejected(std::string("part = 7\n") + kHead, "part");
-    ExpectRejected(std::string("test = [1, 2]\n") + kHead + kPart, "test");
-    ExpectRejected(std::string("limits = 7\n") + kHead, "limits");
-}
-
-TEST_F(LabFileTest, IsRejectedIfATestIsListedTwice)
-{
-    ExpectRejected(std::string(kHead) + kPart + kTest + kTest, "S.One");
-}
-
-TEST_F(LabFileTest, IsRejectedIfATestHasAnUnknownPartOrSuite)
-{
-    const std::string test = "[[test]]\nname = \"S.One\"\npoints = 2\n";
-
-    ExpectRejected(std::string(kHead) + kPart + test +
-                       "part = \"Z\"\nsuite = \"public\"\n",
-                   "S.One");
-    ExpectRejected(std::string(kHead) + kPart + test +
-                       "part = \"A\"\nsuite = \"publik\"\n",
-                   "S.One");
-}
-
-TEST_F(LabFileTest, IsRejectedIfPointsAreInvalid)
-{
-    const std::string test =
-        "[[test]]\nname = \"S.One\"\npart = \"A\"\nsuite = \"public\"\n";
-
-    ExpectRejected(std::string(kHead) + kPart + test, "points");
-    ExpectRejected(std::string(kHead) + kPart + test + "points = \"two\"\n",
-                   "points");
-    ExpectRejected(std::string(kHead) + kPart + test + "points = -1\n",
-                   "points");
-    ExpectRejected(std::string(kHead) + kPart + test + "points = nan\n",
-                   "points");
-}
-
-TEST_F(LabFileTest, IsRejectedIfALimitIsInvalid)
-{
-    for (const char *key : {"hang_s", "heap_mb", "output_kb"})
-        for (const char *value : {"0", "-1", "\"many\"", "1.5", "99999999999"})
-            ExpectRejected(std::string(kHead) + "[limits]\n" + key + " = " +
-                               value + "\n" + kPart,
-                           key);
-}
-
-TEST_F(LabFileTest, RejectsAnInvalidProgram)
-{
-    const std::string start = kHead + std::string("[[program]]\n");
-
-    ExpectRejected(start + "name = 'failure'", "none of the kit's programs");
-    ExpectRejected(start + "name = 'My \"store'", "a lowercase word");
-    ExpectRejected(start + "name = 'a'\nguarantee = 'strong'", "linearizable");
-    ExpectRejected(start + "name = 'a'\nprotocol = 'dynamo'", "versions");
-    ExpectRejected(start + "name = 'a'\ngarantee = 'safe'", "'garantee'");
-    ExpectRejected(kHead + std::string("program = 'a'"), "[[program]]");
+    ExpectRejected("", "'id'");
+    ExpectRejected("id = 1\ntitle = 'x'", "'id'");
+    ExpectRejected(head + "part = ['A']", "'part'");
+    ExpectRejected(head + kPart + "[[test]]\npart = 'A'", "'name'");
+    ExpectRejected(head + kTest, "'part'");
+    ExpectRejected(head + "[[program]]\nname = 'a'\nguarantee = 'strong'",
+                   "'guarantee'");
 }
 
 } // namespace

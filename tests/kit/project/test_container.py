@@ -117,18 +117,6 @@ def test_make_expires_products_from_the_future(tmp_path):
     assert set(old) == {tmp_path / name for name in products}
 
 
-def test_make_finishes_if_its_sources_are_from_the_future(tmp_path):
-    shutil.copy(ROOT / "Makefile", tmp_path)
-    shutil.copytree(ROOT / "labs", tmp_path / "labs")
-    lab, later = tmp_path / "labs/lab1-ring/lab.toml", time.time() + 3600
-    for name in ("first.c", "second.c"):  # without and with an earlier build
-        lab.write_text(f'id = "lab1"\nfiles = ["{name}"]\n')
-        os.utime(lab, (later, later))
-        command = ("timeout", "60", "make", "version")
-        assert "dynamo-labs" in run(*command, cwd=tmp_path, env=minimal_environment())
-        assert name in (tmp_path / "build/labs.mk").read_text()
-
-
 def test_the_container_names_include_folders_that_a_clone_has():
     settings = CONTAINER["customizations"]["vscode"]["settings"]
     for path in settings["C_Cpp.default.includePath"]:

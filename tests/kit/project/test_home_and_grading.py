@@ -19,7 +19,7 @@ from grader.migrations import old_starters
 from grader.migrations.old_submissions import read_submission
 from labs.course import marked
 from labs.course.lab import ROOT
-from labs.course.lab_loader import all_labs, lab_of
+from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from tests.builds import KIT, build_host
 
@@ -182,14 +182,6 @@ def test_the_limit_on_the_number_of_files_is_the_same(student: Student) -> None:
     assert student.both() == Outcome(["ring.c"], "")
     student.write({"ring_last.c": ""})
     assert student.both().messages.startswith(f"More than {limit} files have names")
-
-
-def test_make_reads_the_limits_of_every_lab() -> None:
-    make("build/labs.mk")
-    values = dict(re.findall(r"(\w+) := *(.*)", (ROOT / "build/labs.mk").read_text()))
-    for lab in all_labs():
-        assert int(values[f"source_kb_{lab.id}"]) == lab.limits.source_kb
-        assert int(values[f"split_files_{lab.id}"]) == lab.limits.split_files
 
 
 SOLUTION = old_starters.solution()

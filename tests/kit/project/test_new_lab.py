@@ -145,6 +145,39 @@ def test_the_simulated_tests_of_a_protocol_lab(project: Path) -> None:
     assert "Next: on_open in primary.c" in starter
 
 
+@contextmanager
+def edited(path: Path, old: str, new: str) -> Iterator[None]:
+    text = path.read_text()
+    assert old in text
+    path.write_text(text.replace(old, new))
+    try:
+        yield
+    finally:
+        path.write_text(text)
+
+
+@pytest.mark.parametrize(
+    "name, old, new, message",
+    [
+        ("labs/lab7-primary/lab.toml", '"primary" #', '"main" #', "program 'main'"),
+        ("solution/primary.c", '= "primary"', '= "main"', "defines 'main'"),
+        ("labs/lab7-primary/messages.h", "HAS(key)", "HAS(keys)", "no field 'keys'"),
+    ],
+)
+def test_the_compiled_code_is_checked(name, old, new, message, project: Path) -> None:
+    with edited(project / name, old, new):
+        check = [PYTHON, "-m", "grader", "check", "--lab", "lab7"]
+        assert message in run(*check, cwd=project, status=2)
+
+
+def test_a_package_needs_the_programs_in_its_starter(project: Path) -> None:
+    assert "verify-lab7 >" in make(project, "-n", "handout", "LAB=lab7", status=None)
+    make(project, "verify-lab7-starter")
+    with edited(project / "starter/primary.c", '= "primary"', '= "main"'):
+        output = make(project, "verify-lab7-starter", status=2)
+    assert "the code in starter/ and programs.c defines 'main'" in output
+
+
 @pytest.mark.parametrize(
     "name, kind, message",
     [

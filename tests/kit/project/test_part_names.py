@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import re
+import tempfile
 from pathlib import Path
 
 import pytest
 
-from labs.course import course_file
+from labs.course import course_file, lab_facts
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, TRACKS
 from labs.course.lab_loader import all_labs, lab_of, load_lab
@@ -20,7 +21,10 @@ LAB = lab_of("lab4")
 
 def choose(part: str, path: Path = LAB.path, status: int = 0) -> str:
     script = ROOT / "labs/framework/scripts/choose-tests.sh"
-    return run("sh", script, part, "", path, status=status)
+    with tempfile.TemporaryDirectory() as folder:
+        for name, text in lab_facts.files_of(path).items():
+            Path(folder, name).write_text(text)
+        return run("sh", script, part, "", folder, status=status)
 
 
 def test_names_are_unique_across_the_course() -> None:
@@ -43,39 +47,6 @@ def test_a_selection_is_stored_as_letters(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    "restyle",
-    [
-        lambda text: text,
-        lambda text: re.sub(r"(?m)^", "  ", text),
-        lambda text: re.sub(r"},\n +{", "}, {", text),
-        lambda text: re.sub(r"\[\n +{", "[{", text),
-        lambda text: text.replace("[[part]]", "[[ part ]]").replace("\n", "\r\n"),
-        lambda text: text.replace('{ name = "Hint.', '# { name = "Hint.'),
-        lambda text: text.replace(", real = true", ""),
-        lambda text: text.replace("real = true", "real = false"),
-        lambda text: text.replace('"Real', '"Live'),
-        lambda text: text.replace('hint = "', 'hint = "}, { name = \\"A.B\\" # '),
-    ],
-)
-def test_the_awk_readers_agree_with_the_toml_parser(restyle, tmp_path: Path) -> None:
-    def awk(script: str) -> list[list[str]]:
-        program = ROOT / "labs/framework/scripts" / script
-        output = run("awk", "-f", program, path.relative_to(tmp_path), cwd=tmp_path)
-        return [line.split() for line in output.splitlines()]
-
-    path = tmp_path / "labs/lab4-failure/lab.toml"
-    path.parent.mkdir(parents=True)
-    path.write_text(restyle(LAB.path.read_text()))
-    lab = load_lab(path)
-    assert awk("list-tests.awk") == [
-        [test.name, part.id, part.name, "test", "real" if test.is_real else "-", "-"]
-        for part in lab.parts
-        for test in lab.of(part=part.id)
-    ]
-    assert ["files_lab4", ":=", *lab.files] in awk("lab-variables.awk")
-
-
-@pytest.mark.parametrize(
     "name, key, is_real",
     [
         ("RealHandoff", "", True),
@@ -93,7 +64,7 @@ def test_the_key_real_overrides_the_name(name, key, is_real, tmp_path: Path) -> 
     path.write_text(lab_toml(load_lab(path)))
     test = f"{name}.DeliversHintsAfterARestart"
     assert load_lab(path).by_name[test].is_real == is_real
-    listed = run("awk", "-f", ROOT / "labs/framework/scripts/list-tests.awk", path)
+    listed = lab_facts.files_of(path)[lab_facts.TESTS]
     assert (f"{test} C handoff test real -\n" in listed) == is_real
 
 

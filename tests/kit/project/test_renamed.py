@@ -1,7 +1,5 @@
 """Checks that the former names of tests keep working."""
 
-import os
-import subprocess
 from dataclasses import replace
 
 import pytest
@@ -48,37 +46,8 @@ def test_the_parser_of_older_pythons_reads_the_same_tables(lab, monkeypatch):
     assert list(map(read_toml, paths)) == expected
 
 
-@pytest.mark.parametrize(
-    "typed, translated",
-    [
-        ("Old.First", "New.Third"),
-        ("Other.Test:Old.Second", "Other.Test:New.Third"),
-        ("Old.F*", "Old.F*:New.Third"),
-        ("*-Old.First", "*-New.Third"),
-        ("Old.Deleted", "Old.Deleted"),
-        ("Same.Name", "Same.Name"),
-        ("my-(own*.scenario", "my-(own*.scenario"),
-    ],
-)
-def test_filters_are_translated(typed, translated):
-    table = '"Old.First" = "Old.Second"\n"Old.Second" = "New.Third"\n'
-    output = subprocess.check_output(
-        ["awk", "-f", ROOT / "labs/framework/scripts/current-names.awk"],
-        input=table + '"Old.Deleted" = false\n[points]\n"Same.Name" = { part = "A" }\n',
-        env=os.environ | {"FILTER": typed},
-        text=True,
-    )
-    assert output.strip() == translated
-
-
 def dry_run(*words):
     return make(ROOT, "-n", *words, status=None)
-
-
-@pytest.mark.parametrize("target", ["test-lab2", "debug-lab2", "trace-lab2"])
-def test_make_accepts_a_former_name(target):
-    old, new = next(iter(lab_of("lab2").renamed.items()))
-    assert f"'{new}'" in dry_run(target, f"T={old}")
 
 
 def test_a_part_and_a_filter_both_apply():

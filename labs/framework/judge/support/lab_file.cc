@@ -1,7 +1,6 @@
 #include "judge/support/lab_file.h"
 
 #include "judge/support/options.h"
-#include "judge/support/regex.h"
 
 extern "C" {
 #include "wire/wire.h"
@@ -23,27 +22,32 @@ namespace
 LabFile the_lab;
 std::set<std::string> declared_labels;
 
-std::string RequiredString(const toml::table &table, const char *key,
-                           const std::string &path)
+// Thrown for a key without a usable value, which a validated file never has.
+struct UnreadableKey {
+    std::string key;
+};
+
+std::string RequiredString(const toml::table &table, const char *key)
 {
     const auto value = table[key].value<std::string>();
 
     if (!value)
-        throw std::runtime_error(path + ": the key '" + key +
-                                 "' is missing or is not a string");
+        throw UnreadableKey{key};
     return *value;
 }
 
-// Reads `key` from the table of a part or test, which `owner` describes.
-double Amount(const toml::table &table, const char *key,
-              const std::string &owner, const std::string &path)
+// Returns the tables of an array of tables, which may be absent.
+std::vector<toml::table> Tables(const toml::table &root, const char *key)
 {
-    const auto amount = table[key].value<double>();
+    std::vector<toml::table> tables;
 
-    if (!amount || !std::isfinite(*amount) || *amount < 0)
-        throw std::runtime_error(path + ": " + owner + " needs a '" + key +
-                                 "' value that is a non-negative number");
-    return *amount;
+    if (const toml::array *array = root[key].as_array())
+        for (const toml::node &node : *array) {
+            if (!node.is_table())
+                throw UnreadableKey{key};
+            tables.push_back(*node.as_table());
+        }
+    return tables;
 }
 
 // Divides `total` into whole numbers in proportion to `weights`, exactly as
@@ -88,11 +92,10 @@ void MarkSideTrips(const toml::array &names, LabFile *lab)
 }
 
 // Reads the [[step]] tables, and gives each test its step's number.
-void ReadSteps(const toml::array &tables, const std::string &path, LabFile *lab)
+void ReadSteps(const toml::table &root, LabFile *lab)
 {
-    for (const toml::node &node : tables) {
-        const toml::table &table = *node.as_table();
-        HandoutStep step = {RequiredString(table, "anchor", path), {}};
+    for (const toml::table &table : Tables(root, "step")) {
+        HandoutStep step = {RequiredString(table, "anchor"), {}};
 
         if (const toml::array *rules = table["rules"].as_array())
             for (const toml::node &rule : *rules)
@@ -104,48 +107,22 @@ void ReadSteps(const toml::array &tables, const std::string &path, LabFile *lab)
     }
 }
 
-// Parses the value of `key` as one of the enum values in `allowed`. If the key
-// is missing, returns the first allowed value.
-template <typename Enum>
-Enum OneOf(const toml::table &table, const char *key, const char *const names[],
-           const std::vector<Enum> &allowed, const std::string &path)
+// Returns the index of `key`'s value in `names`, or 0 if the key is absent.
+template <size_t count>
+size_t IndexOf(const toml::table &table, const char *key,
+               const char *const (&names)[count])
 {
-    std::string list;
-
-    for (const Enum value : allowed) {
-        if (!table.contains(key) || table[key] == names[value])
-            return value;
-        list += (list.empty() ? "" : ", ") + std::string(names[value]);
-    }
-    throw std::runtime_error(path + ": the '" + key +
-                             "' of a [[program]] must be one of: " + list);
+    for (size_t i = 0; i < count; i++)
+        if (!table.contains(key) || table[key] == names[i])
+            return i;
+    throw UnreadableKey{key};
 }
 
-LabProgram ReadProgram(const toml::table &table, const std::string &path)
+LabProgram ReadProgram(const toml::table &table)
 {
-    const std::string name = RequiredString(table, "name", path);
-    const program_facts &known = FactsOf(name);
-
-    for (const auto &entry : table)
-        if (const std::string key(entry.first);
-            key != "name" && key != "protocol" && key != "guarantee")
-            throw std::runtime_error(
-                path + ": a [[program]] has the unknown key '" + key +
-                "'; use only name, protocol and guarantee");
-    if (Match(name, "^[a-z][a-z0-9_]*$").empty() ||
-        (*known.name != '\0' && !known.is_declared))
-        throw std::runtime_error(path + ": the program name '" + name +
-                                 "' must be a lowercase word that none of the "
-                                 "kit's programs uses");
-    return {name,
-            OneOf<protocol>(
-                table, "protocol", protocol_names,
-                {PROTOCOL_OWN, PROTOCOL_REGISTER, PROTOCOL_VERSIONS}, path),
-            OneOf<guarantee>(table, "guarantee", guarantee_names,
-                             {GUARANTEE_NONE, GUARANTEE_NO_INVENTED_VALUES,
-                              GUARANTEE_SAFE, GUARANTEE_LINEARIZABLE,
-                              GUARANTEE_NO_LOST_WRITES},
-                             path)};
+    return {RequiredString(table, "name"),
+            protocol(IndexOf(table, "protocol", protocol_names)),
+            guarantee(IndexOf(table, "guarantee", guarantee_names))};
 }
 
 // Rounds the parts' points exactly as labs/course/points.py does.
@@ -176,20 +153,17 @@ toml::table ParseToml(const std::string &path)
     }
 }
 
-// Reads the history table next to a lab.toml, omitting deleted tests. An
-// instructor's lab may use the table's older name.
+// Reads the history table next to a lab.toml, omitting deleted tests.
 std::map<std::string, std::string> ReadRenamed(std::filesystem::path path)
 {
     std::map<std::string, std::string> renamed;
 
-    for (const char *file : {"history.toml", "renamed.toml"}) {
-        if (!std::filesystem::exists(path.replace_filename(file)))
-            continue;
-        const toml::table table = ParseToml(path);
-        for (const auto &entry : table)
-            if (const auto name = entry.second.value<std::string>())
-                renamed.emplace(std::string_view(entry.first), *name);
-    }
+    if (!std::filesystem::exists(path.replace_filename("history.toml")))
+        return renamed;
+    const toml::table table = ParseToml(path);
+    for (const auto &entry : table)
+        if (const auto name = entry.second.value<std::string>())
+            renamed.emplace(std::string_view(entry.first), *name);
     return renamed;
 }
 
@@ -201,108 +175,87 @@ std::string CurrentTestName(const LabFile &lab, std::string name)
     return name;
 }
 
-} // namespace
-
-LabFile LoadLab(const std::string &path)
+// Reads the parts and the tests. Either parts have points and tests have
+// weights, or tests have points.
+void ReadPartsAndTests(const toml::table &root, LabFile *lab)
 {
-    LabFile lab;
-    const toml::table root = ParseToml(path);
-    // Either parts have points and tests have weights, or tests have points.
     const bool weighted = bool(root["part"][0]["points"]);
     std::vector<double> part_points;
+    std::map<std::string, size_t> part_index;
     std::map<size_t, std::vector<GradedTest *>> tests_by_part;
 
-    lab.renamed = ReadRenamed(path);
-    lab.id = RequiredString(root, "id", path);
-    lab.title = RequiredString(root, "title", path);
-    lab.handout = RequiredString(root, "handout", path);
-    lab.is_subset = root.contains("track");
-    lab.self_study = root["self_study"].value_or(false);
-    if (root.contains("harm_share"))
-        lab.harm_share = root["harm_share"].value_or(-1.0);
-    if (!(lab.harm_share >= 0 && lab.harm_share <= 1))
-        throw std::runtime_error(path +
-                                 ": 'harm_share' must be a number from 0 to 1");
-    const auto limit = [&](const char *key, int *into) {
-        if (!root["limits"][key])
-            return;
-        const auto value = root["limits"][key].value<int64_t>();
-        if (!value || *value < 1 || *value > 1 << 20)
-            throw std::runtime_error(path + ": the limit '" + key +
-                                     "' must be an integer from 1 to 1048576");
-        *into = static_cast<int>(*value);
-    };
-    limit("hang_s", &lab.limits.hang_s);
-    limit("heap_mb", &lab.limits.heap_mb);
-    limit("output_kb", &lab.limits.output_kb);
-    for (const char *key : {"part", "test", "step", "program"})
-        if (root.contains(key) && !root[key].is_array_of_tables())
-            throw std::runtime_error(path + ": '" + key +
-                                     "' must be an array of tables; use [[" +
-                                     key + "]]");
-    if (root.contains("limits") && !root["limits"].is_table())
-        throw std::runtime_error(path +
-                                 ": 'limits' must be a table; use [limits]");
-    if (const toml::array *parts = root["part"].as_array())
-        for (const toml::node &node : *parts) {
-            const toml::table &part = *node.as_table();
-            const std::string id = RequiredString(part, "id", path);
+    for (const toml::table &part : Tables(root, "part")) {
+        const std::string id = RequiredString(part, "id");
 
-            lab.parts.push_back({id, RequiredString(part, "title", path),
-                                 RequiredString(part, "anchor", path),
-                                 part["name"].value_or(id),
-                                 part["hidden_points"].value_or(0.0)});
-            if (weighted)
-                part_points.push_back(Amount(
-                    part, "points", "part " + lab.parts.back().id, path));
-        }
-    if (const toml::array *tests = root["test"].as_array())
-        for (const toml::node &node : *tests) {
-            const toml::table &test = *node.as_table();
-            const std::string name =
-                CurrentTestName(lab, RequiredString(test, "name", path));
-            const char *key = weighted ? "weight" : "points";
-            GradedTest entry = {RequiredString(test, "part", path),
-                                RequiredString(test, "suite", path),
-                                weighted && !test.contains(key)
-                                    ? 1
-                                    : Amount(test, key, "test " + name, path),
-                                {0, lab.tests.size()}};
+        part_index[id] = lab->parts.size();
+        lab->parts.push_back(
+            {id, RequiredString(part, "title"), part["anchor"].value_or(""),
+             part["name"].value_or(id), part["hidden_points"].value_or(0.0)});
+        if (weighted)
+            part_points.push_back(part["points"].value_or(0.0));
+    }
+    for (const toml::table &test : Tables(root, "test")) {
+        const std::string name =
+            CurrentTestName(*lab, RequiredString(test, "name"));
+        const std::string part = RequiredString(test, "part");
 
-            entry.step = test["step"].value_or("");
-            if (entry.suite != "public" && entry.suite != "hidden")
-                throw std::runtime_error(path + ": the suite of test " + name +
-                                         " must be 'public' or 'hidden', "
-                                         "not '" +
-                                         entry.suite + "'");
-            while (entry.place.first < lab.parts.size() &&
-                   lab.parts[entry.place.first].id != entry.part)
-                entry.place.first++;
-            if (entry.place.first == lab.parts.size())
-                throw std::runtime_error(path + ": test " + name +
-                                         " belongs to part " + entry.part +
-                                         ", but there is no [[part]] with "
-                                         "that id");
-            if (!lab.tests.emplace(name, entry).second)
-                throw std::runtime_error(path + ": test " + name +
-                                         " is listed twice; remove one of "
-                                         "the entries");
-            tests_by_part[entry.place.first].push_back(&lab.tests.at(name));
-        }
+        if (part_index.count(part) == 0)
+            throw UnreadableKey{"part"};
+        GradedTest entry = {part,
+                            RequiredString(test, "suite"),
+                            test[weighted ? "weight" : "points"].value_or(1.0),
+                            {part_index[part], lab->tests.size()}};
+
+        entry.step = test["step"].value_or("");
+        lab->tests[name] = entry;
+        tests_by_part[entry.place.first].push_back(&lab->tests[name]);
+    }
     for (size_t i = 0; i < part_points.size(); i++)
         if (tests_by_part[i].empty())
             part_points[i] = 0; // the other parts share its points
     part_points = Apportion(100, part_points);
     for (size_t i = 0; i < part_points.size(); i++)
         DividePoints(part_points[i], tests_by_part[i]);
-    RoundPoints(&lab);
-    if (const toml::array *tables = root["step"].as_array())
-        ReadSteps(*tables, path, &lab);
+    RoundPoints(lab);
+}
+
+void ReadLab(const toml::table &root, LabFile *lab)
+{
+    const auto limit = [&](const char *key, int *value) {
+        *value = root["limits"][key].value_or(*value);
+    };
+
+    lab->id = RequiredString(root, "id");
+    lab->title = RequiredString(root, "title");
+    lab->handout = root["handout"].value_or("");
+    lab->is_subset = root.contains("track");
+    lab->self_study = root["self_study"].value_or(false);
+    lab->harm_share = root["harm_share"].value_or(lab->harm_share);
+    limit("hang_s", &lab->limits.hang_s);
+    limit("heap_mb", &lab->limits.heap_mb);
+    limit("output_kb", &lab->limits.output_kb);
+    ReadPartsAndTests(root, lab);
+    ReadSteps(root, lab);
     if (const toml::array *names = root["side_trips"].as_array())
-        MarkSideTrips(*names, &lab);
-    if (const toml::array *tables = root["program"].as_array())
-        for (const toml::node &node : *tables)
-            lab.programs.push_back(ReadProgram(*node.as_table(), path));
+        MarkSideTrips(*names, lab);
+    for (const toml::table &table : Tables(root, "program"))
+        lab->programs.push_back(ReadProgram(table));
+}
+
+} // namespace
+
+LabFile LoadLab(const std::string &path)
+{
+    const toml::table root = ParseToml(path);
+    LabFile lab;
+
+    lab.renamed = ReadRenamed(path);
+    try {
+        ReadLab(root, &lab);
+    } catch (const UnreadableKey &error) {
+        throw std::runtime_error(path + ": '" + error.key +
+                                 "' is missing or invalid; fix the TOML file");
+    }
     lab.messages = ReadLabMessages(
         std::filesystem::path(path).replace_filename("messages.h"));
     return lab;

@@ -1,5 +1,5 @@
-// lab_file.h: parses lab.toml, which defines a lab's parts, points and limits.
-// Points are not defined anywhere else.
+// lab_file.h: reads lab.toml, which defines a lab's parts, points and limits.
+// labs/course/lab_loader.py validates that file before a judge gets it.
 #pragma once
 
 #include "judge/support/host_limits.h"
@@ -76,8 +76,8 @@ struct LabFile {
     double harm_share = 0.1;
 };
 
-// Parses the file at `path`. On error, throws std::runtime_error with a message
-// that names the file and the problem.
+// Reads the file at `path`, and the messages.h next to it. If that is
+// impossible, throws std::runtime_error with a message that names the file.
 LabFile LoadLab(const std::string &path);
 
 // Adds a lab's programs to the program table, and its message labels to
