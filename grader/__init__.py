@@ -14,6 +14,7 @@ decisions      reads the staff's adjustments, marks and waivers
 rosters        reads rosters, and matches submissions to students
 scores         combines results, the roster and decisions into a class's scores
 exports        writes gradebooks and the files that course platforms import
+platforms      everything that is specific to one course platform
 similarity     finds similar submissions
 report         writes HTML pages, and finds the students who need attention
 checkoffs      generates check-off sheets and answer keys

@@ -7,27 +7,30 @@ import sys
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache, partial
+from itertools import product
 from pathlib import Path
 
 from grader.cli import class_setup, stored_options
 from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
-from grader.common.students import Platform, Student
+from grader.common.students import Student
 from grader.decisions import waivers
 from grader.exports import checkoff_column, export_log, own_files
 from grader.migrations import lab_copies
+from grader.platforms import registry
 from grader.results import seeds
 from grader.results.statuses import Waiver
 from grader.rosters import (
     columns,
     departures,
-    roster,
     roster_check,
+    roster_file,
     sections,
     stored_roster,
     teams,
 )
+from grader.rosters.roster import Roster
 from grader.run import reference_files
 from grader.scores import class_results, grade_changes, stale_marks
 from grader.scores.entries import LabResults
@@ -89,21 +92,28 @@ def lab_options(args: argparse.Namespace, lab: Lab, out: Path) -> Options:
     return stored_options.in_effect(lab, out, args).applied_to(options(args))
 
 
-def _titles_of_other_sections(setup: Setup, export: roster.Roster | None) -> list[str]:
+def given_roster(args: argparse.Namespace) -> Roster | None:
+    """Reads the file that was passed to --roster, if any."""
+    if not args.roster:
+        return None
+    return roster_file.read(Path(args.roster), registry.PLATFORMS)
+
+
+def _titles_of_other_sections(setup: Setup, export: Roster | None) -> list[str]:
     """Returns the stored column titles that a new --column does not replace."""
-    titles, others = setup.options.column, sections.load(setup.out)
+    titles, formats = setup.options.column, registry.PLATFORMS
     if export is None:
-        return titles if others else []
-    if not sections.others(export, stored_roster.own_sections(setup.out)):
+        return titles if sections.load(setup.out, formats) else []
+    if not sections.others(export, stored_roster.own_sections(setup.out, formats)):
         return []
     find = partial(columns.find_named, export.header, setup.lab)
     return [title for title in titles if find(title) is None]
 
 
 def _check_column(
-    args: argparse.Namespace, setup: Setup, export: roster.Roster | None
+    args: argparse.Namespace, setup: Setup, export: Roster | None
 ) -> None:
-    if export and export.platform != Platform.MOODLE:
+    if export and not export.format.only_column:
         columns.check_typed(export.header, setup.lab, args.column)
     is_new = args.column not in setup.options.column
     has_checkoff = setup.lab.id in args.course.checkoff_points
@@ -115,7 +125,7 @@ def _check_column(
 
 
 def _update_settings(
-    args: argparse.Namespace, setups: Sequence[Setup], export: roster.Roster | None
+    args: argparse.Namespace, setups: Sequence[Setup], export: Roster | None
 ) -> None:
     """Applies the waivers and stored options on the command line. Saves nothing."""
     if vars(args).get("column") and len(setups) > 1:
@@ -155,35 +165,37 @@ def remember(
     args: argparse.Namespace,
     setups: Sequence[Setup],
     submitters: Sequence[Student] = (),
-    export: roster.Roster | None = None,
+    export: Roster | None = None,
 ) -> None:
     """Saves the roster and the choices from the command line in the labs' folders.
     `export` is the file passed to --roster, if the caller has already read it."""
-    given = export
-    if given is None and args.roster:
-        given = roster.read(Path(args.roster))
+    given, platforms = export or given_roster(args), registry.PLATFORMS
     if given is not None:
         own_files.check(Path(args.roster), given, [each.lab for each in setups])
-        for setup in setups:
-            roster_check.check_kind(given, setup.lab, setup.out, submitters)
+        for setup, platform in product(setups, platforms):
+            platform.check_roster(given, setup.lab, setup.out, submitters)
     if given is not None and not given.students:
         raise GraderError(
             f"the roster {args.roster} lists no students; export it again"
         )
-    if given is not None and given.platform == Platform.MOODLE and len(setups) > 1:
-        # One Moodle assignment may cover several labs, but the user must list them.
+    if given is not None and given.format.only_column and len(setups) > 1:
+        # One assignment may cover several labs, but the user must list them.
         if not args.lab or args.command == "collect":
             raise GraderError(
-                "a Moodle worksheet is for one assignment; select its lab with --lab"
+                f"a {given.platform} {given.format.export_noun} is for one assignment; "
+                "select its lab with --lab"
             )
     if given is not None and not args.same_class:
-        roster_check.check(given, [(each.lab, each.out) for each in setups], submitters)
+        targets = [(each.lab, each.out) for each in setups]
+        roster_check.check(given, targets, submitters, platforms)
     if given is not None and args.command == "collect":
         for setup in setups:
             export_log.check(Path(args.roster), given, setup.lab, setup.out)
     if submitters and not args.same_class:
         for setup in setups:
-            roster_check.check_download(setup.lab, setup.out, submitters, given)
+            roster_check.check_download(
+                setup.lab, setup.out, submitters, given, platforms
+            )
     if args.same_class and given is None and args.command != "grade":
         raise GraderError("--same-class requires --roster")
     if args.new_teams and (given is None or len(setups) > 1):
@@ -194,21 +206,26 @@ def remember(
         # Record the grades and marks before anything that they depend on changes.
         grades = args.command in ("grade", "regrade")
         if setup.notices or grades or args.add or args.new_teams:
-            grade_changes.ensure_snapshot(args.course, setup.stored_lab, setup.out)
-            stale_marks.record_folder(args.course, setup.stored_lab, setup.out)
+            grade_changes.ensure_snapshot(
+                args.course, setup.stored_lab, setup.out, platforms
+            )
+            stale_marks.record_folder(
+                args.course, setup.stored_lab, setup.out, platforms
+            )
         if given is not None:
             setup.notices += stored_roster.save(
-                setup.lab, setup.out, given, args.new_teams, args.same_class
+                setup.lab, setup.out, given, platforms, args.new_teams, args.same_class
             )
             export_log.record(Path(args.roster), given, setup.lab, setup.out)
             departures.forget_returned(setup.lab, setup.out, given)
         if args.new_teams:
-            teams.replace_recorded(setup.lab, setup.out)
+            roster = stored_roster.load(setup.lab, setup.out, platforms)
+            teams.replace_recorded(roster, setup.out)
         setup.save()
 
 
 def stored(
-    args: argparse.Namespace, export: roster.Roster | None = None
+    args: argparse.Namespace, export: Roster | None = None
 ) -> tuple[Path, Sequence[LabResults]]:
     """Returns the output folder and the stored results of each lab."""
     selected = labs(args)
@@ -222,7 +239,9 @@ def stored(
 
 
 def _read_lab(args: argparse.Namespace, lab: Lab, out: Path) -> LabResults:
-    found = class_results.read_lab(args.course, lab, out, args.zero_refused)
+    found = class_results.read_lab(
+        args.course, lab, out, registry.PLATFORMS, args.zero_refused
+    )
     if args.command not in ("grade", "regrade") or found.roster is None:
         return found
     old = found.roster.added if args.roster else found.roster.students

@@ -5,25 +5,25 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Sequence
-from itertools import chain
 from pathlib import Path
 
 from grader.cli import arguments, class_setup, import_files, output, stored_options
 from grader.common.errors import GraderError
-from grader.common.students import Platform
 from grader.common.text import counted
 from grader.decisions import confirmations
 from grader.exports import accounting, gradebook
 from grader.exports.freshness import GRADEBOOK, Freshness
+from grader.platforms import registry
 from grader.report import attention, outdated
-from grader.rosters import departures, roster, roster_check, sections, stored_roster
+from grader.rosters import departures, sections, stored_roster
+from grader.rosters.roster import Roster
 from grader.scores import class_results, merge
 from grader.scores.entries import LabResults
 from labs.course.lab import Lab
 
 
 def collect(args: argparse.Namespace) -> int:
-    export = roster.read(Path(args.roster)) if args.roster else None
+    export = arguments.given_roster(args)
     if not args.roster and (args.overwrite or args.no_scale or args.keep_scores):
         raise GraderError("--keep-scores, --overwrite and --no-scale require --roster")
     if args.keep_scores and args.overwrite:
@@ -32,7 +32,7 @@ def collect(args: argparse.Namespace) -> int:
     if args.add:
         _merge(args, export)
         args = _replaced(args, add=[])
-    if export and export.platform == Platform.MOODLE and not args.lab:
+    if export and export.format.only_column and not args.lab:
         args = _for_lab_of(export, args)
     out, course_results = arguments.stored(args, export)
     if args.confirm_score or args.left:
@@ -59,7 +59,7 @@ def _replaced(args: argparse.Namespace, **changes: object) -> argparse.Namespace
     return argparse.Namespace(**vars(args) | changes)
 
 
-def _merge(args: argparse.Namespace, export: roster.Roster | None) -> None:
+def _merge(args: argparse.Namespace, export: Roster | None) -> None:
     """Merges the folders that --add names into the class's results."""
     from grader.checkoffs import folder as checkoffs  # not in the autograder
 
@@ -82,28 +82,29 @@ def _merge(args: argparse.Namespace, export: roster.Roster | None) -> None:
             for line in merge.add(out, other):
                 print(line, file=sys.stderr if args.to == "-" else sys.stdout)
             output.warn(checkoffs.merge(out, other, lab.id))
-            # The merged marks may use identifiers that only their roster has.
-            if not stored_roster.own(out) and (theirs := stored_roster.own(other)):
-                stored_roster.save(lab, out, theirs)
-            if ours := stored_roster.own(out):
-                known = (
-                    sections.load(out),
-                    [stored_roster.own(other)],
-                    sections.load(other),
-                )
-                sections.save(out, sections.others(ours, filter(None, chain(*known))))
+            _merge_rosters(lab, out, other)
 
 
-def _for_lab_of(
-    worksheet: roster.Roster, args: argparse.Namespace
-) -> argparse.Namespace:
-    """Returns the arguments, restricted to the lab of a Moodle worksheet."""
+def _merge_rosters(lab: Lab, out: Path, other: Path) -> None:
+    """The merged marks may use identifiers that only the colleague's roster has."""
+    formats = registry.PLATFORMS
+    theirs = stored_roster.own(other, formats)
+    if theirs and not stored_roster.own(out, formats):
+        stored_roster.save(lab, out, theirs, formats)
+    if ours := stored_roster.own(out, formats):
+        known = *sections.load(out, formats), theirs, *sections.load(other, formats)
+        sections.save(out, sections.others(ours, filter(None, known)))
+
+
+def _for_lab_of(export: Roster, args: argparse.Namespace) -> argparse.Namespace:
+    """Returns the arguments, restricted to the lab that an export is for."""
     labs = arguments.labs(args)
     out = class_results.folder(args.course, labs, args.out)
     graded = class_results.graded_labs(labs, out, named=False)
-    if len(graded) <= 1:
+    found = len(graded) > 1 and registry.of_roster(export).lab_of(export, graded)
+    if not found:
         return args
-    lab, folder = roster_check.lab_of_worksheet(worksheet, graded)
+    lab, folder = found
     return _replaced(args, lab=[lab.id], out=args.out and str(folder))
 
 

@@ -24,6 +24,7 @@ from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, number, one_line
 from grader.exports.freshness import LEADERBOARD, Freshness
 from grader.exports.gradebook import to_csv
+from grader.platforms import registry
 from grader.report import outdated
 from grader.results import settings
 from grader.run.judge_check import check_judges
@@ -133,7 +134,7 @@ def _export_for_similarity(
 
 
 def _export_for_gradescope(course_results: Sequence[LabResults], target: Path) -> None:
-    from grader.exports import gradescope_results
+    from grader.platforms.gradescope import results as gradescope_results
 
     stored = (settings.load(each.folder).options for each in course_results)
     default = gradescope_results.DEFAULT_HIDDEN
@@ -205,7 +206,9 @@ def diff(args: argparse.Namespace) -> int:
             print(lab.label)
         folders = [class_results.results_folder(labs, lab, path) for path in paths]
         old, *new = (
-            class_results.read_lab(args.course, class_setup.stored_lab(lab, out), out)
+            class_results.read_lab(
+                args.course, class_setup.stored_lab(lab, out), out, registry.PLATFORMS
+            )
             for out in folders
         )
         pairs = differences.between(old, new[0]) if new else differences.within(old)

@@ -25,13 +25,13 @@ from grader.common.paths import COMMAND
 from grader.common.students import Source
 from grader.common.text import format_names
 from grader.decisions import adjustments
-from grader.exports import moodle_progress
+from grader.intake.downloads import without_other_labs
 from grader.intake.find_submissions import FoundSubmissions, find_submissions
-from grader.intake.platforms import without_other_labs
 from grader.intake.repositories import with_known_authors
 from grader.intake.single_submission import is_loose_file
-from grader.migrations.migrate_names import with_stored_names
+from grader.migrations.migrate_names import rename_results, with_stored_names
 from grader.migrations.migrate_options import reference_exceptions
+from grader.platforms import registry
 from grader.results import shard_log, unfinished, version
 from grader.results.folders import out_folder, work_folder
 from grader.results.reader import grades_in, results_in
@@ -55,9 +55,12 @@ def grade(args: argparse.Namespace) -> int:
     options = arguments.options(args)
     share = sharding.parse(args.share) if args.share else None
     targets = arguments.folders(arguments.labs(args), args)
-    has_roster = args.roster or any(stored_roster.load(*each) for each in targets)
+    platforms = registry.PLATFORMS
+    has_roster = args.roster or any(stored_roster.load(*t, platforms) for t in targets)
     author = args.only[0] if len(args.only) == 1 else ""
-    found = find_submissions(Path(args.submissions), bool(has_roster), author)
+    found = find_submissions(
+        Path(args.submissions), platforms, bool(has_roster), author
+    )
     with work_folder() as work:
         download = Download(found.sources, args, work)
         is_file = _is_by_hand(found) and is_loose_file(found.sources[0].path)
@@ -124,9 +127,8 @@ def grade(args: argparse.Namespace) -> int:
         )
     for _, path in () if named else targets:
         location = Path(args.submissions)
-        warnings += moodle_progress.record_download(
-            path, location, found.sources, args.again
-        )
+        for each in platforms:
+            warnings += each.record_download(path, location, found.sources, args.again)
     output.finish_grading(args, targets, out, warnings)
     return status
 
@@ -139,12 +141,16 @@ def _sources(
     """Yields the submissions to grade for each lab."""
     selected = _select(found.sources, targets, args)
     for lab, out in targets:
-        sources = [without_other_labs(each, lab.id) for each in found.sources]
-        sources = with_stored_names(out, sources)
+        sources = [
+            without_other_labs(each, lab.id, registry.named(each.receipt.platform))
+            for each in found.sources
+        ]
+        sources = with_stored_names(out, sources, registry.PLATFORMS)
         if _is_by_hand(found):
             alone = len(targets) == 1
             sources = [one_student.as_attempt(sources[0], args.course, lab, out, alone)]
-        yield teams.with_teams([sources[i] for i in selected], lab, out)
+        roster = stored_roster.load(lab, out, registry.PLATFORMS)
+        yield teams.with_teams([sources[i] for i in selected], roster, out)
 
 
 def _inputs(sources: Sequence[Source], args: argparse.Namespace) -> tuple[Path, ...]:
@@ -182,7 +188,8 @@ def _setups(download: Download, args: argparse.Namespace, is_file: bool) -> list
         args.lab = [lab.id]
     setups = []
     for kit, out in arguments.folders(arguments.labs(args), args):
-        files = {each.student.file for each in with_stored_names(out, download.sources)}
+        sources = with_stored_names(out, download.sources, registry.PLATFORMS)
+        files = {each.student.file for each in sources}
         regraded = files if args.again else set()
         has_everybody = all(p.stem in regraded for p in grades_in(out / "results"))
         everybody = has_everybody and not args.only
@@ -197,7 +204,7 @@ def _setups(download: Download, args: argparse.Namespace, is_file: bool) -> list
 def run(plan: Plan, sources: list[Source], args: argparse.Namespace) -> Tally:
     """Grades the sources and prints a summary."""
     students = [each.student for each in sources]
-    score = scorer(plan.course, plan.lab, plan.out, students)
+    score = scorer(plan.course, plan.lab, plan.out, registry.PLATFORMS, students)
     if plan.lab.needs and "with-reference" not in args.forget:
         plan = replace(plan, exceptions=reference_exceptions(plan.out))
     if names := [each.name for each in students if each.file in plan.exceptions]:
@@ -208,6 +215,8 @@ def run(plan: Plan, sources: list[Source], args: argparse.Namespace) -> Tally:
         inputs=(*plan.inputs, *([Path(args.roster)] if args.roster else [])),
         class_flags=tuple(class_results.flags(plan.course, [plan.lab], plan.out)),
     )
+    with out_folder(plan.out, plan.shared):
+        rename_results(plan.out, students, registry.PLATFORMS)
     tally = scheduler.grade(plan, sources)
     zero_refused = stored_options.in_effect(plan.lab, plan.out, args).zero_refused
     print(*summary(tally, zero_refused), sep="\n")
@@ -224,7 +233,9 @@ def _select(
     students = [source.student for source in sources]
     assignments = [
         matching.Assignment(
-            students, stored_roster.load(lab, out), adjustments.load(args.course, out)
+            students,
+            stored_roster.load(lab, out, registry.PLATFORMS),
+            adjustments.load(args.course, out),
         )
         for lab, out in targets
     ]

@@ -21,8 +21,8 @@ from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.common.text import counted, number
 from grader.decisions import waivers
-from grader.exports import gradescope_results
-from grader.intake import gradescope_metadata
+from grader.platforms.gradescope import metadata as gradescope_metadata
+from grader.platforms.gradescope import results as gradescope_results
 from grader.results import seeds
 from grader.results.result import Result
 from grader.results.score import Scheme

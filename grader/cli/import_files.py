@@ -10,25 +10,23 @@ from pathlib import Path
 
 from grader.cli import output, stored_options
 from grader.common.errors import GraderError
-from grader.common.students import Platform, describe
-from grader.common.text import counted, format_names
+from grader.common.text import counted
 from grader.exports import (
     accounting,
     checkoff_column,
     freshness,
     import_file,
-    moodle_names,
-    moodle_progress,
     offered_reports,
     written_cells,
 )
-from grader.exports.freshness import FEEDBACK_ZIP, IMPORT_FILE, Freshness
-from grader.exports.import_file import Filled
+from grader.exports.freshness import IMPORT_FILE, Freshness
 from grader.exports.import_format import ImportFile
+from grader.exports.lab_column import LabColumn
+from grader.exports.sheet import Choices
+from grader.platforms import registry
+from grader.platforms.interface import Platform
 from grader.report import attention
-from grader.rosters import departures, stored_roster
 from grader.rosters.roster import Roster
-from grader.rosters.roster_formats import FORMATS
 from grader.scores.entries import LabResults
 from labs.course.file_url import upload_name
 
@@ -41,7 +39,7 @@ def write(
     warnings: Sequence[str],
 ) -> Freshness:
     """Fills in the export. Also updates the reports, so that they agree with it."""
-    choices = import_file.Choices(
+    choices = Choices(
         stored={
             each.lab.id: stored_options.for_export(each.lab, each.folder, args)
             for each in course_results
@@ -49,7 +47,7 @@ def write(
         has_typed_column=bool(args.column),
         keep_scores=args.keep_scores,
         overwrite=args.overwrite,
-        tabs=(args.to or "").lower().endswith(".xls"),
+        is_xls=(args.to or "").lower().endswith(".xls"),
         export=args.roster,
     )
     written = {each.lab.id: written_cells.load(each.folder) for each in course_results}
@@ -57,19 +55,24 @@ def write(
         export, course_results, choices, written
     )
     fresh = Freshness(course_results)
-    filled = import_file.fill(export, course_results, choices, written)
+    platform = registry.of_roster(export)
+    sheet, columns, files = import_file.fill(
+        export, platform, course_results, choices, written
+    )
     folders = {each.lab.id: each.folder for each in course_results} | {"": out}
-    targets = {_target(args, each, folders): each for each in filled.files}
-    summary = accounting.summary(course_results, filled.skipped, one_section=True)
-    for line in (*summary, *filled.notes):
+    targets = {_target(args, each, folders): each for each in files}
+    summary = accounting.summary(course_results, sheet.skipped, one_section=True)
+    for line in (*summary, *sheet.notes):
         print(line, file=sys.stderr)
-    output.warn(filled.warnings)
+    output.warn(sheet.warnings)
+    if not export.platform:
+        output.warn([_not_importable()])
     # The records come first, so that no import file has a value that they lack.
     for each in course_results:
         written_cells.save(each.folder, written[each.lab.id])
         checkoff_column.save(each)
-    if export.platform == Platform.MOODLE:
-        _follow_worksheet(Path(args.roster), export, filled, course_results)
+    for column in columns:
+        output.warn(column.save())
     _remove_superseded(args, course_results, out, list(targets))
     output.refresh(fresh, out, warnings)
     for target, file in targets.items():
@@ -77,10 +80,18 @@ def write(
         students = counted(file.students, "student")
         count = f"{grades} for {students}" if file.grades else "0 grades to change"
         output.write_table(target, folders[file.lab], fresh, file.text, count)
-    if args.to != "-" and export.platform in FORMATS:
-        for line in _next_steps(export.platform, filled, list(targets), course_results):
+    if args.to != "-" and export.platform:
+        for line in _next_steps(platform, columns, list(targets)):
             print(line)
     return fresh
+
+
+def _not_importable() -> str:
+    *names, last = (each.name for each in registry.PLATFORMS if each.header)
+    return (
+        f"this roster is not a gradebook from {', '.join(names)} or {last} with column "
+        "titles in English, so they cannot import the result"
+    )
 
 
 def _target(
@@ -120,57 +131,22 @@ def _remove_superseded(
             path.unlink(missing_ok=True)
 
 
-def _follow_worksheet(
-    path: Path, export: Roster, filled: Filled, course_results: Sequence[LabResults]
-) -> None:
-    """Records what a Moodle worksheet shows, and warns if it may be incomplete."""
-    (results,) = course_results
-    lab, out = results.lab, results.folder
-    grades = moodle_progress.fingerprint(course_results, 0)
-    old, has_rows = moodle_progress.load(out), bool(filled.changed)
-    moodle_progress.save(
-        out, filled.check.advanced(old, path, export, grades, has_rows)
-    )
-    output.warn(moodle_names.partial_warnings(path.name))
-    # Moodle carries its group selector over to other assignments.
-    missing = stored_roster.missing_since_previous_lab(lab, out, export)
-    missing = departures.unconfirmed(lab, out, missing)
-    names = format_names(sorted(map(describe, missing)), limit=None)
-    if freshness.is_news(out, "missing students", names):
-        warning = (
-            "these students were on the previous lab's worksheet, but are missing now: "
-            f"{names}. Unless they have left, set the group selector to All "
-            "participants, and download the submissions and the worksheet again"
-        )
-        output.warn([warning])
-
-
 def _next_steps(
-    platform: Platform,
-    filled: Filled,
-    targets: Sequence[Path],
-    course_results: Sequence[LabResults],
+    platform: Platform, columns: Sequence[LabColumn], targets: Sequence[Path]
 ) -> Iterator[str]:
-    is_moodle, first = platform == Platform.MOODLE, course_results[0]
-    progress = moodle_progress.load(first.folder)
+    has_changes = any(column.changed for column in columns)
     with_reports = [
-        each
-        for each in course_results
-        if offered_reports.offer(each.folder) or filled.changed
+        column.lab_results
+        for column in columns
+        if offered_reports.offer(column.lab_results.folder) or has_changes
     ]
-    yield from filled.check.summary(progress)
-    for target in targets if filled.changed else ():
-        step = FORMATS[platform].upload.format(file=upload_name(target))
-        yield f"In {platform}, {step}."
-    if not filled.changed:
-        yield f"In {platform}, there is nothing to import."
+    for column in columns:
+        yield from column.review()
+    for target in targets if has_changes else ():
+        step = platform.import_step.format(file=upload_name(target))
+        yield f"In {platform.name}, {step}."
+    if not has_changes:
+        yield f"In {platform.name}, there is nothing to import."
     yield from attention.feedback_instructions(with_reports)
-    if is_moodle and filled.changed:
-        yield "Afterwards, run collect with a fresh worksheet to check the import."
-    elif is_moodle and not with_reports and (first.folder / FEEDBACK_ZIP).is_file():
-        yield (
-            "A worksheet does not show whether the reports were uploaded. They are in "
-            f"{upload_name(first.folder / FEEDBACK_ZIP)}."
-        )
-    if is_moodle and progress.match.count:
-        yield moodle_progress.status(progress, first.lab.id)
+    for column in columns:
+        yield from column.follow_up(bool(with_reports))

@@ -9,9 +9,9 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.common.students import Source, Upload, person
 from grader.common.text import format_names
-from grader.exports import moodle_rows
 from grader.intake.file_names import match_lab_file
 from grader.intake.single_submission import is_loose_file
+from grader.platforms import registry
 from grader.results import attempt_log, file_store
 from grader.results.reader import results_in
 from grader.results.result import Result
@@ -25,7 +25,7 @@ from labs.course.questions import FILE_NAME
 
 def _with_login(source: Source, lab: Lab, out: Path) -> Source:
     """Names an individual submission after its author's login on the roster."""
-    roster, name = stored_roster.load(lab, out), source.student.name
+    roster, name = stored_roster.load(lab, out, registry.PLATFORMS), source.student.name
     if roster is None:
         return source
     people = matching.match([matching.Assignment([source.student], roster)])
@@ -43,18 +43,18 @@ def _counting_result(
     name: str, course: Course, lab: Lab, out: Path
 ) -> tuple[Result | None, bool]:
     """Returns the result that determines the named student's grade, if any, and whether
-    a correction may replace it. The upload of Moodle's default group may be anybody's.
-    """
+    a correction may replace it."""
     if not (out / "results").is_dir():
         return None, False
-    (lab_results,) = course_results = class_results.read_leniently(course, lab, out)
+    course_results = class_results.read_leniently(course, lab, out, registry.PLATFORMS)
     rows = course_results.everybody
     if not Directory([[row.student] for row in rows]).find(name):
         return None, False
     row = class_results.named(rows, [name])[0]
     result = row.entries[0].result
     team = [each for each in rows if result and each.entries[0].result is result]
-    if result and moodle_rows.is_shared_by_default_group(result, lab_results.roster):
+    roster = course_results[0].roster
+    if result and registry.of_result(result).has_unknown_author(result, roster):
         team = [each for each in team if each.entries[0].adjustment.submission]
     is_own = any(each is row for each in team)
     if is_own and len(team) > 1:
@@ -123,7 +123,9 @@ def contested(sources: Sequence[Source], lab: Lab, out: Path) -> dict[str, float
         found[file] = orders.get(file, 0)
     students = [each.student for each in stored]
     students += [each.student for each in sources if each.student.file not in orders]
-    assignment = matching.Assignment(students, stored_roster.load(lab, out))
+    assignment = matching.Assignment(
+        students, stored_roster.load(lab, out, registry.PLATFORMS)
+    )
     for owner in matching.match([assignment]):
         files = [students[i].file for i in owner.submissions.get(0, [])]
         if len(files) > 1:

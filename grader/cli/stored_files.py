@@ -19,6 +19,7 @@ from grader.intake.find_submissions import find_by_file_name, find_submissions
 from grader.migrations.migrate_names import with_stored_names
 from grader.migrations.migrate_options import reference_exceptions
 from grader.report import outdated
+from grader.platforms import registry
 from grader.results import file_store, input_paths
 from grader.results import result as results
 from grader.results import seeds, unfinished
@@ -129,10 +130,11 @@ def _batches(out: Path, previous: dict[str, Result]) -> dict[Path, list[Source]]
             downloads.setdefault(Path(result.folder), set()).add(file)
     for location, files in downloads.items():
         try:
-            found = find_submissions(location, any_zip=True).sources
+            found = find_submissions(location, registry.PLATFORMS, any_zip=True).sources
         except GraderError:
             continue
-        found = [*find_by_file_name(location), *with_stored_names(out, found)]
+        found = with_stored_names(out, found, registry.PLATFORMS)
+        found = [*find_by_file_name(location), *found]
         by_file = {source.student.file: source for source in found}
         if own := [by_file[file] for file in sorted(files & by_file.keys())]:
             batches[location] = own
@@ -231,7 +233,7 @@ def test(args: argparse.Namespace) -> int:
             exceptions=reference_exceptions(out),
             inputs=tuple(input_paths.load(out)),
             class_flags=tuple(class_results.flags(args.course, [lab], out)),
-            score=scorer(args.course, lab, out, [result.student]),
+            score=scorer(args.course, lab, out, registry.PLATFORMS, [result.student]),
         )
         tally = scheduler.grade(plan, [_stored_source(out.resolve(), result)])
     outcome = tally.results[result.student.file]

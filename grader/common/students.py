@@ -10,33 +10,19 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from grader.common.string_enum import StringEnum
-
-
-class Platform(StringEnum):
-    """The origin of a download or a roster. The values are stored in results."""
-
-    UNKNOWN = ""
-    BLACKBOARD = "Blackboard"
-    BRIGHTSPACE = "Brightspace"
-    CANVAS = "Canvas"
-    GITHUB = "GitHub Classroom"
-    GRADESCOPE = "Gradescope"
-    ILIAS = "ILIAS"
-    MOODLE = "Moodle"
-    SAKAI = "Sakai"
+PSEUDONYM = "Participant"  # precedes a student's number during blind marking
 
 
 @dataclass(frozen=True)
 class Student:
     name: str
     file: str  # a unique version of the name that is safe to use as a file name
-    id: str = ""  # the university's student ID ("SIS User ID" in Canvas)
+    id: str = ""  # the university's student ID
     login: str = ""
     email: str = ""
-    canvas: str = ""  # the Canvas user ID (the gradebook's "ID" column)
-    # The number that Moodle or Brightspace puts in file names. Moodle assigns new
-    # numbers for each assignment.
+    canvas: str = ""  # the platform's user ID (the gradebook's "ID" column)
+    # The number that the platform puts in file names. It may be valid for only one
+    # assignment.
     participant: str = ""
     group: str = ""  # the team with which the student submitted
 
@@ -51,6 +37,11 @@ class Student:
         """The most reliable identifier, which is unique within a roster."""
         return next(iter(self.keys), "")
 
+    @property
+    def is_anonymous(self) -> bool:
+        """Whether `file` contains a code for anonymous grading instead of an ID."""
+        return self.file.startswith("canvas-anon-")
+
 
 def describe(student: Student) -> str:
     """Returns the name, followed by an identifier that distinguishes namesakes."""
@@ -63,12 +54,12 @@ def describe(student: Student) -> str:
 class Receipt:
     """How, when and by which team a submission was handed in, if known."""
 
-    platform: Platform = Platform.UNKNOWN
+    platform: str = ""  # the name of the platform that the download came from
     time: str = ""  # ISO 8601; without an offset, it is in the platform's time zone
     late: bool = False
     commit: str = ""
     text_only: bool = False  # the student entered text or a link instead of files
-    upload: str = ""  # Canvas's ID of the newest file
+    upload: str = ""  # the platform's ID of the newest file
     feedback: str = ""  # the path that the platform expects in a zip file of feedback
     # The files' modification time. It orders submissions that lack `time` and `upload`.
     file_time: str = ""
@@ -117,6 +108,11 @@ class Source:
 # Matches names that end in a hash, as sanitized names do, and names that are reserved
 # for the grader.
 _RESERVED = re.compile(r"-[0-9a-f]{12}$|\.next$|^canvas-|^moodle-\d+$")
+
+
+def is_participant_file(file: str) -> bool:
+    """Returns whether a student's file name is derived from a participant number."""
+    return file.startswith("moodle-")
 
 
 def safe_name(name: str) -> str:

@@ -11,8 +11,9 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 from math import isfinite
+from typing import NamedTuple
 
-OUTPUT_MAX = 100_000  # the most characters that Gradescope displays for one output
+OUTPUT_MAX = 100_000  # the most characters that a platform displays for one output
 MAX_NAMES = 10  # the maximum number of names in one warning
 # A spreadsheet treats a cell that starts with one of these characters as a formula.
 FORMULA_STARTS = tuple("=+-@\t\r\n\uff1d\uff0b\uff0d\uff20")
@@ -98,6 +99,14 @@ def cell(text: str) -> str:
     """Escapes a CSV cell so that spreadsheets never interpret it as a formula."""
     text = visible(text) if not text.startswith(FORMULA_STARTS) else "'" + visible(text)
     return "'" + text if text.startswith(FORMULA_STARTS) else text
+
+
+class Reason(NamedTuple):
+    """Explains why a student's grade is not exported."""
+
+    title: str
+    advice: str = ""
+    detail: str = ""  # applies to one student only
 
 
 class Advice(str):

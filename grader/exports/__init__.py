@@ -2,6 +2,8 @@
 
 gradebook            writes the table of all scores as CSV
 import_file          fills the grades into a platform's gradebook
+sheet                that gradebook while it is being filled in
+lab_column           fills in one lab's column
 import_format        formats that gradebook as files for the platform to import
 export_log           detects an export that a later one has superseded
 written_cells        remembers which gradebook cells the grader wrote
@@ -13,13 +15,5 @@ offered_reports      remembers the reports that were offered for upload
 own_files            tells the grader's own CSV files from a platform's export
 checkoff_column      decides whether a lab's column includes its check-off
 checkoff_advice      tells the instructor where a check-off's marks go
-canvas_groups        finds the students whom Canvas treats as one group
-moodle_names         detects the group selector in the name of a file
-moodle_rows          decides which rows of Moodle's worksheet get no grade
-moodle_rescale       converts the records of exported cells to a new maximum
-moodle_findings      finds problems that Moodle's worksheet reveals
-moodle_import_check  checks whether exported grades have reached Moodle
-moodle_progress      tracks whether a lab's grades in Moodle are final
-gradescope_results   writes Gradescope's results.json
 junit                writes JUnit XML
 """

@@ -5,13 +5,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 
-from grader.common.text import counted, format_names
-from grader.exports import holds, moodle_rows
+from grader.common.text import Reason, counted, format_names
+from grader.exports import holds
 from grader.results.statuses import Status
 from grader.rosters.roster import Roster
-from grader.rosters.roster_formats import MOODLE_SUBMITTED
 from grader.scores import class_results
-from grader.scores.entries import Entry, LabResults, Reason, Row
+from grader.scores.entries import Entry, LabResults, Row
 
 ZEROED = Reason(
     "refused and scored as 0",
@@ -54,11 +53,8 @@ def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
                 "which gives this lab the teams on the roster.",
                 teams[0],
             )
-    if row.candidates or any(
-        roster.status(line) == MOODLE_SUBMITTED
-        or moodle_rows.has_submission_date(roster, line)
-        for line in entry.lines
-    ):
+    has_submitted = any(roster.format.has_submission(roster, i) for i in entry.lines)
+    if row.candidates or has_submitted:
         advice = "Grade a current download, and resolve any unmatched submissions."
         return Reason("no matching submission", advice, detail)
     return Reason("no submission", detail=detail)

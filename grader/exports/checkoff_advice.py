@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from grader.common.errors import GraderError
-from grader.common.students import Platform
 from grader.common.text import Advice, number
 from grader.decisions import adjustments
 from grader.exports.checkoff_column import meanings, setting
@@ -64,8 +63,8 @@ def export_notes(lab_results: LabResults, export: Roster, index: int) -> Iterato
     if typed.separate_checkoff:
         own = columns.find_checkoff(export.header, lab, export.header[index])
         where = f"the column {own!r}" if own else "a separate column on your platform"
-        if export.platform == Platform.MOODLE:
-            where = "a separate grade item in Moodle"
+        if export.format.only_column:
+            where = f"a separate grade item in {export.platform}"
         yield (
             f"The grades of {lab.id} are out of {number(lab_results.points)}, and "
             f"exclude the check-off. Enter its marks in {where}."

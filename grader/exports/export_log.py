@@ -16,7 +16,6 @@ from pathlib import Path
 from typing import NamedTuple
 
 from grader.common.errors import GraderError
-from grader.common.students import Platform
 from grader.results import json_lines
 from grader.rosters import stored_roster
 from grader.rosters.roster import Roster
@@ -63,9 +62,9 @@ def _load(out: Path) -> list[Export]:
 
 def _known(given: Export, roster: Roster, lab: Lab, out: Path) -> Iterator[Export]:
     """Yields the exports that show this lab's grades, whichever lab they were used
-    for. A Moodle worksheet shows only one lab."""
+    for."""
     yield from _load(out)
-    if roster.platform != Platform.MOODLE:
+    if not roster.format.only_column:
         for folder in stored_roster.other_labs(lab, out):
             for each in _load(folder):
                 if each.identity == given.identity or {*given.titles} <= {*each.titles}:

@@ -15,7 +15,7 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.results.result import read_json, write_shared
-from grader.rosters import roster as rosters
+from grader.rosters import roster_file
 from grader.rosters.roster import Roster
 from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults
@@ -75,7 +75,7 @@ def _has_no_rows(path: Path) -> bool:
     if path.name != IMPORT_FILE:
         return False
     try:
-        return not rosters.read(path).students
+        return not roster_file.read(path, ()).students
     except GraderError:
         return False
 

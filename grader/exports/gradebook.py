@@ -1,10 +1,10 @@
 """Writes gradebook.csv, the table of all scores in the labs' own points.
 
-The columns are those of a Canvas gradebook: Student, ID, SIS User ID, SIS Login ID,
-Section and one column per lab. With several labs, a column named "Final Points" holds
-the total. A lab with marks then has a column for its code and one for each mark. If any
-score includes a deduction or an adjustment, one more column explains it. The header is
-followed by a "Points Possible" row and one row per student.
+The columns are Student, ID, SIS User ID, SIS Login ID, Section and one column per lab.
+With several labs, a column named "Final Points" holds the total. A lab with marks then
+has a column for its code and one for each mark. If any score includes a deduction or an
+adjustment, one more column explains it. The header is followed by a "Points Possible"
+row and one row per student.
 
 A student gets an empty cell, never a zero, if they have no grade or did not submit a
 lab, or if the time limit cut their tests short. import_file.py writes the file that is
@@ -25,7 +25,7 @@ from labs.course.lab import total
 
 COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
 TOTAL_COLUMN = "Final Points"
-NOTES_COLUMN = "Final Points Notes"  # Canvas ignores titles that contain "Final Points"
+NOTES_COLUMN = "Final Points Notes"  # an import ignores titles with "Final Points"
 
 
 def score_cell(entry: Entry) -> str:
@@ -75,7 +75,7 @@ def rows(course_results: Sequence[LabResults]) -> list[list[str]]:
     for row in students:
         student = row.student
         # Fall back to the name, because a folder name is usually a login. This does not
-        # apply to names parsed from Canvas file names.
+        # apply to names that come with a user ID.
         login = student.login or student.email
         login = login or ("" if student.canvas else student.name)
         name = row.name if student.participant else student.name

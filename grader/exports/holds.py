@@ -3,11 +3,10 @@ tell whether they are right."""
 
 from __future__ import annotations
 
-from grader.common.text import Advice, number
-from grader.exports import moodle_rows
+from grader.common.text import Advice, Reason, number
 from grader.results import settings
 from grader.scores import class_results
-from grader.scores.entries import Entry, LabResults, Reason
+from grader.scores.entries import Entry, LabResults
 
 
 def out_of_time(lab_results: LabResults) -> Reason:
@@ -23,10 +22,28 @@ def out_of_time(lab_results: LabResults) -> Reason:
     return Reason("ran out of time", Advice(advice, [regrade]))
 
 
+def omission(entry: Entry, lab_results: LabResults) -> Reason | None:
+    """Returns the reason, if any, why the roster shows that a grade may be wrong."""
+    roster = lab_results.roster
+    if roster is None or not entry.lines:
+        return None
+    found = roster.format.omission(
+        roster, entry.lines[0], entry.result, entry.adjustment
+    )
+    if found is None:
+        return None
+    score = entry.code_score if entry.unmarked else entry.score
+    detail = "no score"
+    if score is not None:
+        maximum = entry.breakdown.code_max if entry.unmarked else entry.max
+        detail = f"score {number(score)} of {number(maximum)}"
+    return found._replace(detail="; ".join(filter(None, (detail, found.detail))))
+
+
 def reason(entry: Entry, lab_results: LabResults) -> Reason | None:
     """Returns the reason to hold back a student's grade and report, if there is one."""
-    if omission := moodle_rows.omission(entry, lab_results.roster):
-        return omission
+    if found := omission(entry, lab_results):
+        return found
     if entry.is_cut_short:
         detail = f"score {number(entry.code_score or 0)}"
         return out_of_time(lab_results)._replace(detail=detail)

@@ -2,11 +2,10 @@
 
 find_submissions     locates submissions and identifies their students
 items                lists a download's files and folders, zipped or not
-name_patterns        the table of the platforms' file names
-platforms            groups a platform's files into submissions
-repositories         reads folders of git repositories
-gradescope_export    reads Gradescope's export
-gradescope_metadata  reads the metadata that Gradescope gives to the autograder
+downloads            groups the files of a platform's download into submissions
+name_patterns        parses the names of those files
+single_submission    distinguishes one student's submission from a download
+repositories         finds the author and the commit of a git repository
 read_submission      reads one submission, or explains why it is refused
 submission_contents  searches a submission's files first and then its archives
 folder_reader        reads files from a folder

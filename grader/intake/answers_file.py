@@ -21,7 +21,7 @@ from grader.intake.file_names import (
     is_backup,
     is_c_file,
     is_renamed_answers,
-    strip_canvas_suffix,
+    strip_upload_suffix,
 )
 from grader.intake.folder_reader import (
     FileRef,
@@ -251,7 +251,7 @@ def _missing_images(
     """Returns the names of the images that the answers use but the uploads lack."""
 
     def key(name: str) -> str:  # platforms replace spaces and append numbers
-        return re.sub(r"[\W_]", "", strip_canvas_suffix(name))
+        return re.sub(r"[\W_]", "", strip_upload_suffix(name))
 
     present = {key(loaded.name) for upload in uploads for loaded in upload}
     targets = _IMAGE.findall(answers.decode())

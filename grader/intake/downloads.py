@@ -1,219 +1,115 @@
-"""Groups the files of a platform's download into one submission per student.
-
-name_patterns.py describes the names. A platform is detected when the majority of the
-names match its patterns. A single stray file therefore neither prevents detection nor
-triggers it.
-"""
+"""Groups the files of a platform's download into one submission per student."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Sequence
-from dataclasses import dataclass, replace
-from functools import partial
+from collections.abc import Sequence
+from dataclasses import replace
 from pathlib import Path
 
-from grader.common.students import (
-    Platform,
-    Receipt,
-    Source,
-    Student,
-    Upload,
-    composed,
-    safe_name,
-)
-from grader.intake.file_names import strip_canvas_suffix
-from grader.intake.folder_reader import Refusal, quoted
+from grader.common.students import Receipt, Source, Upload
+from grader.intake.file_names import strip_upload_suffix
 from grader.intake.items import Item
-from grader.intake.name_patterns import (
-    PATTERNS,
-    Pattern,
-    feedback_name,
-    iso_time,
-    report_type,
-)
+from grader.intake.name_patterns import Parsed, Pattern
 
 TEXT_ONLY = (
     "The submission has only text or a link, and no files. Upload the lab's .c files "
     "as attachments."
 )
-BLIND_NAME = "Participant"  # Moodle's name for every student during blind marking
 
 
-@dataclass(frozen=True)
-class Scheme:
-    """A platform's naming scheme: a predicate that recognizes its names, and a function
-    that groups matching items into submissions."""
+class Download:
+    """How a platform lays out the submissions in its download. Most platforms need only
+    `name` and `patterns`."""
 
-    platform: Platform
-    title: str
-    matches: Callable[[Item], bool]
-    read: Callable[[Sequence[Item]], list[Source]]
+    name = ""  # of the platform; stored in the results
+    noun = "download"  # the platform's word for it
+    patterns: Sequence[Pattern] = ()  # the first one that matches a name is used
+    is_wrapped = False  # one or two more folders surround the students' folders
+    uses_folder_names = False  # a student's name is just that of the submitted folder
 
+    def is_export_name(self, name: str) -> bool:
+        """Returns whether the platform gives this name to its whole download."""
+        return False
 
-@dataclass(frozen=True)
-class _Parsed:
-    """An item and the fields of one parse of its name."""
+    def read_export(self, location: Path) -> list[Source] | None:
+        """Returns the submissions in a folder or zip file that has the platform's own
+        index of them, or None if it has none."""
+        return None
 
-    item: Item
-    pattern: Pattern
-    fields: dict[str, str]
+    def nested(self, item: Item) -> list[Item]:
+        """If the platform's patterns describe paths, returns the candidates in or at
+        `item`, each named after its path."""
+        return []
 
-    def __getitem__(self, field: str) -> str:
-        return composed(self.fields.get(field, ""))
+    def matches(self, item: Item) -> bool:
+        """Returns whether an item has one of the platform's names. Such an item is part
+        of a submission even if it is only a text file."""
+        return any(each.compiled.fullmatch(item.name) for each in self.patterns)
 
-    @property
-    def key(self) -> str:
-        """The file name for the student's result."""
-        if self.pattern.platform == Platform.MOODLE and not self["participant"]:
-            return safe_name(self["name"])  # Moodle's default group has no number
-        key = composed(self.pattern.key.format(**self.fields))
-        # Keys that start with the platform's name are reserved, and are already safe.
-        return safe_name(key) if self.pattern.key.startswith("{") else key
+    def select(self, items: Sequence[Item]) -> list[Item]:
+        """Returns the items that read() can handle."""
+        return list(filter(self.matches, items))
 
-    @property
-    def upload(self) -> Upload:
-        item, number = self.item, int(self["upload"] or 0)
-        name = self.fields.get("file") or item.name
-        attempt = iso_time(self["time"])
-        return Upload(name, item.path, item.member, number, item.is_folder, attempt)
+    def parse(self, item: Item) -> Parsed:
+        for pattern in self.patterns:
+            if match := pattern.compiled.fullmatch(item.name):
+                return Parsed(item, pattern, match.groupdict(""))
+        raise ValueError(f"{item.name!r} is not a name from {self.name}")
 
+    def read(self, items: Sequence[Item]) -> list[Source]:
+        return self.sources(list(map(self.parse, items)))
 
-def _parses(platform: Platform, item: Item) -> list[_Parsed]:
-    for pattern in PATTERNS:
-        if pattern.platform == platform and (found := list(pattern.parses(item.name))):
-            return [_Parsed(item, pattern, fields) for fields in found]
-    return []
+    def sources(self, parsed: Sequence[Parsed]) -> list[Source]:
+        by_student: dict[str, list[Parsed]] = {}
+        for each in parsed:
+            if not each["other"]:
+                by_student.setdefault(each.key, []).append(each)
+        return list(map(self._source, by_student.values()))
 
+    def feedback_path(self, newest: Parsed, files: Sequence[Parsed]) -> str:
+        """Returns the path that the platform expects in a zip file of feedback."""
+        return newest.pattern.feedback_path(newest.fields)
 
-def _matches(platform: Platform, item: Item) -> bool:
-    return bool(_parses(platform, item))
+    def receipt_for(self, receipt: Receipt, kept: Sequence[Upload]) -> Receipt:
+        """Returns the receipt of a submission that keeps only some of its uploads."""
+        return replace(receipt, time=kept[0].attempt)
 
-
-def flattened(items: Sequence[Item]) -> list[Item]:
-    """Replaces the nested folders of Sakai and ILIAS with items whose names are paths,
-    so that the patterns can match them. Other items are unchanged."""
-    found = []
-    for item in items:
-        path = f"{item.parent_name}/{item.name}"
-        candidates = [replace(item, name=path)]
-        if re.fullmatch(r"Team \d+", item.name):
-            candidates = [replace(c, name=f"{path}/{c.name}") for c in item.children()]
-        matching = [each for each in candidates if _matches(Platform.ILIAS, each)]
-        if item.name.endswith(")"):
-            inside = [replace(c, name=f"{item.name}/{c.name}") for c in item.children()]
-            matching = [each for each in inside if _matches(Platform.SAKAI, each)]
-        found += matching or [item]
-    return found
-
-
-def _read(platform: Platform, items: Sequence[Item]) -> list[Source]:
-    parsed, ambiguous = _choose_parses([_parses(platform, item) for item in items])
-    if platform == Platform.BLACKBOARD:
-        parsed = _with_blackboard_names(parsed)
-    by_student: dict[str, list[_Parsed]] = {}
-    for each in parsed:
-        # Sakai creates the attachments folder even for students who upload nothing.
-        empty = platform == Platform.SAKAI and each.item.is_folder
-        if not each["other"] and not (empty and not each.item.children()):
-            by_student.setdefault(each.key, []).append(each)
-    return ambiguous + [_source(found) for found in by_student.values()]
-
-
-def _choose_parses(names: list[list[_Parsed]]) -> tuple[list[_Parsed], list[Source]]:
-    """Chooses one parse for each name, and refuses names that could belong to several
-    students. File IDs within one download have about the same number of digits, so the
-    unambiguous names rule out unlikely parses of the others."""
-    usual = {
-        len(parses[0]["upload"])
-        for parses in names
-        if parses[0]["upload"] and len({each.key for each in parses}) == 1
-    } or {0}
-    chosen, ambiguous = [], []
-    for parses in names:
-        likely = [p for p in parses if min(usual) <= len(p["upload"]) <= max(usual)]
-        likely = likely or parses
-        if len({each.key for each in likely}) == 1:
-            chosen.append(likely[0])
-        else:
-            ambiguous.append(_ambiguous_source(likely))
-    return chosen, ambiguous
+    def _source(self, found: list[Parsed]) -> Source:
+        """Builds one student's submission from that student's items."""
+        files = [each for each in found if not each["text"]]
+        newest = max(files or found, key=lambda p: (p.upload.attempt, p.upload.number))
+        is_ordered = newest.upload.attempt or newest["upload"]
+        receipt = Receipt(
+            self.name,
+            time=newest.upload.attempt,
+            late=bool(newest["late"]),
+            text_only=not files,
+            upload=newest["upload"],
+            feedback=self.feedback_path(newest, files),
+            file_time="" if is_ordered else max(p.item.file_time() for p in found),
+            zipped=not is_ordered and newest.item.member is not None,
+        )
+        source = Source(newest.student, newest.item.path, receipt=receipt)
+        if problem := _problem(files):
+            return replace(source, problem=problem)
+        versions = [
+            replace(source, path=uploads[0].path, uploads=tuple(uploads))
+            for uploads in _versions([each.upload for each in files])
+        ]
+        return replace(versions[0], same_name_sources=tuple(versions[1:]))
 
 
-def _ambiguous_source(parses: list[_Parsed]) -> Source:
-    item = parses[0].item
-    users = " or ".join(dict.fromkeys(each["canvas"] for each in parses))
-    student = Student(composed(item.name), safe_name(item.name))
-    problem = (
-        f"{quoted(item.name)} could belong to Canvas user {users}. Look up the "
-        "student in Canvas, and rename the file to name_USER_FILE_upload so that it "
-        "contains only one user ID."
-    )
-    return Source(student, item.path, problem=problem)
-
-
-def _with_blackboard_names(parsed: list[_Parsed]) -> list[_Parsed]:
-    """Adds the name and login from the text file that describes each attempt. The file
-    name alone does not show where a login that contains underscores begins."""
-    known = {}
-    for each in parsed:
-        try:
-            text = each.item.read(1000) if each["text"] else b""
-        except (Refusal, OSError):
-            continue
-        line = re.match(r"Name: (.*) \((.+)\)", text.decode("utf-8-sig", "replace"))
-        if line and each["stem"].endswith(f"_{line[2]}"):
-            known[each["stem"]] = {"name": line[1], "login": line[2]}
-    return [replace(p, fields=p.fields | known.get(p["stem"], {})) for p in parsed]
-
-
-def _student(parsed: _Parsed) -> Student:
-    name = ", ".join(filter(None, (parsed["name"], parsed["first"])))
-    if parsed["code"]:
-        name = f"anonymous {parsed['code']}"
-    elif name == BLIND_NAME:
-        name = f"{name} {parsed['participant']}"
-    fields = {key: parsed[key] for key in ("login", "canvas", "participant", "group")}
-    return Student(name or parsed["login"] or parsed["canvas"], parsed.key, **fields)
-
-
-def _source(found: list[_Parsed]) -> Source:
-    """Builds one student's submission from that student's items."""
-    files = [each for each in found if not each["text"]]
-    newest = max(files or found, key=lambda p: (p.upload.attempt, p.upload.number))
-    student = _student(newest)
-    feedback = ""
-    if newest["upload"]:
-        best = max(files, key=lambda p: (bool(report_type(p["file"])), p.upload.number))
-        feedback = feedback_name(best.pattern, best.fields)
-    elif newest["participant"]:
-        feedback = feedback_name(newest.pattern, newest.fields)
-    is_ordered = newest.upload.attempt or newest["upload"]
-    receipt = Receipt(
-        newest.pattern.platform,
-        time=newest.upload.attempt,
-        late=bool(newest["late"]),
-        text_only=not files,
-        upload=newest["upload"],
-        feedback=feedback,
-        file_time="" if is_ordered else max(each.item.file_time() for each in found),
-        zipped=not is_ordered and newest.item.member is not None,
-    )
-    problem = None if files else TEXT_ONLY
-    if len({each["time"] for each in files}) > 1 and not all(
-        each.upload.attempt for each in files
-    ):
-        problem = (
+def _problem(files: Sequence[Parsed]) -> str:
+    if not files:
+        return TEXT_ONLY
+    has_attempts = len({each["time"] for each in files}) > 1
+    if has_attempts and not all(each.upload.attempt for each in files):
+        return (
             "There are several attempts, and their dates cannot be read. Delete all "
             "but the latest attempt from the download."
         )
-    if problem is not None:
-        return Source(student, newest.item.path, problem=problem, receipt=receipt)
-    versions = [
-        Source(student, uploads[0].path, uploads=tuple(uploads), receipt=receipt)
-        for uploads in _versions([each.upload for each in files])
-    ]
-    return replace(versions[0], same_name_sources=tuple(versions[1:]))
+    return ""
 
 
 def _versions(uploads: list[Upload]) -> list[list[Upload]]:
@@ -233,49 +129,40 @@ def _newest_by_name(uploads: list[Upload]) -> list[Upload]:
     """Returns the newest upload of each file name, newest first. Of several uploads
     with the same number, the last one in the list is used."""
     by_number = {upload.number: upload for upload in uploads}
-    newest = {strip_canvas_suffix(u.name): u for _, u in sorted(by_number.items())}
+    newest = {strip_upload_suffix(u.name): u for _, u in sorted(by_number.items())}
     return sorted(newest.values(), key=lambda upload: -upload.number)
 
 
-SCHEMES = {
-    platform: Scheme(
-        platform,
-        f"{platform} {'export' if platform == Platform.MOODLE else 'download'}",
-        partial(_matches, platform),
-        partial(_read, platform),
-    )
-    for platform in (pattern.platform for pattern in PATTERNS)
-}
-
-
-def without_other_labs(source: Source, lab_id: str) -> Source:
+def without_other_labs(source: Source, lab_id: str, platform: Download) -> Source:
     """If a student uploaded this lab's archive from `make handin`, removes the archives
     of other labs, which may contain different versions of the same files."""
     labs = {u: re.findall(r"handin-(lab\d+)", u.name) for u in source.uploads}
     kept = tuple(upload for upload in labs if labs[upload] in ([], [lab_id]))
     if [lab_id] not in labs.values() or len(kept) == len(labs):
         return source
-    receipt = replace(source.receipt, time=kept[0].attempt)
-    if receipt.platform == Platform.CANVAS:
-        items = [Item(Path(u.member or u.path).name, u.path, False) for u in kept]
-        receipt = _read(Platform.CANVAS, items)[0].receipt
+    receipt = platform.receipt_for(source.receipt, kept)
     return replace(source, uploads=kept, receipt=receipt, same_name_sources=())
 
 
 def is_download(name: str) -> bool:
-    """Returns whether a name looks like that of a download from Canvas or `gh classroom
-    clone`."""
+    """Returns whether a name is a variant of "submissions", as many downloads' are."""
     return re.fullmatch(r"(.*[-_ ])?submissions([- ]\d+| ?\(\d+\))?", name) is not None
 
 
-def has_platform_name(item: Item) -> bool:
-    """Returns whether the item matches a platform's pattern. Such an item is part of a
-    submission even if it is only a text file."""
-    return any(scheme.matches(item) for scheme in SCHEMES.values())
+def flattened(items: Sequence[Item], platforms: Sequence[Download]) -> list[Item]:
+    """Replaces a platform's nested folders with items whose names are paths, so that
+    its patterns can match them. Other items are unchanged."""
+    found = []
+    for item in items:
+        inside = [i for each in platforms for i in each.nested(item) if each.matches(i)]
+        found += inside or [item]
+    return found
 
 
-def detect_scheme(items: Sequence[Item]) -> Scheme | None:
-    """Returns the naming scheme that the majority of the items match, or None."""
-    counts = {scheme: sum(map(scheme.matches, items)) for scheme in SCHEMES.values()}
-    best = max(counts, key=lambda scheme: counts[scheme])
-    return best if 2 * counts[best] > len(items) else None
+def detect(items: Sequence[Item], platforms: Sequence[Download]) -> Download | None:
+    """Returns the platform that can read the majority of the items, so that a single
+    stray file neither prevents detection nor triggers it. Of several such platforms,
+    the one with the most matching names is chosen, and then the last one."""
+    able = [each for each in platforms if 2 * len(each.select(items)) > len(items)]
+    able.sort(key=lambda each: sum(map(each.matches, items)))
+    return able[-1] if able else None

@@ -16,7 +16,7 @@ from functools import cache
 from labs.course.lab import ROOT
 
 _EXTENSIONS = re.compile(r"\.c(\.(c|txt|text))*$")
-# Suffixes that browsers, Windows and Canvas append to duplicate file names.
+# Suffixes that browsers, Windows and platforms append to duplicate file names.
 _UUID = r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}"
 _NUMBER = rf"(?<![ _-])[ _-]*(?:\(\d+\)|-{_UUID}|[-_ ]\d+)"
 _COPY_SUFFIX = re.compile(rf"{_NUMBER}$")
@@ -36,10 +36,10 @@ def _normalize(name: str) -> str:
     return unicodedata.normalize("NFKC", name).casefold().strip()
 
 
-def strip_canvas_suffix(name: str) -> str:
-    """Removes the number that Canvas appends when a student resubmits a file, so that
-    ring-1.c becomes ring.c. Numbers added by browsers are kept, because ring (1).c and
-    ring (2).c may be two versions in an unknown order."""
+def strip_upload_suffix(name: str) -> str:
+    """Removes the number that a platform appends when a student resubmits a file, so
+    that ring-1.c becomes ring.c. Numbers added by browsers are kept, because ring (1).c
+    and ring (2).c may be two versions in an unknown order."""
     return re.sub(r"-\d+(?=\.|$)", "", _normalize(name))
 
 

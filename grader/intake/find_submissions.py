@@ -8,12 +8,12 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.students import Platform, Source, Upload, composed, person, safe_name
-from grader.intake import gradescope_export, platforms, repositories, single_submission
+from grader.common.students import Source, Upload, composed, person, safe_name
+from grader.intake import downloads, single_submission
 from grader.intake.archives import archive_stem
+from grader.intake.downloads import Download
 from grader.intake.file_names import student_name
 from grader.intake.folder_reader import quoted
-from grader.intake.gradescope_export import METADATA
 from grader.intake.items import Item, top_folder
 
 # Files with these extensions or names are ignored in the class folder. Any other file
@@ -26,23 +26,26 @@ _IGNORED_NAMES = {"readme", "license", "makefile"}
 class FoundSubmissions:
     """The submissions of a class and the layout that was detected."""
 
-    description: str  # shown to the instructor, such as "Gradescope export"
+    description: str  # shown to the instructor
     sources: list[Source]
     is_single: bool = False  # the location itself is the submission
 
 
 def find_submissions(
-    location: Path, any_zip: bool = False, author: str = ""
+    location: Path,
+    platforms: Sequence[Download],
+    any_zip: bool = False,
+    author: str = "",
 ) -> FoundSubmissions:
     """Finds the submissions in a folder or in a platform's zip file. Other zip files
     are accepted only with `any_zip`, because they may be a single student's work.
     `author` names the student if the location holds only one submission."""
-    if single := single_submission.find(location, author):
+    if single := single_submission.find(location, author, platforms):
         return FoundSubmissions(f"one, from {single.student.name}", [single], True)
     if location.is_dir():
-        found = _in_folder(location)
+        found = _Finder(platforms).in_folder(location)
     elif zipfile.is_zipfile(location):
-        found = _in_zip(location, any_zip)
+        found = _Finder(platforms).in_zip(location, any_zip)
     elif location.exists():
         raise GraderError(
             f"{location} is neither a folder of submissions nor a zip file; download "
@@ -70,52 +73,10 @@ def find_by_file_name(location: Path) -> list[Source]:
     return _loose([i for i in top_folder(location).children() if _is_submission(i)])
 
 
-def _in_folder(location: Path) -> FoundSubmissions:
-    if (location / METADATA).is_file():
-        return FoundSubmissions(
-            gradescope_export.TITLE, gradescope_export.in_folder(location)
-        )
-    items = top_folder(location).children()
-    inner = _download(items) or _nested_download(items)
-    return _group_items(items) if inner is None else inner
-
-
-def _download(items: list[Item]) -> FoundSubmissions | None:
-    """Returns the submissions in a platform's download if that download is the only
-    item in the folder, or None otherwise. The download is recognized by its name,
-    because a student's submission could contain files that imitate an export."""
-    items = [item for item in items if _is_submission(item)]
-    if len(items) != 1 or items[0].path.is_symlink():
-        return None
-    item = items[0]
-    name = item.name if item.is_folder else archive_stem(item.name) or ""
-    if not (gradescope_export.is_export_name(name) or platforms.is_download(name)):
-        return None
-    if not item.is_folder:
-        return _platform_zip(item.path) if zipfile.is_zipfile(item.path) else None
-    if (item.path / METADATA).is_file() or _scheme(item.children()):
-        return _in_folder(item.path)
-    return None
-
-
 def _only_folder(items: list[Item]) -> Item | None:
     """Returns the folder among the items if there is no other possible submission."""
     items = [item for item in items if _is_submission(item)]
     return items[0] if len(items) == 1 and items[0].is_folder else None
-
-
-def _nested_download(items: list[Item]) -> FoundSubmissions | None:
-    """Returns the submissions of a download from Sakai or ILIAS, which wrap the
-    students' folders in one or two more folders. Returns None for other layouts."""
-    for _ in range(2):
-        folder = _only_folder(items)
-        if folder is None:
-            return None
-        items = folder.children()
-        scheme = _scheme(items)
-        if scheme and scheme.platform in (Platform.SAKAI, Platform.ILIAS):
-            return _group_items(items)
-    return None
 
 
 def _is_submission(item: Item) -> bool:
@@ -127,60 +88,109 @@ def _is_submission(item: Item) -> bool:
     return name not in _IGNORED_NAMES and Path(name).suffix not in _IGNORED_EXTENSIONS
 
 
-def _scheme(items: list[Item]) -> platforms.Scheme | None:
-    items = [
-        item
-        for item in platforms.flattened(items)
-        if _is_submission(item) or platforms.has_platform_name(item)
-    ]
-    return platforms.detect_scheme(items) or repositories.detect_scheme(items)
+class _Finder:
+    """Detects the layout of a download."""
 
+    def __init__(self, platforms: Sequence[Download]) -> None:
+        self.platforms = platforms
 
-def _in_zip(location: Path, any_zip: bool) -> FoundSubmissions:
-    found = _platform_zip(location)
-    if found is not None:
-        return found
-    if not any_zip:
-        raise GraderError(
-            f"{location} is not a download from a known course platform; add a roster, "
-            "or unpack it and specify the folder that contains one folder, archive or "
-            "file per student"
-        )
-    items = top_folder(location).children()
-    folder = _only_folder(items)
-    # Treat a single top-level folder as a wrapper unless it contains C files.
-    if folder and all(student_name(each.name) is None for each in folder.children()):
-        items = folder.children()
-    return _group_items(items)
+    def in_folder(self, location: Path) -> FoundSubmissions:
+        if found := self.export(location):
+            return found
+        items = top_folder(location).children()
+        return self.download(items) or self.wrapped(items) or self.grouped(items)
 
+    def in_zip(self, location: Path, any_zip: bool) -> FoundSubmissions:
+        if found := self.platform_zip(location):
+            return found
+        if not any_zip:
+            raise GraderError(
+                f"{location} is not a download from a known course platform; add a "
+                "roster, or unpack it and specify the folder that contains one folder, "
+                "archive or file per student"
+            )
+        items = top_folder(location).children()
+        folder = _only_folder(items)
+        # Treat a single top-level folder as a wrapper unless it contains C files.
+        if folder and all(student_name(i.name) is None for i in folder.children()):
+            items = folder.children()
+        return self.grouped(items)
 
-def _platform_zip(location: Path) -> FoundSubmissions | None:
-    """Returns the submissions in a platform's zip file, or None for other zips."""
-    exported = gradescope_export.in_zip(location)
-    if exported is not None:
-        return FoundSubmissions(gradescope_export.TITLE, exported)
-    items = top_folder(location).children()
-    if len(items) == 1 and platforms.is_download(items[0].name):
-        items = items[0].children()
-    return _group_items(items) if _scheme(items) else _nested_download(items)
+    def export(self, location: Path) -> FoundSubmissions | None:
+        """Returns the submissions in a download that has an index, or else None."""
+        for platform in self.platforms:
+            if (sources := platform.read_export(location)) is not None:
+                return FoundSubmissions(f"{platform.name} {platform.noun}", sources)
+        return None
 
+    def platform_zip(self, location: Path) -> FoundSubmissions | None:
+        """Returns the submissions in a platform's zip file, or None for other zips."""
+        if found := self.export(location):
+            return found
+        items = top_folder(location).children()
+        if len(items) == 1 and downloads.is_download(items[0].name):
+            items = items[0].children()
+        return self.grouped(items) if self.detect(items) else self.wrapped(items)
 
-def _group_items(items: list[Item]) -> FoundSubmissions:
-    """Groups items into submissions using the naming scheme that most of them match.
-    The remaining items are assumed to be named after their students."""
-    scheme = _scheme(items)
-    if scheme is None:
+    def download(self, items: list[Item]) -> FoundSubmissions | None:
+        """Returns the submissions in a platform's download if that download is the only
+        item in the folder, or None otherwise. The download is recognized by its name,
+        because a student's submission could contain files that imitate an export."""
+        items = [item for item in items if _is_submission(item)]
+        if len(items) != 1 or items[0].path.is_symlink():
+            return None
+        item = items[0]
+        name = item.name if item.is_folder else archive_stem(item.name) or ""
+        is_export = any(each.is_export_name(name) for each in self.platforms)
+        if not (is_export or downloads.is_download(name)):
+            return None
+        if item.is_folder and self.detect(item.children()):
+            return self.in_folder(item.path)
+        if item.is_folder:
+            return self.export(item.path)
+        return self.platform_zip(item.path) if zipfile.is_zipfile(item.path) else None
+
+    def wrapped(self, items: list[Item]) -> FoundSubmissions | None:
+        """Returns the submissions from a platform that wraps the students' folders in
+        one or two more folders. Returns None for other layouts."""
+        for _ in range(2):
+            folder = _only_folder(items)
+            if folder is None:
+                return None
+            items = folder.children()
+            platform = self.detect(items)
+            if platform and platform.is_wrapped:
+                return self.grouped(items)
+        return None
+
+    def candidates(self, items: list[Item]) -> list[Item]:
+        return [
+            item
+            for item in downloads.flattened(items, self.platforms)
+            if _is_submission(item) or any(p.matches(item) for p in self.platforms)
+        ]
+
+    def detect(self, items: list[Item]) -> Download | None:
+        return downloads.detect(self.candidates(items), self.platforms)
+
+    def grouped(self, items: list[Item]) -> FoundSubmissions:
+        """Groups items into submissions as the platform of most of them does. The
+        remaining items are assumed to be named after their students."""
+        platform = self.detect(items)
+        if platform is None:
+            return FoundSubmissions(
+                "one folder, archive or set of files per student",
+                _loose([item for item in items if _is_submission(item)]),
+            )
+        items = self.candidates(items)
+        own = platform.select(items)
+        selected = set(own)
+        others = [i for i in items if _is_submission(i) and i not in selected]
+        suffix = f", plus {len(others)} with other names" if others else ""
         return FoundSubmissions(
-            "one folder, archive or set of files per student",
-            _loose([item for item in items if _is_submission(item)]),
+            f"{platform.name} {platform.noun}{suffix}",
+            _make_unique([*platform.read(own), *_loose(others)]),
         )
-    items = platforms.flattened(items)
-    others = [i for i in items if _is_submission(i) and not scheme.matches(i)]
-    sources = scheme.read([item for item in items if scheme.matches(item)])
-    suffix = f", plus {len(others)} with other names" if others else ""
-    return FoundSubmissions(
-        scheme.title + suffix, _make_unique([*sources, *_loose(others)])
-    )
 
 
 def _make_unique(sources: list[Source]) -> list[Source]:

@@ -1,172 +1,84 @@
-"""The patterns of the file and folder names in each platform's download.
+"""Parses the names of the files and folders in a platform's download.
 
-A pattern's named groups say what a name contains. To support another platform, add a
-row to PATTERNS. Names that match no pattern are searched for the roster's identifiers
-instead (see rosters/matching.py).
+A pattern's named groups say what a name contains. Names that match no pattern are
+searched for the roster's identifiers instead (see rosters/matching.py).
 
     name, first          the student's name; `first` if the given name is separate
     login, canvas,       identifiers, as in Student
     participant, group
-    stem                 the start of the name, for use in `key` and `feedback`
-    code                 the pseudonym that Canvas uses for anonymous grading
     late, time           the late mark and the time of the attempt
     upload               a number that increases with each uploaded file
     file                 the name that the student gave to the file
     text                 set if the item is a text entry or a link
     other                set if the item is not part of the submission
+
+Other groups can be used in a pattern's `key` and `feedback`.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
 
-from grader.common.students import Platform
+from grader.common.students import PSEUDONYM, Student, Upload, composed, safe_name
+from grader.intake.items import Item
 
-_N = r"[1-9]\d{0,19}"
+NUMBER = r"[1-9]\d{0,19}"  # matches a platform's numeric ID
 _MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split()
-# Canvas delivers a report under the name of a submitted file. This table gives the type
-# of report that suits each extension.
-_REPORT_TYPES = {
-    "txt": (".c", ".h", ".md", ".txt"),
-    "zip": (".zip",),
-    "7z": (".7z",),
-    "tar": (".tar",),
-    "tgz": (".tgz", ".gz"),
-    "tbz2": (".tbz2", ".tbz", ".bz2"),
-    "txz": (".txz", ".xz"),
-}
 
 
 @dataclass(frozen=True)
 class Pattern:
-    platform: Platform
     regex: str
     # A format string for the key that identifies the student within the assignment.
     key: str
     # A format string for the path of the student's report in a zip file of feedback.
     # {tidy} is the student's name, reduced to letters, spaces and hyphens.
-    # {type} is the result of report_type(), or html if there is none.
     feedback: str = ""
-    # Whether the student controls the text on both sides of the identifier, so that a
-    # name can have several parses.
-    spoofable: bool = False
 
     @cached_property
     def compiled(self) -> re.Pattern[str]:
         return re.compile(self.regex, re.DOTALL)
 
-    def parses(self, name: str) -> Iterator[dict[str, str]]:
-        """Yields the fields of each possible parse of a name."""
-        start = 0
-        while match := self.compiled.fullmatch(name, start):
-            fields = match.groupdict("")
-            if not self.spoofable:
-                yield fields
-                return
-            yield fields | {"name": name[: match.end("name")]}
-            start = match.start("canvas")
+    def feedback_path(self, fields: dict[str, str]) -> str:
+        tidy = re.sub(r"[^\w -]|[\d_]", "", fields.get("name", "")).strip()
+        return self.feedback.format(tidy=tidy or "student", **fields)
 
 
-# For each platform, the first pattern that matches is used. If the names in a download
-# match several platforms equally well, the first of those platforms is chosen.
-PATTERNS = (
-    # Lab 1_boster_attempt_2026-09-30-23-48-05_ring.c
-    Pattern(
-        Platform.BLACKBOARD,
-        r"(?P<stem>.+?_(?P<login>[^_]+))_attempt_(?P<time>\d{4}(-\d\d){5})"
-        r"(_(?P<file>.+)|(?P<text>\.txt))",
-        "{login}",
-    ),
-    # 52113-61007 - Milo Arden - Sep 30, 2026 1148 PM/ring.c
-    # We assume that the first number identifies the student, and that each upload has
-    # its own folder. Neither has been checked on a real site.
-    Pattern(
-        Platform.BRIGHTSPACE,
-        r"(?P<stem>(?P<participant>\d+)-\d+ - (?P<name>.+?) - "
-        r"(?P<time>(\w+\.? \d\d?|\d\d? \w+),? \d{4} \d\d?[:_]?\d\d(\s?[AP]M)?))"
-        r"( - (?P<file>.+))?",
-        "{name} {participant}",
-        "{stem}/feedback.html",
-    ),
-    # Anna Berg_41201_assignsubmission_file/ring.c
-    Pattern(
-        Platform.MOODLE,
-        rf"(?P<name>[^_]+)(_(?P<participant>{_N}))?_assign(submission_file|"
-        r"(?P<text>submission_onlinetext)|(?P<other>(submission|feedback)_[a-z]+))"
-        r"(_(?P<file>.*))?",
-        "moodle-{participant}",
-        "{tidy}_{participant}_assignsubmission_file/feedback.html",
-    ),
-    # Berg, Anna(aberg)/Submission attachment(s)/ring.c
-    Pattern(
-        Platform.SAKAI,
-        r"(?P<stem>(?P<name>[^()]+?) ?\((?P<login>[^()]+)\))[/_]"
-        r"(Submission attachment\(s\)(_(?P<file>.+))?|(?P<text>.*submissionText\.html)|"
-        r"(?P<other>Feedback Attachment\(s\).*|timestamp\.txt|comments\.txt|"
-        r"feedbackText\.html))",
-        "{stem}",
-    ),
-    # Abgaben/Team 7/Berg_Anna_aberg_4711/ring.c
-    # Our sources disagree on whether the first or the last name comes first.
-    Pattern(
-        Platform.ILIAS,
-        r"(Abgaben|Submissions)/((?P<group>Team \d+)/)?"
-        r"(?P<stem>(?P<name>[^_/]+)_(?P<first>[^_/]+)_(?P<login>[^_/]+)_\d+)",
-        "{stem}",
-    ),
-    # With more underscores, it is unclear where the login begins.
-    Pattern(
-        Platform.ILIAS,
-        r"(Abgaben|Submissions)/((?P<group>Team \d+)/)?" r"(?P<name>([^_/]+_){4,}\d+)",
-        "{name}",
-    ),
-    # anon_k7Rp2_55001_ring.c
-    Pattern(
-        Platform.CANVAS,
-        r"(?P<late>LATE_)?anon_(?P<code>[A-Za-z0-9]+)_"
-        rf"((?P<upload>{_N})_(?P<file>.+)|(?P<text>(text|link)\.html))",
-        "canvas-anon-{code}",
-        "anon_{code}_{upload}_feedback.{type}",
-    ),
-    # berganna_LATE_8801_text.html
-    Pattern(
-        Platform.CANVAS,
-        rf"(?P<name>.*?)(?P<late>_(?i:late))?_(?P<canvas>{_N})_"
-        r"(?P<text>(text|link)\.html)",
-        "canvas-{canvas}",
-    ),
-    # berganna_LATE_8801_556001_ring.c
-    Pattern(
-        Platform.CANVAS,
-        rf"(?P<name>.*?)(?P<late>_(?i:late))?_(?P<canvas>{_N})_(?P<upload>{_N})_"
-        r"(?P<file>.+)",
-        "canvas-{canvas}",
-        "{tidy}_{canvas}_{upload}_feedback.{type}",
-        spoofable=True,
-    ),
-)
+@dataclass(frozen=True)
+class Parsed:
+    """An item and the fields in its name."""
 
+    item: Item
+    pattern: Pattern
+    fields: dict[str, str]
 
-def report_type(file: str) -> str:
-    """Returns the type of report that can be opened under this file name, or ""."""
-    types = _REPORT_TYPES.items()
-    return next((type_ for type_, ends in types if file.lower().endswith(ends)), "")
+    def __getitem__(self, field: str) -> str:
+        return composed(self.fields.get(field, ""))
 
+    @property
+    def key(self) -> str:
+        """The file name for the student's result."""
+        key = composed(self.pattern.key.format(**self.fields))
+        # Keys that start with the platform's name are reserved, and are already safe.
+        return safe_name(key) if self.pattern.key.startswith("{") else key
 
-def feedback_name(pattern: Pattern, fields: dict[str, str]) -> str:
-    """Returns the path that a platform expects in a zip file of feedback."""
-    tidy = re.sub(r"[^\w -]|[\d_]", "", fields.get("name", "")).strip() or "student"
-    type_ = report_type(fields.get("file", "")) or "html"
-    return pattern.feedback.format(tidy=tidy, type=type_, **fields)
+    @property
+    def student(self) -> Student:
+        name = ", ".join(filter(None, (self["name"], self["first"])))
+        if name == PSEUDONYM:
+            name = f"{name} {self['participant']}"
+        fields = {key: self[key] for key in ("login", "canvas", "participant", "group")}
+        return Student(name or self["login"] or self["canvas"], self.key, **fields)
 
-
-def moodle_feedback_name(name: str, participant: str) -> str:
-    pattern = next(each for each in PATTERNS if each.platform == Platform.MOODLE)
-    return feedback_name(pattern, {"name": name, "participant": participant})
+    @property
+    def upload(self) -> Upload:
+        item, number = self.item, int(self["upload"] or 0)
+        name = self.fields.get("file") or item.name
+        attempt = iso_time(self["time"])
+        return Upload(name, item.path, item.member, number, item.is_folder, attempt)
 
 
 def iso_time(text: str) -> str:

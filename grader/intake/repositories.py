@@ -1,5 +1,4 @@
-"""Reads a folder of git repositories named ASSIGNMENT-LOGIN, as GitHub Classroom
-creates them, and finds the commit that each repository has checked out."""
+"""Finds the author of a git repository, and the commit that it has checked out."""
 
 from __future__ import annotations
 
@@ -11,53 +10,12 @@ from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path
 
-from grader.common.students import (
-    Platform,
-    Receipt,
-    Source,
-    Student,
-    composed,
-    safe_name,
-)
+from grader.common.students import Receipt, Source
 from grader.intake.folder_reader import Refusal, read_regular
-from grader.intake.items import Item
-from grader.intake.platforms import Scheme
 from grader.results.result import Result
 
-_LOGIN = r"[A-Za-z0-9][A-Za-z0-9-]{0,38}"
-_LAB = re.compile(r"(.*-)?lab-?\d+[a-z]?-", re.IGNORECASE)
-SUBMISSIONS = "-submissions"  # folder suffix used by `gh classroom clone`
 REFS_MAX = 1_000_000  # bytes
 GIT_TIMEOUT_S = 10
-
-
-def _is_repository(item: Item) -> bool:
-    return item.is_folder and item.member is None and (item.path / ".git").exists()
-
-
-def assignment_prefix(names: Sequence[str], folder: str) -> str:
-    """Returns the assignment prefix of the repository names, including the hyphen."""
-    slug = folder.removesuffix(SUBMISSIONS) + "-"
-    if folder.endswith(SUBMISSIONS) and all(name.startswith(slug) for name in names):
-        return slug
-    if len(names) == 1:
-        lab = _LAB.match(names[0])
-        return lab[0] if lab else ""
-    common = os.path.commonprefix(list(names))
-    return common[: common.rfind("-") + 1]
-
-
-def _read(items: Sequence[Item]) -> list[Source]:
-    prefix = assignment_prefix([item.name for item in items], items[0].parent_name)
-    sources = []
-    for item in items:
-        login = composed(item.name.removeprefix(prefix)) or item.name
-        student = Student(login, safe_name(login))
-        if prefix and re.fullmatch(_LOGIN, login):
-            student = replace(student, login=login)
-        receipt = Receipt(Platform.GITHUB, repository=composed(item.name))
-        sources.append(replace(item.source(student), receipt=receipt))
-    return sources
 
 
 def with_known_authors(
@@ -72,21 +30,6 @@ def with_known_authors(
         replace(each, student=known.get(each.receipt.repository, each.student))
         for each in sources
     ]
-
-
-SCHEME = Scheme(Platform.GITHUB, "GitHub Classroom repositories", _is_repository, _read)
-
-
-def detect_scheme(items: Sequence[Item]) -> Scheme | None:
-    """Returns the scheme for repositories if most of the items are repositories."""
-    if 2 * sum(map(_is_repository, items)) > len(items):
-        return SCHEME
-    # Repositories that were copied without .git can still be recognized by name.
-    names = [item.name for item in items if item.is_folder]
-    if len(names) > 1 and len(names) == len(items):
-        if _LAB.match(assignment_prefix(names, items[0].parent_name)):
-            return replace(SCHEME, matches=lambda item: True)
-    return None
 
 
 def _head(git: Path) -> str:

@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 import zipfile
+from collections.abc import Sequence
 from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.students import Source, composed, person
-from grader.intake import platforms, repositories
 from grader.intake.archives import archive_stem
+from grader.intake.downloads import Download, detect, is_download
 from grader.intake.file_names import is_c_file, lab_file_names, student_name
 from grader.intake.items import Item, top_folder
 from grader.intake.unpack_main import LINKED
@@ -43,13 +44,13 @@ def _is_own_work(folder: Item) -> bool:
     return _is_working_folder(folder) or has_code and not has_students
 
 
-def _is_own_folder(folder: Item) -> bool:
+def _is_own_folder(folder: Item, platforms: Sequence[Download]) -> bool:
     """Returns whether a folder contains lab files and nothing named after a student."""
     items = folder.children()
     names = {each.name for each in items}
     split = tuple(f"{name.removesuffix('.c')}_" for name in names & lab_file_names())
     return _is_own_work(folder) and not any(
-        platforms.has_platform_name(each)
+        any(platform.matches(each) for platform in platforms)
         or (student_name(each.name) and not each.name.startswith(split))
         for each in items
     )
@@ -61,7 +62,7 @@ def is_loose_file(path: Path) -> bool:
     return is_known and path.is_file()
 
 
-def find(location: Path, author: str) -> Source | None:
+def find(location: Path, author: str, platforms: Sequence[Download]) -> Source | None:
     """Returns the submission at `location`, or None if it may hold a whole class.
     Without an `author`, the submission must be named after its student."""
     path = location.resolve()
@@ -71,7 +72,7 @@ def find(location: Path, author: str) -> Source | None:
             name = item.name
         elif not author and all(each.is_folder for each in item.children()):
             return None  # a class, even if its only student's folder has a generic name
-        elif _is_own_folder(item):
+        elif _is_own_folder(item, platforms):
             name = ""
         else:
             return None
@@ -79,13 +80,13 @@ def find(location: Path, author: str) -> Source | None:
         if not path.stat().st_size:
             raise GraderError(f"{location} is empty; save or request the file again")
         name = ""
-    elif not name or not path.is_file() or platforms.is_download(name):
+    elif not name or not path.is_file() or is_download(name):
         return None
     elif path.suffix.lower() == ".zip":
         if not (zipfile.is_zipfile(path) and _is_own_work(top_folder(path))):
             return None
-    if not item.is_folder and (scheme := platforms.detect_scheme([item])):
-        return scheme.read([item])[0]
+    if not item.is_folder and (platform := detect([item], platforms)):
+        return platform.read([item])[0]
     if author:
         return item.source(person(composed(author)))
     if not name or _GENERIC.fullmatch(name):
@@ -93,6 +94,7 @@ def find(location: Path, author: str) -> Source | None:
             f"{location} is one student's submission, but its name does not identify "
             "the student; add --only LOGIN"
         )
-    if repositories.SCHEME.matches(item):
-        return repositories.SCHEME.read([item])[0]
+    # A folder is recognized only by its contents, as a repository is.
+    if platform := detect([item], [p for p in platforms if not p.matches(item)]):
+        return platform.read([item])[0]
     return item.source(person(composed(name)))

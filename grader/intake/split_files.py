@@ -20,7 +20,7 @@ from grader.intake.source_text import functions, quoted_strings, required_header
 from labs.course.lab import ROOT, with_split
 
 _NAME = re.compile(r"(.+?)\.([ch])(?:\.(?:txt|text))*", re.DOTALL)
-# Suffixes that browsers, Windows and Canvas append to duplicate file names.
+# Suffixes that browsers, Windows and platforms append to duplicate file names.
 _COPY = re.compile(
     r"( ?\(\d+\)|-\d+|-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}| - Copy)+$"
 )

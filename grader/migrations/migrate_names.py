@@ -18,18 +18,22 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.students import Platform, Source, Student, safe_name
+from grader.common.students import Source, Student, safe_name
+from grader.intake.downloads import Download
 from grader.intake.find_submissions import find_submissions
 from grader.intake.items import Item
-from grader.intake.platforms import SCHEMES
 from grader.results import result as results
 from grader.results.reader import load_lazily, results_in
 from grader.results.result import Result
 
 _UPLOAD_NAME = re.compile(r"_\d+_(?!.*\.next\.json$)")
+_BLACKBOARD_NAME = re.compile(r".+?_([^_]+)_attempt_\d{4}-")
+_BRIGHTSPACE_NAME = re.compile(r"(\d+)-\d+ - (.+?) - \w+\.? \w+,? \d{4} \d")
 
 
-def migrate(out: Path, students: Collection[Student]) -> None:
+def rename_results(
+    out: Path, students: Collection[Student], platforms: Sequence[Download]
+) -> None:
     """Moves results from upload names to student names, keeping older grades as
     history. A platform's results are migrated only if at least one of them belongs to
     one of `students`, which shows that the class uses that platform."""
@@ -43,9 +47,8 @@ def migrate(out: Path, students: Collection[Student]) -> None:
             # Make each name unique. Otherwise, only the newest of several uploads with
             # the same name would be kept.
             items.append(Item(f"{stored.student.name} {len(items)}", path, False))
-    for scheme in (SCHEMES[Platform.CANVAS], SCHEMES[Platform.MOODLE]):
-        matching = [item for item in items if scheme.matches(item)]
-        sources = scheme.read(matching) if matching else []
+    for platform in (each for each in platforms if each.name in ("Canvas", "Moodle")):
+        sources = platform.read(platform.select(items))
         if not any(source.student.file in by_file for source in sources):
             continue
         for source in sources:
@@ -81,12 +84,14 @@ def _numbers(sources: Sequence[Source]) -> dict[str, set[str]]:
     """Maps each name in a Moodle download to its participant numbers."""
     found: dict[str, set[str]] = {}
     for source in sources:
-        if source.receipt.platform == Platform.MOODLE:
+        if source.receipt.platform == "Moodle":
             found.setdefault(source.student.name, set()).add(source.student.participant)
     return found
 
 
-def _recovered_numbers(out: Path, sources: Sequence[Source]) -> dict[str, set[str]]:
+def _recovered_numbers(
+    out: Path, sources: Sequence[Source], platforms: Sequence[Download]
+) -> dict[str, set[str]]:
     """Returns the possible participant numbers of each result that lacks one.
 
     The numbers come from the result's own download or else from `sources`. A download
@@ -100,7 +105,9 @@ def _recovered_numbers(out: Path, sources: Sequence[Source]) -> dict[str, set[st
     found = {}
     for folder, students in by_download.items():
         try:
-            original = find_submissions(Path(folder)).sources if folder else []
+            original = (
+                find_submissions(Path(folder), platforms).sources if folder else []
+            )
         except GraderError:
             original = []
         for numbers in (_numbers(sources), _numbers(original)):
@@ -110,12 +117,14 @@ def _recovered_numbers(out: Path, sources: Sequence[Source]) -> dict[str, set[st
     return found
 
 
-def with_stored_names(out: Path, sources: Sequence[Source]) -> list[Source]:
+def with_stored_names(
+    out: Path, sources: Sequence[Source], platforms: Sequence[Download]
+) -> list[Source]:
     """Returns `sources`, updated so that Moodle students who have already been graded
     keep the names of their existing result files."""
     if not _numbers(sources):
         return list(sources)
-    recovered = _recovered_numbers(out, sources)
+    recovered = _recovered_numbers(out, sources, platforms)
 
     def stored_name(student: Student) -> str:
         name = student.name.removesuffix(f" {student.participant}")
@@ -131,14 +140,19 @@ def with_stored_names(out: Path, sources: Sequence[Source]) -> list[Source]:
 
     return [
         replace(s, student=replace(s.student, file=stored_name(s.student)))
-        if s.receipt.platform == Platform.MOODLE
+        if s.receipt.platform == "Moodle"
         else s
         for s in sources
     ]
 
 
-def is_anonymous(result: Result) -> bool:
-    return result.student.file.startswith("canvas-anon-")
+def _current_file(upload_name: str) -> str:
+    """Returns today's file name for a result that was named after an upload to
+    Blackboard or Brightspace, or "" for any other name."""
+    if found := _BLACKBOARD_NAME.match(upload_name):
+        return safe_name(found[1])
+    found = _BRIGHTSPACE_NAME.match(upload_name)
+    return safe_name(f"{found[2]} {found[1]}") if found else ""
 
 
 def superseded(stored: Sequence[Result]) -> set[str]:
@@ -151,21 +165,11 @@ def superseded(stored: Sequence[Result]) -> set[str]:
     uploads = {r.receipt.upload for r in current if r.student.canvas} - {""}
     work = {(r.student.name, r.submission) for r in current if r.student.participant}
     files = {result.student.file for result in current}
-    brightspace, blackboard = (
-        SCHEMES[Platform.BRIGHTSPACE],
-        SCHEMES[Platform.BLACKBOARD],
-    )
 
     def is_superseded(result: Result) -> bool:
         name = result.student.name
         if result.receipt.platform:
-            return is_anonymous(result) and result.receipt.upload in uploads
-        # Blackboard's names lost their ending when they were taken for students' names.
-        attempt = re.sub(r"_attempt_\d{4}-.*", "_attempt_2000-01-01-00-00-00_a.c", name)
-        item = Item(attempt, Path(), False)
-        return (name, result.submission) in work or any(
-            scheme.matches(item) and scheme.read([item])[0].student.file in files
-            for scheme in (brightspace, blackboard)
-        )
+            return result.student.is_anonymous and result.receipt.upload in uploads
+        return (name, result.submission) in work or _current_file(name) in files
 
     return {result.student.file for result in stored if is_superseded(result)}

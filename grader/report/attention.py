@@ -11,13 +11,13 @@ from datetime import datetime
 from pathlib import Path
 
 from grader.common.paths import COMMAND
-from grader.common.students import Platform
 from grader.common.text import Advice, format_names
-from grader.exports import checkoff_advice, moodle_progress
+from grader.exports import checkoff_advice
 from grader.exports.freshness import FEEDBACK_ZIP, IMPORT_FILE
+from grader.platforms import registry
+from grader.platforms.interface import Platform
 from grader.report import lab_findings
 from grader.results import shard_log, unfinished
-from grader.rosters.roster_formats import FORMATS, format_of
 from grader.scores import class_results
 from grader.scores.entries import Entry, Finding, LabResults, Overlap
 from labs.course.file_url import upload_name
@@ -104,28 +104,25 @@ def deadline_warnings(course_results: Sequence[LabResults]) -> Iterator[str]:
 def platform_of(course_results: Sequence[LabResults]) -> Platform:
     """Returns the platform that the grades go to: the roster's if it is known, and
     otherwise the one from which most submissions came."""
-    listed = [each.roster.platform for each in course_results if each.roster]
+    listed = [registry.of_roster(each.roster) for each in course_results]
     downloaded = Counter(
-        Platform.CANVAS if result.student.canvas else result.receipt.platform
-        for each in course_results
-        for result in each.results
+        registry.of_result(result) for each in course_results for result in each.results
     )
     candidates = [*listed, *(platform for platform, _ in downloaded.most_common(1))]
-    return next((each for each in candidates if each in FORMATS), Platform.UNKNOWN)
+    return next((each for each in candidates if each.header), registry.UNKNOWN)
 
 
 def _import_instructions(course_results: Sequence[LabResults], out: Path) -> Advice:
     """Explains how to import the grades. The import must start from a fresh export, so
     that it does not undo changes that were made on the platform."""
-    platform = platform_of(course_results)
-    format_, labs = format_of(platform), [each.lab for each in course_results]
+    platform, labs = platform_of(course_results), [each.lab for each in course_results]
     flags = class_results.flags(course_results[0].course, labs, out)
-    export = f"{platform.lower() or 'roster'}.csv"
+    export = f"{platform.name.lower() or 'roster'}.csv"
     command = shlex.join([*COMMAND, "collect", *flags, "--roster", export])
-    upload = format_.upload.format(file=f"the resulting {IMPORT_FILE}")
+    upload = platform.import_step.format(file=f"the resulting {IMPORT_FILE}")
     return Advice(
-        f"To import the grades into {platform or 'your course platform'}, "
-        f"{format_.export} as {export}, run {command}, and {upload}.",
+        f"To import the grades into {platform.name or 'your course platform'}, "
+        f"{platform.export_step} as {export}, run {command}, and {upload}.",
         [command],
     )
 
@@ -134,29 +131,29 @@ def feedback_instructions(course_results: Sequence[LabResults]) -> list[str]:
     """Explains how to upload the zip files of feedback that have been written."""
     found = []
     for each in course_results:
-        platform, path = platform_of([each]), each.folder / FEEDBACK_ZIP
-        text = format_of(platform).feedback
+        text, path = platform_of([each]).feedback_step, each.folder / FEEDBACK_ZIP
         if text and path.is_file():
             step = text.format(file=upload_name(path))
             found.append(f"To return the reports, {step}.")
     return found
 
 
-def _moodle_steps(course_results: Sequence[LabResults]) -> Iterator[str]:
-    """Yields the next step for each lab, because a worksheet holds only one. Only a
-    fresh worksheet shows who will receive each report, so `collect` offers those."""
+def _steps_per_lab(
+    platform: Platform, course_results: Sequence[LabResults]
+) -> Iterator[str]:
+    """Yields the next step for each lab, for a platform whose export holds only one.
+    Only a fresh export shows who will receive each report, so `collect` offers those.
+    """
+    rows = class_results.everybody(course_results)
     for index, each in enumerate(course_results):
-        progress = moodle_progress.load(each.folder)
-        if moodle_progress.is_imported(progress, course_results, index):
-            yield moodle_progress.status(progress, each.lab.id)
-        else:
-            yield _import_instructions([each], each.folder)
+        status = platform.import_status(each, [(r, r.entries[index]) for r in rows])
+        yield status or _import_instructions([each], each.folder)
 
 
 def instructions(course_results: Sequence[LabResults], out: Path) -> list[str]:
     """Explains how to return the grades and reports, and how to hold check-offs."""
     checkoffs = (s for each in course_results for s in checkoff_advice.next_steps(each))
-    if platform_of(course_results) == Platform.MOODLE:
-        return [*_moodle_steps(course_results), *checkoffs]
+    if (platform := platform_of(course_results)).only_column:
+        return [*_steps_per_lab(platform, course_results), *checkoffs]
     grades = _import_instructions(course_results, out)
     return [grades, *feedback_instructions(course_results), *checkoffs]

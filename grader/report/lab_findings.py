@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterator
 
-from grader.common.students import Platform, describe
+from grader.common.students import describe
 from grader.common.text import format_names, number
 from grader.decisions import decision_files
-from grader.exports import holds, moodle_findings
+from grader.exports import holds
 from grader.exports.accounting import ZEROED
-from grader.exports.moodle_findings import Entries
 from grader.migrations import editions
-from grader.migrations.migrate_names import is_anonymous
+from grader.platforms import registry
 from grader.results.result import Result
-from grader.rosters.matching import looks_like_a_group
 from grader.scores import attempt_list, stale_marks
-from grader.scores.entries import Entry, Finding, LabResults, Overlap, Row
-from grader.scores.row_builder import has_moodle_times
+from grader.scores.entries import Entries, Entry, Finding, LabResults, Overlap, Row
+from grader.scores.row_builder import has_zip_times
 from labs.course.lab import Lab
 
 
@@ -85,8 +82,8 @@ def _group_finding(
 
 
 def _is_renumbered(entry: Entry) -> bool:
-    """Returns whether all of a student's results come from Moodle uploads."""
-    return has_moodle_times([each for each in (entry.result, *entry.others) if each])
+    """Returns whether a student's results differ only in their participant numbers."""
+    return has_zip_times([each for each in (entry.result, *entry.others) if each])
 
 
 def _attempt_findings(entries: Entries) -> Iterator[Finding]:
@@ -132,16 +129,19 @@ def _submitted(entries: Entries) -> list[tuple[Row, Entry, Result]]:
     return [(row, entry, entry.result) for row, entry in entries if entry.result]
 
 
+def _awaits_roster(entry: Entry, lab_results: LabResults) -> bool:
+    roster = lab_results.roster
+    return bool(roster and registry.of_roster(roster).awaits_roster(entry, roster))
+
+
 def _identity_findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
     roster, file = lab_results.roster, lab_results.adjustments.path
     submitted = _submitted(entries)
     unlisted = [
         (row, entry, result)
         for row, entry, result in submitted
-        if roster
-        and not (entry.lines or moodle_findings.awaits_worksheet(entry, roster))
+        if roster and not (entry.lines or _awaits_roster(entry, lab_results))
     ]
-    anonymous = [(row, "") for row, _, result in submitted if is_anonymous(result)]
     yield Finding(
         "Ambiguous submissions",
         [
@@ -162,20 +162,15 @@ def _identity_findings(lab_results: LabResults, entries: Entries) -> Iterator[Fi
         ],
         "Add a roster to identify them.",
     )
-    yield Finding(
-        "Anonymous submissions",
-        anonymous,
-        "Canvas cannot import grades for anonymous codes. Turn off anonymous grading "
-        "for the assignment, then download and grade the submissions again.",
-        needs_action=True,
-    )
+    for platform in registry.PLATFORMS:
+        yield from platform.identity_findings(entries)
     is_old = roster is not None and lab_results.old_rows >= roster.students.keys()
     yield Finding(
         "Not on the roster",
         [
             (row, _score(entry))
             for row, entry, result in unlisted
-            if not row.candidates and not is_anonymous(result)
+            if not row.candidates and not result.student.is_anonymous
         ],
         "The last roster lacks them."
         if is_old
@@ -186,14 +181,19 @@ def _identity_findings(lab_results: LabResults, entries: Entries) -> Iterator[Fi
 
 def _absent(lab_results: LabResults, entries: Entries) -> list[Row]:
     """Returns the students on the roster who should have submitted, but have not."""
-    roster = lab_results.roster
-    # Until the lab has its own worksheet, unmatched submissions may be anybody's.
-    is_pending = any(moodle_findings.awaits_worksheet(e, roster) for _, e in entries)
+    # Until the lab has its own roster, unmatched submissions may be anybody's.
+    if any(_awaits_roster(entry, lab_results) for _, entry in entries):
+        return []
+
+    def is_omitted(entry: Entry) -> bool:
+        is_current = lab_results.old_rows.isdisjoint(entry.lines)
+        return is_current and holds.omission(entry, lab_results) is not None
+
     return [
         row
         for row, entry in entries
         if entry.lines
-        and not (is_pending or moodle_findings.omission(entry, lab_results))
+        and not is_omitted(entry)
         and not (entry.result or entry.adjustment.excused)
         and entry.code_score is None
         and not row.is_test_student
@@ -203,24 +203,9 @@ def _absent(lab_results: LabResults, entries: Entries) -> list[Row]:
 def _missing_work_findings(
     lab_results: LabResults, entries: Entries
 ) -> Iterator[Finding]:
-    file = lab_results.adjustments.path
-    submitted, absent = _submitted(entries), _absent(lab_results, entries)
-    team_sizes = Counter(entry.team for _, entry, _ in submitted)
-    yield Finding(
-        "Possible group submissions",
-        [
-            (row, f'submission = "{result.student.file}"; named {result.student.name}')
-            for row, entry, result in submitted
-            if absent
-            and entry.lines
-            and team_sizes[entry.team] == 1
-            and not result.receipt.team
-            and looks_like_a_group(result.student, row.student)
-        ],
-        "Canvas names only one member of a group. To give the others the same grade, "
-        f"add the submission line to their sections in {file}.",
-        needs_action=True,
-    )
+    absent = _absent(lab_results, entries)
+    for platform in registry.PLATFORMS:
+        yield from platform.group_findings(lab_results, entries, absent)
     yield _time_finding(lab_results, entries)
     yield Finding("No submission", [(row, "") for row in absent])
     yield _group_finding(lab_results, entries, absent)
@@ -260,13 +245,12 @@ def _upload_findings(entries: Entries) -> Iterator[Finding]:
 
 def _deadline_findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
     roster = lab_results.roster
-    # Moodle's late flag is part of the status, which an old worksheet may get wrong.
     old_flags = lab_results.old_rows & (roster.late if roster else set())
     timed = [
         (row, entry)
         for row, entry, result in _submitted(entries)
-        if result.receipt.platform != Platform.MOODLE
-        or old_flags.isdisjoint(entry.lines)
+        if old_flags.isdisjoint(entry.lines)
+        or not registry.of_result(result).late_marks_expire
     ]
     yield Finding(
         "Submitted late",
@@ -362,7 +346,8 @@ def _mark_findings(lab_results: LabResults, entries: Entries) -> Iterator[Findin
 
 def findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
     """Yields every kind of finding, even if it has no students, in display order."""
-    yield from moodle_findings.findings(lab_results, entries)
+    platform = registry.of_roster(lab_results.roster)
+    yield from platform.roster_findings(lab_results, entries)
     yield from _identity_findings(lab_results, entries)
     yield from _missing_work_findings(lab_results, entries)
     yield from _upload_findings(entries)

@@ -1,7 +1,7 @@
 """Decides which of two attempts by one student is the older one.
 
-The platform's time or upload number decides. Moodle and plain folders have neither, so
-a result also lists the fingerprints of the attempts in the order of their arrival.
+The platform's time or upload number decides. Some downloads have neither, so a result
+also lists the fingerprints of the attempts in the order of their arrival.
 A fingerprint that reappears usually means an old download. It means a return to earlier
 code if the files were edited in place, or have newer timestamps inside a zip file.
 Copying only ever makes timestamps newer, so older ones always mean an old download.
@@ -14,7 +14,7 @@ from datetime import datetime, timezone
 from hashlib import sha256
 from pathlib import Path
 
-from grader.common.students import Platform, Receipt
+from grader.common.students import Receipt
 from grader.common.submission import Submission
 from grader.results.result import Result
 
@@ -55,7 +55,7 @@ def extended(previous: Result | None, attempt: str) -> list[str]:
 def with_location(receipt: Receipt, download: Path) -> Receipt:
     """Records where hand-made folders and repositories are. The path is hashed, because
     a course folder is shared."""
-    is_editable = receipt.platform in (Platform.UNKNOWN, Platform.GITHUB)
+    is_editable = receipt.repository or not receipt.platform
     if not (is_editable and download.is_dir()):
         return receipt
     return replace(receipt, location=sha256(bytes(download.resolve())).hexdigest()[:12])

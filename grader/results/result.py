@@ -24,7 +24,7 @@ from typing import Any, Literal
 
 from grader.common import disk
 from grader.common.errors import GraderError, StoreError
-from grader.common.students import Platform, Receipt, Student
+from grader.common.students import Receipt, Student
 from grader.common.text import cut, storable
 from grader.results.provenance import Provenance
 from grader.results.score import (
@@ -460,8 +460,9 @@ def _parse_student(table: dict[str, Any]) -> Student:
 
 def _parse_receipt(table: dict[str, Any]) -> Receipt:
     receipt = Receipt(**table)
-    platform = Platform.lenient(receipt.platform)
-    return replace(receipt, platform=platform, members=tuple(receipt.members))
+    if not isinstance(receipt.platform, str):
+        raise TypeError("the receipt's platform is not a string")
+    return replace(receipt, members=tuple(receipt.members))
 
 
 def _parse_log_entry(table: dict[str, Any]) -> LogEntry:

@@ -25,6 +25,9 @@ _NOT_HASHED = (
     "common/paths.py",
     "decisions/",
     "exports/",
+    "platforms/__init__.py",
+    "platforms/interface.py",
+    "platforms/recipients.py",
     "report/",
     "rosters/",
     "run/fork_server.py",
@@ -54,6 +57,8 @@ _NOT_HASHED = (
     "results/unfinished.py",
     "tests/",
 )
+# In a platform's package, only the module that reads downloads can change a grade.
+_PLATFORM_SUPPORT = re.compile(r"platforms/\w+/(?!download\.py)")
 # Modules of labs/course/ that can change a grade. They define or read the limits, and
 # the starter and reference files that submissions are compared with.
 _HASHED_COURSE_MODULES = (
@@ -139,6 +144,7 @@ def grading_code(folder: Path) -> list[tuple[str, Path]]:
         if path.suffix in (".py", ".c", ".h", ".txt")
         and not path.name.startswith(".")
         and not (name := path.relative_to(folder).as_posix()).startswith(_NOT_HASHED)
+        and not _PLATFORM_SUPPORT.match(name)
     ]
 
 

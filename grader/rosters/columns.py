@@ -85,7 +85,7 @@ def find_column(
 
 
 def is_checkoff(title: str) -> bool:
-    text = _DECORATION.sub("", title)  # Brightspace appends the column's category
+    text = _DECORATION.sub("", title)  # the column's category may be appended
     return bool(_CHECKOFF.search(text)) and not _MENTION.search(text)
 
 

@@ -1,5 +1,5 @@
-"""Finds the known students who are missing from a Moodle worksheet. Each has either
-left the course, or is hidden by the group selector and may be in any group."""
+"""Finds the known students who are missing from a roster. Each has either left the
+course, or was filtered out of the export and may be in any group."""
 
 from __future__ import annotations
 
@@ -8,10 +8,9 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.students import Student, describe
+from grader.common.students import PSEUDONYM, Student, describe
 from grader.common.text import format_names
 from grader.decisions import confirmations
-from grader.intake.platforms import BLIND_NAME
 from grader.rosters import sections, stored_roster
 from grader.rosters.directory import Directory
 from grader.rosters.roster import Roster
@@ -27,14 +26,14 @@ def unconfirmed(lab: Lab, out: Path, students: Sequence[Student]) -> list[Studen
 
 def missing(lab: Lab, out: Path, roster: Roster) -> list[Student]:
     """Returns the students from earlier rosters who may still be in the course. Blind
-    marking hides who is on a worksheet, so its pseudonyms are compared only with each
+    marking hides who is on a roster, so its pseudonyms are compared only with each
     other."""
     listed = roster.students.values()
     is_blind = not sections.are_comparable(listed, listed)
     former = [
         student
         for student in roster.former
-        if (student.group if is_blind else not student.name.startswith(BLIND_NAME))
+        if (student.group if is_blind else not student.name.startswith(PSEUDONYM))
     ]
     return unconfirmed(lab, out, former)
 

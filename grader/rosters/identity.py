@@ -1,6 +1,6 @@
 """Matches students across several labs and a roster.
 
-A platform may provide a Canvas ID, a participant number, a university ID, a login, an
+A platform may provide a user ID, a participant number, a university ID, a login, an
 email address and a name. A plain folder of submissions provides only names, which
 students may have chosen themselves. Matching therefore proceeds in steps, from the most
 reliable identifier to the least. Exact comparisons come before those that ignore case,
@@ -87,16 +87,16 @@ def first_last(name: str) -> str:
 
 @cache
 def name_key(name: str) -> str:
-    """Removes the punctuation that platforms drop from file names. Moodle escapes a
-    group's name as HTML first, so that "R&D" becomes "Ramp;D"."""
+    """Removes the punctuation that platforms drop from file names. A group's name may
+    be escaped as HTML first, so that "R&D" becomes "Ramp;D"."""
     return re.sub(r"(amp|lt|gt|quot);|[\W_]", "", normalize_text(name)) or name
 
 
 @cache
 def flatten_name(text: str) -> str:
     """Reduces a name to lowercase letters and digits without accents, for comparison
-    with Canvas file names. Returns an empty string if the text contains characters that
-    do not occur in names."""
+    with a download's names. Returns an empty string if the text contains characters
+    that do not occur in names."""
     if not re.fullmatch(r"\w[\w\s.,'\u2019-]*", text):
         return ""
     decomposed = unicodedata.normalize(
@@ -105,9 +105,9 @@ def flatten_name(text: str) -> str:
     return "".join(c for c in decomposed if c.isalnum())
 
 
-def _canvas_forms(student: Student) -> set[str]:
-    """Returns the forms that a name may take in a Canvas file name. Canvas puts the
-    family name first, and any number of trailing words may be the family name."""
+def _flattened_forms(student: Student) -> set[str]:
+    """Returns the forms that a name may take as a single word in a file name. The
+    family name comes first, and any number of trailing words may belong to it."""
     words = first_last(student.name).split()
     rotations = (words[i:] + words[:i] for i in range(min(len(words), 8)))
     return {flatten_name(" ".join(each)) for each in rotations} - {""}
@@ -194,10 +194,10 @@ STEPS = (
     # Matches 'ada' with 'ada@example.edu'.
     _folded(Step("login", _local_parts, lambda s: _nonempty(s.login))),
     _folded(Step("login", _bare_name, _local_parts)),
-    # Matches Moodle's folder for 'Seán OBrien' with "Seán O'Brien".
+    # Matches the folder for 'Seán OBrien' with "Seán O'Brien".
     Step("name", _numbered_name, _unpunctuated_name),
     # Matches 'okoroada' with 'Okoro, Ada'.
-    Step("name", _single_word_name, _canvas_forms),
+    Step("name", _single_word_name, _flattened_forms),
 )
 
 
@@ -229,8 +229,8 @@ def _participants_differ(one: Group, other: Group) -> bool:
 
 
 def _logins_differ(one: Group, other: Group) -> bool:
-    """Returns whether two groups have different university logins. GitHub's logins and
-    Gradescope's email addresses do not count; they also serve as the name or email."""
+    """Returns whether two groups have different university logins. A login does not
+    count if it also serves as the name or the email address."""
     a, b = (
         {
             normalize_text(s.login).partition("@")[0]
@@ -292,11 +292,11 @@ class _Matcher:
         records from different lists start in the same group if they have an ID, login
         or email address."""
         students = dict.fromkeys(chain.from_iterable(lists))
-        # Maps each identifier to the Canvas IDs of the students who use it.
-        canvas: dict[tuple[str, str], set[str]] = {}
+        # Maps each identifier to the user IDs of the students who use it.
+        users: dict[tuple[str, str], set[str]] = {}
         for student in students:
             for value in _reliable_values(student):
-                canvas.setdefault(value, set()).add(student.canvas)
+                users.setdefault(value, set()).add(student.canvas)
         joins = {student: self.best_identifier(student) for student in students}
         first: dict[Student, int] = {}
         key = 0
@@ -309,7 +309,7 @@ class _Matcher:
                     group
                     and reliable
                     and group[-1].list_index != list_index
-                    and len(canvas[reliable] - {""}) < 2  # otherwise ambiguous
+                    and len(users[reliable] - {""}) < 2  # otherwise ambiguous
                 ):
                     self.groups[known] = group + member
                     self.matched_kinds.add(reliable[0])

@@ -20,17 +20,16 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 
 from grader.common.errors import GraderError
-from grader.common.students import Platform, Student, describe
+from grader.common.students import Student, describe, is_participant_file
 from grader.common.text import format_names
 from grader.decisions.adjustments import Adjustment, Adjustments
 from grader.decisions.decision_files import Line
 from grader.decisions.marks import check_same, split_key
 from grader.rosters import identity
 from grader.rosters.directory import Directory
-from grader.rosters.identity import first_last, flatten_name, name_key
+from grader.rosters.identity import first_last, name_key
 from grader.rosters.participants import PREFIX, Numbers
 from grader.rosters.roster import GROUP, Roster
-from grader.rosters.roster_formats import MOODLE_DEFAULT_GROUP
 
 MIN_SEARCH_LENGTH = 3  # shorter identifiers would match by accident
 MAX_SEARCH_WORDS = 8  # the most words that one identifier can consist of
@@ -65,7 +64,7 @@ class Person:
     def student(self) -> Student:
         """A record that combines all known identifiers."""
         # Use the name on the roster if there is one. Otherwise, prefer a full name over
-        # a Canvas short name such as "okoroada".
+        # a flattened name such as "okoroada".
         named = [s for s in self.records if s.name]
         best = [s for s in named if not s.file or " " in s.name] or named
         values = {
@@ -90,7 +89,7 @@ class Groups:
 
     def __init__(self, roster: Roster | None) -> None:
         self.members: dict[str, list[Student]] = {}
-        self.participants: dict[str, Student] = {}  # of a Moodle group assignment
+        self.participants: dict[str, Student] = {}  # of a group assignment
         for student in roster.students.values() if roster else ():
             if student.group:
                 self.members.setdefault(name_key(student.group), []).append(student)
@@ -98,12 +97,12 @@ class Groups:
                     self.participants[student.participant] = student
 
     def is_team(self, submitter: Student) -> bool:
-        """Returns whether a submission is named after a group. Moodle then puts the
-        group's ID where it otherwise puts a participant number."""
+        """Returns whether a submission is named after a group. It then has the group's
+        ID in place of a participant number."""
         if self.members and self.named(submitter.name, submitter.canvas):
             return True
         member = self.participants.get(submitter.participant)
-        # Before Moodle 4.1, each member had a folder named "GROUP-STUDENT". Any other
+        # Some downloads have a folder named "GROUP-STUDENT" for each member. Any other
         # name is that of a group that has since been renamed.
         if member is None or submitter.name.startswith(f"{member.group}-"):
             return False
@@ -124,7 +123,7 @@ def _scoped(student: Student, index: int) -> Student:
     """Returns a record whose participant number is valid only for this assignment."""
     if not student.participant:
         return student
-    file = "" if student.file.startswith("moodle-") else student.file
+    file = "" if is_participant_file(student.file) else student.file
     return replace(student, participant=f"{index}:{student.participant}", file=file)
 
 
@@ -304,12 +303,10 @@ def _match_by_search(people: list[Person], assignments: Sequence[Assignment]) ->
 
 def team_of(student: Student, roster: Roster | None, lines: Sequence[int]) -> str:
     """Returns the name of the team with which a student submitted, or "". `student` is
-    the submission's record. Only Moodle's worksheet says that its groups are teams; in
-    other rosters they may be tutorial groups."""
-    if student.group or not lines or not roster or roster.platform != Platform.MOODLE:
+    the submission's record."""
+    if student.group or not lines or not roster:
         return student.group
-    group = roster.students[lines[0]].group
-    return "" if group == MOODLE_DEFAULT_GROUP else group
+    return roster.format.team(roster.students[lines[0]])
 
 
 def _release(people: Sequence[Person], index: int, positions: set[int]) -> None:
@@ -331,7 +328,7 @@ def _share_in_groups(people: list[Person], index: int, assignment: Assignment) -
             by_group.setdefault(names.pop(), []).append(position)
     for positions in by_group.values() if groups.participants else ():
         if len({assignment.submitters[p].participant for p in positions} - {""}) > 1:
-            positions.clear()  # several Moodle groups have this name in the download
+            positions.clear()  # several groups have this name in the download
     shared: set[int] = set()
     for person in people:
         for line in person.lines.get(index, []):
@@ -545,13 +542,3 @@ def select(assignment: Assignment, names: Sequence[str]) -> set[int]:
             )
         selected.update(found)
     return selected
-
-
-def looks_like_a_group(submitter: Student, listed: Student) -> bool:
-    """Returns whether a Canvas submission is probably a group's. Canvas then combines
-    the group's name with the ID of one member."""
-    if not submitter.canvas or not submitter.name.isascii():
-        return False
-    words = [flatten_name(word) for word in re.findall(r"\w+", listed.name)]
-    known = [word for word in words if word.isascii() and len(word) > 1]
-    return bool(known) and not any(word in submitter.name for word in known)

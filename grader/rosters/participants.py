@@ -1,4 +1,4 @@
-"""Follows students from one Moodle worksheet to the next.
+"""Follows students from one roster with participant numbers to the next.
 
 A participant number is valid for one assignment, and changes if that assignment is
 duplicated or restored from a backup. Each number is stored as one of the student's
@@ -41,7 +41,7 @@ def missing(current: Sequence[Student], earlier: Sequence[Student]) -> list[Stud
 
 
 def with_former_names(roster: Roster, previous: Roster | None) -> Roster:
-    """Adds former names and addresses to a worksheet, whose only stable ID may be the
+    """Adds former names and addresses to a roster, whose only stable ID may be the
     participant number."""
     lines = {s.participant: i for i, s in roster.students.items() if s.participant}
     aliases = dict(roster.aliases)
@@ -54,7 +54,7 @@ def with_former_names(roster: Roster, previous: Roster | None) -> Roster:
 
 def with_current_numbers(roster: Roster) -> Roster:
     """Adds each number to the aliases, if an address will identify its student on later
-    worksheets."""
+    rosters."""
     added = {
         line: [*roster.aliases[line], PREFIX + student.participant]
         for line, student in roster.students.items()
@@ -65,7 +65,7 @@ def with_current_numbers(roster: Roster) -> Roster:
 
 def with_former_numbers(roster: Roster, earlier: Iterable[Student]) -> Roster:
     """Adds the numbers of `earlier` to the aliases, provided that most of them have
-    changed. Moodle changes all numbers at once, so isolated differences indicate
+    changed. A platform changes all numbers at once, so isolated differences indicate
     different students with the same name."""
     lines = [line for line, s in roster.students.items() if s.participant]
     numbered = [student for student in earlier if student.participant]

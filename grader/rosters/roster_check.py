@@ -1,9 +1,8 @@
-"""Detects a roster that is of the wrong kind, or from another term or assignment."""
+"""Detects a roster or a download that is from another term or assignment."""
 
 from __future__ import annotations
 
 import re
-from collections import Counter
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 from dataclasses import replace
@@ -12,107 +11,30 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
-from grader.common.students import Platform, Student
-from grader.intake.platforms import BLIND_NAME
+from grader.common.students import Student
 from grader.results.reader import results_in
 from grader.rosters import sections, stored_roster
 from grader.rosters.columns import find_column, without_checkoffs
-from grader.rosters.identity import name_key
-from grader.rosters.matching import Groups, names_overlap
-from grader.rosters.roster import Roster
-from grader.rosters.roster_formats import is_moodle_gradebook
+from grader.rosters.matching import Groups
+from grader.rosters.roster import Formats, Roster
 from grader.rosters.sections import SAMPLE, are_comparable, count_new
 from labs.course.lab import Lab
 
 MIN_STRANGERS = 3  # fewer unknown submitters may simply have enrolled late
 
 
-def _submitters(out: Path, limit: int | None = SAMPLE) -> list[Student]:
+def graded_students(out: Path, limit: int | None = SAMPLE) -> list[Student]:
     return [result.student for result in islice(results_in(out), limit)]
 
 
-def _agreement(worksheet: Roster, known: Collection[Student]) -> int:
-    """Returns the number of known students whose participant number is the same on the
-    worksheet, minus the number of those for whom it differs."""
-    listed = {s.participant: s.name for s in worksheet.students.values()}
-    names, groups = set(map(name_key, listed.values())), Groups(worksheet)
-    repeated = Counter(student.name for student in known)
-    numbered = [s for s in known if s.participant and not groups.is_team(s)]
-    votes = []
-    for student in numbered:
-        name, key = listed.get(student.participant, ""), name_key(student.name)
-        # Blind marking gives all submissions the same name, which may be translated.
-        blind = BLIND_NAME in name + student.name or repeated[student.name] > 1
-        if key in names:
-            votes.append(key == name_key(name))
-        elif name:
-            votes.append(blind or names_overlap(name, student.name))
-    if not votes and not any(groups.named(student.name) for student in known):
-        return -len(numbered)  # the worksheet has none of these students or groups
-    return votes.count(True) - votes.count(False)
-
-
-def _stored_agreement(worksheet: Roster, out: Path) -> int:
-    """Compares a worksheet with a lab's stored worksheets, or else with its results,
-    which may have former participant numbers."""
-    stored = [
-        _agreement(worksheet, each.students.values())
-        for each in stored_roster.own_sections(out)
-    ]
-    if max(stored, default=0) > 0:
-        return max(stored)
-    votes = _agreement(worksheet, _submitters(out))
-    if votes < 0:  # the worksheet may list only one section
-        votes = _agreement(worksheet, _submitters(out, None))
-    return votes or next(iter(stored), 0)
-
-
-def lab_of_worksheet(
-    worksheet: Roster, targets: Sequence[tuple[Lab, Path]]
-) -> tuple[Lab, Path]:
-    """Returns the lab and folder that have the worksheet's participant numbers."""
-    found = [each for each in targets if _stored_agreement(worksheet, each[1]) > 0]
-    if len(found) != 1:
-        raise GraderError(
-            "a Moodle worksheet is for one assignment, and its participant numbers "
-            f"match {'several labs' if found else 'no lab'}; select its lab with --lab"
-        )
-    return found[0]
-
-
-def _known_section(given: Roster, lab: Lab, out: Path) -> Roster | None:
+def known_section(given: Roster, known: Sequence[Roster]) -> Roster | None:
     """Returns the earlier roster of the same students, if the class has sections."""
-    known = stored_roster.of_all_sections(lab, out)
     same = (each for each in known if not sections.differ(given, each))
     return next(same, None) if len(known) > 1 else None
 
 
-def _is_ungraded_section(given: Roster, lab: Lab, out: Path) -> bool:
-    """Returns whether a known section has no worksheet in this lab yet."""
-    earlier = _known_section(given, lab, out)
-    return bool(earlier and not any(s.participant for s in earlier.students.values()))
-
-
-def _other_worksheet(
-    given: Roster, lab: Lab, out: Path, submitters: Sequence[Student]
-) -> str:
-    if given.platform != Platform.MOODLE:
-        return ""
-    stored = _stored_agreement(given, out)
-    if stored < 0 and _is_ungraded_section(given, lab, out):
-        stored = 0
-    votes = _agreement(given, submitters), stored
-    if min(votes) < 0:
-        return f"its participant numbers are not those of {lab.id}"
-    # The submissions of groups have no participant numbers to compare.
-    for other in () if any(votes) else stored_roster.other_labs(lab, out):
-        if _stored_agreement(given, other) > 0:
-            return f"its participant numbers are those of {other.name}"
-    return ""
-
-
 def _assignment_numbers(roster: Roster, lab: Lab | None) -> set[str]:
-    """Returns the number that Canvas or Blackboard gives to the lab's column, or the
+    """Returns the number that the platform gives to the lab's column, or the
     numbers of all columns if that column is unknown."""
     titles = roster.header
     with suppress(GraderError):
@@ -142,45 +64,26 @@ def _other_students(given: Roster, known: Collection[Student]) -> str:
     return ""
 
 
-def _other_class(given: Roster, lab: Lab, out: Path) -> str:
-    if earlier := _known_section(given, lab, out):
-        rosters = stored_roster.of_all_sections(lab, out)
+def _other_class(given: Roster, lab: Lab, out: Path, formats: Formats) -> str:
+    rosters = stored_roster.of_all_sections(lab, out, formats)
+    if earlier := known_section(given, rosters):
         known = [student for each in rosters for student in each.students.values()]
         return _other_assignment(given, earlier, lab) or _other_students(given, known)
     for folder in (out, *stored_roster.other_labs(lab, out)):
-        if stored := stored_roster.own(folder):
+        if stored := stored_roster.own(folder, formats):
             known = [student for student, _ in stored_roster.seen(folder)]
             problem = _other_assignment(given, stored, lab if folder == out else None)
             return problem or _other_students(given, known or stored.students.values())
-    suspicious = _other_students(given, _submitters(out))
-    return suspicious and _other_students(given, _submitters(out, None))
-
-
-def check_kind(
-    given: Roster, lab: Lab, out: Path, submitters: Sequence[Student]
-) -> None:
-    """Raises GraderError if a Moodle download is combined with the export of Moodle's
-    gradebook. A course that has already used such an export may continue to do so."""
-    if not is_moodle_gradebook(given.header):
-        return
-    folders = out, *stored_roster.other_labs(lab, out)
-    earlier = filter(None, map(stored_roster.own, folders))
-    if any(is_moodle_gradebook(each.header) for each in earlier):
-        return
-    if any(each.file.startswith("moodle-") for each in submitters) or any(
-        each.receipt.platform == Platform.MOODLE for each in results_in(out)
-    ):
-        raise GraderError(
-            "the roster is an export of Moodle's gradebook, which lacks the "
-            f"participant numbers that identify the submissions to {lab.id}. Open the "
-            "assignment, and choose Download grading worksheet instead. If that is "
-            "missing, enable the feedback type Offline grading worksheet. A rubric "
-            "also hides it, so set the grading method to Simple direct grading"
-        )
+    suspicious = _other_students(given, graded_students(out))
+    return suspicious and _other_students(given, graded_students(out, None))
 
 
 def check_download(
-    lab: Lab, out: Path, submitters: Sequence[Student], given: Roster | None
+    lab: Lab,
+    out: Path,
+    submitters: Sequence[Student],
+    given: Roster | None,
+    formats: Formats,
 ) -> None:
     """Raises GraderError for a download from another term, which would add strangers to
     the class and replace the grades of the students who repeat the course."""
@@ -189,8 +92,8 @@ def check_download(
     if not listed:
         return
     listed |= set(given.students.values() if given else ())
-    groups = Groups(given or stored_roster.own(out))
-    # Moodle's and Brightspace's downloads have real names, unlike plain folders.
+    groups = Groups(given or stored_roster.own(out, formats))
+    # Downloads with participant numbers have real names, unlike plain folders.
     authors = [
         replace(s, file="") if s.participant and not groups.members else s
         for s in submitters
@@ -207,7 +110,7 @@ def check_download(
         are_comparable(authors, listed) and is_suspicious(count_new(authors, listed))
     ):
         return
-    accepted = [s for folder in folders for s in _submitters(folder, None)]
+    accepted = [s for folder in folders for s in graded_students(folder, None)]
     if is_suspicious(new := count_new(authors, [*listed, *accepted])):
         raise GraderError(
             f"the download seems to be from another term: {new} of its "
@@ -220,14 +123,15 @@ def check_download(
 def check(
     given: Roster,
     targets: Sequence[tuple[Lab, Path]],
-    submitters: Sequence[Student] = (),
+    submitters: Sequence[Student],
+    formats: Formats,
 ) -> None:
     """Raises GraderError if the roster does not fit the labs' folders, or the authors
     of the download that is about to be graded."""
     for lab, out in targets:
-        problem = _other_worksheet(given, lab, out, submitters)
+        problem = given.format.mismatch(given, lab, out, submitters)
         if not problem and not stored_roster.is_stored(given, out):
-            problem = _other_class(given, lab, out)
+            problem = _other_class(given, lab, out, formats)
         if problem:
             raise GraderError(
                 f"the roster seems to be from another term or assignment: {problem}. "

@@ -13,12 +13,11 @@ from hashlib import sha256
 from itertools import islice
 from pathlib import Path
 
-from grader.common.students import Student
-from grader.intake.platforms import BLIND_NAME
+from grader.common.students import PSEUDONYM, Student
 from grader.results.result import write_shared
-from grader.rosters import roster as rosters
+from grader.rosters import roster_file
 from grader.rosters.identity import KINDS, first_last, normalize_id
-from grader.rosters.roster import TEST_STUDENT, Roster
+from grader.rosters.roster import TEST_STUDENT, Formats, Roster
 
 FOLDER = ".sections"
 SAMPLE = 100  # the number of students that suffice to recognize a class
@@ -30,12 +29,13 @@ def identifiers(student: Student) -> set[str]:
 
 
 def _kinds(students: Iterable[Student]) -> set[str]:
-    """Returns the kinds of identifier that the students have. Folder names, GitHub
-    logins and pseudonyms do not count, because no other list would have them."""
+    """Returns the kinds of identifier that the students have. Names of folders and
+    repositories, and pseudonyms, do not count, because no other list would have them.
+    """
     kinds = set()
     for s in islice(students, SAMPLE):
         kinds |= {kind for kind in KINDS if getattr(s, kind) not in ("", s.name)}
-        if " " in s.name and not s.file and BLIND_NAME not in s.name:
+        if " " in s.name and not s.file and PSEUDONYM not in s.name:
             kinds.add("name")
     return kinds
 
@@ -71,9 +71,9 @@ def others(roster: Roster, candidates: Iterable[Roster]) -> list[Roster]:
     return found[1:]
 
 
-def load(out: Path) -> list[Roster]:
+def load(out: Path, formats: Formats) -> list[Roster]:
     paths = sorted((out / FOLDER).glob("*.csv"))
-    return [rosters.parse(path.read_bytes(), path) for path in paths]
+    return [roster_file.parse(path.read_bytes(), path, formats) for path in paths]
 
 
 def save(out: Path, kept: Sequence[Roster]) -> None:

@@ -1,7 +1,7 @@
 """Keeps a copy of the roster with a lab's results, so that it is given only once.
 
 A new roster replaces that of the same section, but may lack some of its columns, such
-as GitHub logins or groups. A second file therefore lists every student seen so far.
+as logins or groups. A second file therefore lists every student seen so far.
 The copy omits the grades, so it rarely changes, and git can union-merge all the files.
 
 The second file also records the lab's teams. They are frozen once a team's submission
@@ -17,16 +17,14 @@ from pathlib import Path
 from typing import NamedTuple
 
 from grader.common.errors import GraderError
-from grader.common.students import Platform, Student
+from grader.common.students import Student
 from grader.results import json_lines
 from grader.results.reader import results_in
 from grader.results.result import read_json, write_shared
-from grader.rosters import identity, participants
-from grader.rosters import roster as rosters
-from grader.rosters import sections
+from grader.rosters import identity, participants, roster_file, sections
 from grader.rosters.matching import Groups
 from grader.rosters.participants import numbers_in
-from grader.rosters.roster import GROUP, Roster
+from grader.rosters.roster import GROUP, Formats, Roster
 from labs.course.lab import Lab
 
 NAME = ".roster.csv"  # hidden, so that nobody imports it by mistake
@@ -166,17 +164,21 @@ def _has_team_results(roster: Roster, out: Path) -> bool:
     )
 
 
-def _with_history(lab: Lab, out: Path, roster: Roster, same_class: bool) -> Roster:
-    """Like _completed(), but also compares a Moodle worksheet with the stored ones."""
-    if roster.platform != Platform.MOODLE:
+def _with_history(
+    lab: Lab, out: Path, roster: Roster, stored: list[Roster], same_class: bool
+) -> Roster:
+    """Like _completed(), but also follows any participant numbers from the lab's
+    `stored` rosters, of which the latest comes first."""
+    if not any(student.participant for student in roster.students.values()):
         return _completed(roster, lab, out)
-    whole = _completed(participants.with_former_names(roster, own(out)), lab, out)
+    latest = next(iter(stored), None)
+    whole = _completed(participants.with_former_names(roster, latest), lab, out)
     numbers = {student.participant for student in whole.students.values()}
-    for previous in own_sections(out):
+    for previous in stored:
         whole = participants.with_former_numbers(whole, previous.students.values())
         numbers |= {student.participant for student in previous.students.values()}
     if same_class and GROUP not in roster.columns:
-        # The results may come from an assignment whose worksheet is not stored.
+        # The results may come from an assignment whose roster is not stored.
         submitters = [result.student for result in results_in(out)]
         unknown = [each for each in submitters if each.participant not in numbers]
         if 2 * len(unknown) > len({each.name for each in submitters}):
@@ -184,10 +186,8 @@ def _with_history(lab: Lab, out: Path, roster: Roster, same_class: bool) -> Rost
     return participants.with_current_numbers(whole)
 
 
-def _save_students(
-    lab: Lab, out: Path, roster: Roster, new_teams: bool, same_class: bool
-) -> None:
-    whole = _with_history(lab, out, roster, same_class)
+def _save_students(out: Path, whole: Roster, roster: Roster, new_teams: bool) -> None:
+    """`whole` is `roster` together with its history."""
     if whole.new_teams and (new_teams or not _has_team_results(whole, out)):
         whole = replace(whole, students=roster.students)
     # IDs are already stored; adding them as aliases would needlessly change the file.
@@ -205,6 +205,7 @@ def save(
     lab: Lab,
     out: Path,
     roster: Roster,
+    formats: Formats,
     new_teams: bool = False,
     same_class: bool = False,
 ) -> list[str]:
@@ -214,14 +215,17 @@ def save(
     notices = []
     is_unchanged = is_stored(roster, out) and (out / SEEN).is_file()
     if new_teams or same_class or not is_unchanged:
-        known = of_all_sections(lab, out)
+        known = of_all_sections(lab, out, formats)
         if known and len(sections.others(roster, known)) == len(known):
             notices.append(
                 "this roster was added as another section. If it replaces the earlier "
                 f"rosters instead, delete {sections.FOLDER} in each lab's folder."
             )
-        kept = sections.others(roster, own_sections(out))
-        _save_students(lab, out, sections.combined(roster, kept), new_teams, same_class)
+        stored = own_sections(out, formats)
+        kept = sections.others(roster, stored)
+        combined = sections.combined(roster, kept)
+        whole = _with_history(lab, out, combined, stored, same_class)
+        _save_students(out, whole, combined, new_teams)
         sections.save(out, kept)
         write_shared(out / NAME, roster.without_grades)
     for newest in other_labs(lab, out)[:1]:
@@ -230,15 +234,17 @@ def save(
     return notices
 
 
-def own(out: Path) -> Roster | None:
+def own(out: Path, formats: Formats) -> Roster | None:
     """Returns the roster that is stored in this folder, if there is one."""
     path = out / NAME
-    return rosters.parse(path.read_bytes(), path) if path.is_file() else None
+    if not path.is_file():
+        return None
+    return roster_file.parse(path.read_bytes(), path, formats)
 
 
-def own_sections(out: Path) -> list[Roster]:
+def own_sections(out: Path, formats: Formats) -> list[Roster]:
     """Returns the rosters that are stored in this folder, starting with the latest."""
-    return [each for each in (own(out), *sections.load(out)) if each]
+    return [each for each in (own(out, formats), *sections.load(out, formats)) if each]
 
 
 def missing_since_previous_lab(lab: Lab, out: Path, roster: Roster) -> list[Student]:
@@ -251,13 +257,14 @@ def missing_since_previous_lab(lab: Lab, out: Path, roster: Roster) -> list[Stud
     earlier = [each for each in other_labs(lab, out) if position(each) < position(out)]
     if not earlier:
         return []
+    formats = [roster.format]
     before = [
         student
-        for each in own_sections(max(earlier, key=position))
+        for each in own_sections(max(earlier, key=position), formats)
         if each.platform == roster.platform and not sections.differ(roster, each)
         for student in _borrowed(each).students.values()
     ]
-    now = [student for each in own_sections(out) for student in each.students.values()]
+    now = [s for each in own_sections(out, formats) for s in each.students.values()]
     if not sections.are_comparable(now, before):  # for example, with blind marking
         return []
     return participants.missing(now, before)
@@ -276,30 +283,31 @@ def _borrowed(roster: Roster) -> Roster:
     return roster
 
 
-def of_all_sections(lab: Lab, out: Path) -> list[Roster]:
+def of_all_sections(lab: Lab, out: Path, formats: Formats) -> list[Roster]:
     """Returns a roster for each section, starting with the latest one. If this lab has
     no roster for a section, the newest one from another lab is used."""
     found: list[Roster] = []
     for folder in (out, *other_labs(lab, out)):
         # Usually all labs have the same roster, which need not be parsed again.
-        latest = None if found and is_stored(found[0], folder) else own(folder)
-        stored = filter(None, (latest, *sections.load(folder)))
+        is_known = found and is_stored(found[0], folder)
+        latest = None if is_known else own(folder, formats)
+        stored = filter(None, (latest, *sections.load(folder, formats)))
         found += stored if folder == out else map(_borrowed, stored)
     found = [each for each in found if each.students]
     return [found[0], *sections.others(found[0], found[1:])] if found else []
 
 
-def newest(grades: Path) -> list[Roster]:
+def newest(grades: Path, formats: Formats) -> list[Roster]:
     """Returns the most recent roster of each section, from any lab of a course."""
     found: list[Roster] = []
     for folder in _labs_with_rosters(grades):
-        found += map(_borrowed, own_sections(folder))
+        found += map(_borrowed, own_sections(folder, formats))
     found = [each for each in found if each.students]
     return [found[0], *sections.others(found[0], found[1:])] if found else []
 
 
-def load(lab: Lab, out: Path) -> Roster | None:
+def load(lab: Lab, out: Path, formats: Formats) -> Roster | None:
     """Returns the roster of the whole class, if any lab has one."""
-    if not (found := of_all_sections(lab, out)):
+    if not (found := of_all_sections(lab, out, formats)):
         return None
     return _completed(sections.combined(found[0], found[1:]), lab, out)

@@ -14,11 +14,9 @@ from grader.common.students import Receipt, Source, Student
 from grader.results.folders import out_folder
 from grader.results.reader import grades_in, results_in
 from grader.results.result import Attempt, Result, load, next_path
-from grader.rosters import stored_roster
 from grader.rosters.identity import name_key
 from grader.rosters.matching import Groups
 from grader.rosters.roster import GROUP, Roster
-from labs.course.lab import Lab
 
 
 def applied(roster: Roster, results: Iterable[Result]) -> Roster:
@@ -50,9 +48,10 @@ def _with_team(receipt: Receipt, submitter: Student, groups: Groups) -> Receipt:
     return replace(receipt, team=team, members=tuple(members))
 
 
-def with_teams(sources: Sequence[Source], lab: Lab, out: Path) -> list[Source]:
+def with_teams(
+    sources: Sequence[Source], roster: Roster | None, out: Path
+) -> list[Source]:
     """Adds the teams to the receipts of the submissions that are about to be graded."""
-    roster = stored_roster.load(lab, out)
     groups = Groups(roster and applied(roster, results_in(out)))
     return [
         replace(each, receipt=_with_team(each.receipt, each.student, groups))
@@ -60,9 +59,9 @@ def with_teams(sources: Sequence[Source], lab: Lab, out: Path) -> list[Source]:
     ]
 
 
-def replace_recorded(lab: Lab, out: Path) -> None:
-    """Replaces the teams in the results with the lab's stored teams."""
-    groups = Groups(stored_roster.load(lab, out))
+def replace_recorded(roster: Roster | None, out: Path) -> None:
+    """Replaces the teams in the results with those of the lab's stored roster."""
+    groups = Groups(roster)
     with out_folder(out):
         for grade in grades_in(out / "results"):
             for path in (grade, next_path(grade)):

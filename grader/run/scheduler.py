@@ -29,7 +29,7 @@ from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
 from grader.common.toolchain import require_recent_compiler
-from grader.migrations import migrate_names, old_scoring
+from grader.migrations import old_scoring
 from grader.migrations.old_submissions import read_submission
 from grader.run import reference_files, written_work
 from grader.run.fork_server import ForkServer
@@ -527,7 +527,6 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
         )
         if level.warning:
             report_progress(f"Warning: {level.warning}")
-        migrate_names.migrate(plan.out, [source.student for source in sources])
         if plan.inputs and level.name == "reduced" and not level.hides_files:
             input_paths.add(plan.out, plan.inputs)
         try:

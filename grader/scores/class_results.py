@@ -23,6 +23,7 @@ from grader.results.settings import StoredOptions
 from grader.results.statuses import Status
 from grader.rosters import stored_roster, teams
 from grader.rosters.directory import Directory
+from grader.rosters.roster import Formats
 from grader.scores.entries import Entry, LabResults, Pair, Row
 from grader.scores.row_builder import build_rows
 from labs.course.course_file import Course
@@ -106,45 +107,52 @@ def graded_labs(
 
 
 def read(
-    labs: Sequence[Lab], out_dir: Path, named: bool = True, zero_refused: bool = False
+    labs: Sequence[Lab],
+    out_dir: Path,
+    formats: Formats,
+    named: bool = True,
+    zero_refused: bool = False,
 ) -> Sequence[LabResults]:
     """Loads the stored results without applying any course's deadlines. With
     `zero_refused`, refused submissions count as 0."""
     return CourseResults(
-        read_lab(IMPLICIT_COURSE, lab, path, zero_refused)
+        read_lab(IMPLICIT_COURSE, lab, path, formats, zero_refused)
         for lab, path in graded_labs(labs, out_dir, named)
     )
 
 
 def read_lab(
-    course: Course, lab: Lab, out: Path, zero_refused: bool = False
+    course: Course, lab: Lab, out: Path, formats: Formats, zero_refused: bool = False
 ) -> LabResults:
     pairs = everything(out)
     obsolete = superseded([result for result, _ in pairs])
     pairs = [pair for pair in pairs if pair[0].student.file not in obsolete]
     if zero_refused or (settings.load(out).options or StoredOptions()).zero_refused:
         pairs = [(_zero(result), newer) for result, newer in pairs]
-    return with_decisions(course, lab, out, pairs)
+    return with_decisions(course, lab, out, formats, pairs)
 
 
-def read_leniently(course: Course, lab: Lab, out: Path) -> CourseResults:
+def read_leniently(
+    course: Course, lab: Lab, out: Path, formats: Formats
+) -> CourseResults:
     """Reads one lab, and skips the decisions about students who are not known yet."""
-    found = read_lab(course, lab, out)
+    found = read_lab(course, lab, out, formats)
     typed = replace(found.adjustments, skip_unknown=True)
     return CourseResults([replace(found, adjustments=typed)])
 
 
 def with_decisions(
-    course: Course, lab: Lab, out: Path, pairs: list[Pair]
+    course: Course, lab: Lab, out: Path, formats: Formats, pairs: list[Pair]
 ) -> LabResults:
     """Combines results with the roster and the decisions that are stored in `out`.
     A course's other results folders, such as one for a final ranking, fall back on the
     roster, the adjustments and the waivers of the course."""
-    roster, typed = stored_roster.load(lab, out), adjustments_file.load(course, out)
+    roster = stored_roster.load(lab, out, formats)
+    typed = adjustments_file.load(course, out)
     home, waived = course.results(lab.id), settings.load(out).waivers
     if not course.is_implicit and out.resolve() != home.resolve():
         waived = settings.load(home).waivers | waived
-        roster = roster or stored_roster.load(lab, home)
+        roster = roster or stored_roster.load(lab, home, formats)
         inherited = adjustments_file.load(course, home)
         typed = replace(
             typed,

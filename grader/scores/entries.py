@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from functools import cached_property
 from pathlib import Path
-from typing import Any, NamedTuple, Optional
+from typing import Any, Optional
 
 from grader.common.paths import IMPLICIT_COURSE
 from grader.common.students import Student, describe
@@ -28,14 +28,6 @@ from labs.course.lab import Lab, total
 Pair = tuple[Result, Optional[Result]]
 # Identifies an entry by the student's roster rows and the result's name.
 EntryKey = tuple[tuple[int, ...], str]
-
-
-class Reason(NamedTuple):
-    """Explains why a student's grade is not exported."""
-
-    title: str
-    advice: str = ""
-    detail: str = ""  # applies to one student only
 
 
 @dataclass(frozen=True)
@@ -236,8 +228,8 @@ class Row:
 
     @property
     def is_test_student(self) -> bool:
-        """Whether this is the account behind Canvas's Student View. Its name differs
-        between gradebooks and downloads."""
+        """Whether this is the account behind a platform's student view. Its name
+        differs between gradebooks and downloads."""
         name = self.student.name
         variants = "Test Student", "studenttest"
         return name == TEST_STUDENT or bool(self.student.canvas) and name in variants
@@ -274,6 +266,9 @@ class Row:
     @property
     def max(self) -> float:
         return total(e.max for e in self.entries if not e.adjustment.excused)
+
+
+Entries = list[tuple[Row, Entry]]  # each student's entry for one lab
 
 
 class Overlap(Enum):

@@ -19,6 +19,7 @@ from grader.common.errors import GraderError
 from grader.common.text import format_names, number, one_line
 from grader.results.provenance import SOURCE_GROUPS
 from grader.results.result import Result, read_json, write_shared
+from grader.rosters.roster import Formats
 from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults, Row
 from labs.course.course_file import Course
@@ -224,9 +225,9 @@ def update(lab_results: LabResults, entries: Sequence[tuple[Row, Entry]]) -> lis
     return lines
 
 
-def ensure_snapshot(course: Course, lab: Lab, out: Path) -> None:
+def ensure_snapshot(course: Course, lab: Lab, out: Path, formats: Formats) -> None:
     """Creates the initial snapshot for a folder that an earlier release wrote."""
     has_grades = (out / SNAPSHOT).exists() or _log_files(out)
     if (out / "results").is_dir() and not has_grades:
-        found = class_results.read_leniently(course, lab, out)
+        found = class_results.read_leniently(course, lab, out, formats)
         update(found[0], [(row, row.entries[0]) for row in found.everybody])

@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.errors import StoreError
-from grader.common.students import Platform, Student, safe_name
+from grader.common.students import Student, safe_name
 from grader.decisions import confirmations
 from grader.decisions.adjustments import Adjustment
 from grader.decisions.marks import WRITTEN, Mark, check_same
@@ -24,13 +24,13 @@ from grader.scores.stored_answers import answer_code, answers_of
 from labs.course import questions
 
 
-def has_moodle_times(results: Sequence[Result]) -> bool:
-    """Returns whether all results are from Moodle's zip files, whose timestamps order
-    them. A student has several such results if Moodle has changed their number."""
+def has_zip_times(results: Sequence[Result]) -> bool:
+    """Returns whether only the timestamps in a platform's zip files order the results.
+    A student has several such results if their participant number has changed."""
     return all(
-        r.receipt.platform == Platform.MOODLE
-        and r.receipt.zipped
+        r.receipt.zipped
         and r.student.participant
+        and r.receipt.platform == results[0].receipt.platform
         for r in results
     )
 
@@ -38,7 +38,7 @@ def has_moodle_times(results: Sequence[Result]) -> bool:
 def is_ordered(results: Sequence[Result]) -> bool:
     """Returns whether all submissions are from one platform and have a known order."""
     receipts = [result.receipt for result in results]
-    return has_moodle_times(results) or all(
+    return has_zip_times(results) or all(
         attempts.order(r) and r.platform == receipts[0].platform for r in receipts
     )
 
@@ -50,7 +50,7 @@ def _ranked(pairs: list[Pair], scheme: Scheme) -> list[Pair]:
     if len(pairs) < 2:
         return pairs
     results = [result for result, _ in pairs]
-    known, by_file_time = is_ordered(results), has_moodle_times(results)
+    known, by_file_time = is_ordered(results), has_zip_times(results)
     grades = [each for each in results if each.status == Status.GRADED]
     preferred = {each.student.file for each in attempt_log.preferred(grades)}
 
@@ -131,7 +131,7 @@ def _with_marks(
 
 def _with_teams(entries: list[Entry]) -> list[Entry]:
     """Completes `team` for one lab's entries. Students are a team if they share a
-    result or a Canvas file ID, or belong to the same group."""
+    result or a platform's file ID, or belong to the same group."""
     groups = {e.result.student.file: e.team for e in entries if e.result and e.team}
 
     def team(result: Result) -> str:

@@ -10,6 +10,7 @@ from grader.common.students import Student
 from grader.results.result import Result
 from grader.results.score import Breakdown
 from grader.results.statuses import Status
+from grader.rosters.roster import Formats
 from grader.scores import class_results
 from grader.scores.entries import Entry, Pair
 from labs.course.course_file import Course
@@ -17,7 +18,7 @@ from labs.course.lab import Lab
 
 
 def scorer(
-    course: Course, lab: Lab, out: Path, submitters: Sequence[Student]
+    course: Course, lab: Lab, out: Path, formats: Formats, submitters: Sequence[Student]
 ) -> Callable[[Result], Breakdown]:
     """Returns a function that applies the instructor's decisions to a result.
 
@@ -28,7 +29,7 @@ def scorer(
         (Result(lab.id, each, "", "", "", "", 0, status=Status.GRADED), None)
         for each in submitters
     ]
-    pending = class_results.with_decisions(course, lab, out, pairs)
+    pending = class_results.with_decisions(course, lab, out, formats, pairs)
     typed = replace(pending.adjustments, skip_unknown=True)
     neutral = Entry(pending.scheme, None, marks=pending.marks)
     entries: dict[str, Entry] = {}

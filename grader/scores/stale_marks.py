@@ -20,6 +20,7 @@ from grader.common.errors import GraderError, StoreError
 from grader.common.text import number
 from grader.decisions import adjustments, marks
 from grader.results import attempts, file_store, json_lines
+from grader.rosters.roster import Formats
 from grader.scores import class_results
 from grader.scores.class_results import CourseResults
 from grader.scores.entries import Entry, LabResults, Row
@@ -153,11 +154,11 @@ def record(
         add(lab_results.folder, new)
 
 
-def record_folder(course: Course, lab: Lab, out: Path) -> None:
+def record_folder(course: Course, lab: Lab, out: Path, formats: Formats) -> None:
     """Like record(), but skips the marks of students who are not known yet."""
     typed = adjustments.load(course, out)
     if (typed.tables or typed.students) and (out / "results").is_dir():
-        found = class_results.read_leniently(course, lab, out)
+        found = class_results.read_leniently(course, lab, out, formats)
         record(found[0], [(row, row.entries[0]) for row in found.everybody])
 
 

@@ -15,6 +15,7 @@ from pathlib import Path
 from grader.common.errors import GraderError
 from grader.intake.split_files import parent_file
 from grader.migrations import old_starters
+from grader.platforms import registry
 from grader.results import file_store
 from grader.results.reader import everything
 from grader.results.result import Result
@@ -123,7 +124,8 @@ def of_earlier_term(lab: Lab, folder: Path) -> list[Document]:
     documents: list[Document] = []
     if (out / "results").is_dir():
         # That term's adjustments do not matter here, and may no longer be valid.
-        stored = LabResults(lab, everything(out), stored_roster.load(lab, out))
+        roster = stored_roster.load(lab, out, registry.PLATFORMS)
+        stored = LabResults(lab, everything(out), roster)
         documents, _ = of_class(lab, out, class_results.rows([stored]))
     documents = [each for each in documents if each.files]
     if not documents:

@@ -26,6 +26,7 @@ from grader.checkoffs import removal
 from grader.checkoffs.workbench import Tools, Workbench, workbench
 from grader.common.options import Options
 from grader.common.submission import Submission
+from grader.platforms.registry import PLATFORMS
 from grader.results.folders import work_folder
 from grader.run.backend import Backend
 from grader.sandbox.slot import SlotConfig
@@ -142,7 +143,7 @@ def code_questions(lab: Lab, work: Path) -> dict[int, CodeQuestion | None]:
     print(f"{lab.label}: grading the reference solution", flush=True)
     flags += [f"--out={work}/out", "--seed=0x1"]
     support.run(support.PYTHON, "-m", "grader", "grade", *flags, work / "in")
-    (row,) = class_results.everybody(class_results.read([lab], work / "out"))
+    (row,) = class_results.everybody(class_results.read([lab], work / "out", PLATFORMS))
     result = row.entries[0].with_tests().result
     assert result
     attempt, failures = removal._attempt, {}

@@ -7,18 +7,20 @@ re-uploaded report to the whole group, whatever the setting is.
 
 from __future__ import annotations
 
+import re
 from collections import Counter
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from grader.common.students import Student
+from grader.common.text import Reason
+from grader.exports.lab_column import LabColumn
 from grader.results import attempt_log
 from grader.results.result import Result
 from grader.rosters.identity import flatten_name
-from grader.rosters.matching import looks_like_a_group
 from grader.rosters.roster import Roster
 from grader.scores import class_results
-from grader.scores.entries import Entry, LabResults, Reason, Row
+from grader.scores.entries import Entries, Entry, LabResults, Row
 
 SETTING = "Assign Grades to Each Student Individually"
 
@@ -29,10 +31,20 @@ class Cell(NamedTuple):
 
 
 class Group(NamedTuple):
-    members: list[tuple[Row, Entry]]
+    members: Entries
     # Whether the only known member has a personal grade, which the import would give to
     # teammates whom the grader does not know.
     hides_personal_grade: bool = False
+
+
+def looks_like_a_group(submitter: Student, listed: Student) -> bool:
+    """Returns whether a Canvas submission is probably a group's. Canvas then combines
+    the group's name with the ID of one member."""
+    if not submitter.canvas or not submitter.name.isascii():
+        return False
+    words = [flatten_name(word) for word in re.findall(r"\w+", listed.name)]
+    known = [word for word in words if word.isascii() and len(word) > 1]
+    return bool(known) and not any(word in submitter.name for word in known)
 
 
 def is_named_after(submitter: Student, student: Student, on_canvas: bool) -> bool:
@@ -67,7 +79,7 @@ def shared_file_ids(results: Sequence[Result]) -> set[float]:
 
 
 def _groups(
-    lab_results: LabResults, roster: Roster, entries: Sequence[tuple[Row, Entry]]
+    lab_results: LabResults, roster: Roster, entries: Entries
 ) -> Iterator[Group]:
     """Yields each set of students who may share their grade in Canvas. A student can be
     in several, for example after a change of teams."""
@@ -81,11 +93,11 @@ def _groups(
             yield result.student.file
         yield from file_ids(result) & shared
 
-    found: dict[object, list[tuple[Row, Entry]]] = {}
+    found: dict[object, Entries] = {}
     for row, entry in listed:
         for key in {key for result in _uploads(entry) for key in keys(result)}:
             found.setdefault(key, []).append((row, entry))
-    teams: dict[str, list[tuple[Row, Entry]]] = {}
+    teams: dict[str, Entries] = {}
     # The roster's groups are teams only if a submission is named after one of them.
     if any(result.receipt.team for result in lab_results.results):
         for row, entry in listed:
@@ -105,29 +117,40 @@ def _has_personal_grade(entry: Entry) -> bool:
     return own.score is not None or bool(own.bonus) or own.excused or has_mark
 
 
-def held_rows(
-    lab_results: LabResults,
-    entries: Sequence[tuple[Row, Entry]],
-    cell: Callable[[Row, Entry], Cell],
-) -> set[int]:
-    """Returns the roster's rows whose new grades Canvas could also apply to teammates
-    who should have other ones."""
-    assert lab_results.roster is not None
-    held: set[int] = set()
-    for group in _groups(lab_results, lab_results.roster, entries):
-        cells = [cell(*member) for member in group.members]
-        if len({each.imported for each in cells}) > 1 or group.hides_personal_grade:
-            for (_, entry), each in zip(group.members, cells):
-                held.update(entry.lines if each.imported != each.now else ())
-    return held
+class GroupColumn(LabColumn):
+    """Holds back the grades that Canvas could also apply to teammates who should have
+    other ones, until the instructor passes --individual-grades."""
 
+    excused = "EX"
 
-def reason(lab_results: LabResults, export: str) -> Reason:
-    """`export` is the path of the file that was passed to --roster."""
-    course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
-    options = "--roster", export, "--individual-grades"
-    return Reason(
-        "held back, because Canvas would give one grade to their whole group",
-        f"In the assignment's settings, select '{SETTING}'. Then run: "
-        + class_results.command(course, lab, out, "collect", *options),
-    )
+    def prepare(self) -> None:
+        self.held: set[int] = set()  # rows of the stored roster
+        is_confirmed = self.sheet.choices.of(self.lab).individual_grades
+        if is_confirmed or self.roster.is_hand_made:
+            return
+        for group in _groups(self.lab_results, self.stored, self.entries):
+            cells = [self.cell(*member) for member in group.members]
+            if len({each.imported for each in cells}) > 1 or group.hides_personal_grade:
+                for (_, entry), each in zip(group.members, cells):
+                    self.held.update(entry.lines if each.imported != each.now else ())
+
+    def cell(self, row: Row, entry: Entry) -> Cell:
+        new = "" if super().hold(row, entry) else self.new_value(entry, row.name)
+        if (line := self.exported.get(entry.lines[0])) is None:  # in another section
+            return Cell(new, new)
+        shown = self.shown(line)
+        is_ours = self.previous(line) or line in self.sheet.forced
+        may_change = not shown or (is_ours and not self.sheet.choices.keep_scores)
+        return Cell(shown, new if new and may_change else shown)
+
+    def hold(self, row: Row, entry: Entry) -> Reason | None:
+        if self.held.isdisjoint(entry.lines):
+            return super().hold(row, entry)
+        course, out = self.lab_results.course, self.lab_results.folder
+        options = "--roster", self.sheet.choices.export, "--individual-grades"
+        return Reason(
+            "held back, because Canvas would give one grade to their whole group",
+            f"In the assignment's settings, select '{SETTING}'. Then run: "
+            + class_results.command(course, self.lab, out, "collect", *options),
+            self.new_value(entry, row.name),
+        )

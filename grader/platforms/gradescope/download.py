@@ -13,21 +13,30 @@ from pathlib import Path
 from typing import IO, Any
 
 from grader.common.errors import GraderError
-from grader.common.students import Platform, Receipt, Source, Student, safe_name
+from grader.common.students import Receipt, Source, Student, safe_name
 from grader.intake import class_zip
+from grader.intake.downloads import Download
 from labs.course.decoding import NotText, decode_strictly
 
+NAME = "Gradescope"
 METADATA = "submission_metadata.yml"
-TITLE = "Gradescope export"
 # The optional suffix is added when the export is downloaded a second time.
 _EXPORT = r"assignment_\d+_export( \d+| ?\(\d+\))?"
 
 
-def is_export_name(name: str) -> bool:
-    return re.fullmatch(_EXPORT, name) is not None
+class GradescopeDownload(Download):
+    name, noun = NAME, "export"
+
+    def is_export_name(self, name: str) -> bool:
+        return re.fullmatch(_EXPORT, name) is not None
+
+    def read_export(self, location: Path) -> list[Source] | None:
+        if not location.is_dir():
+            return _in_zip(location)
+        return _in_folder(location) if (location / METADATA).is_file() else None
 
 
-def in_folder(location: Path) -> list[Source]:
+def _in_folder(location: Path) -> list[Source]:
     with open(location / METADATA, "rb") as file:
         submitters = _submitters(file, location / METADATA)
     found = []
@@ -39,7 +48,7 @@ def in_folder(location: Path) -> list[Source]:
     return found
 
 
-def in_zip(location: Path) -> list[Source] | None:
+def _in_zip(location: Path) -> list[Source] | None:
     """Returns the submissions in a zipped export, or None for any other zip file."""
     file = class_zip.open_zip(location)
     names = [n for n in file.names if re.fullmatch(rf"({_EXPORT}/)?{METADATA}", n)]
@@ -83,7 +92,7 @@ def _submitters(stream: IO[bytes], origin: Path) -> list[tuple[str, Student, Rec
             raise GraderError(f"{origin}: {key!r} is not a valid submission name")
         people = _get(value, "submitters")
         people = people if isinstance(people, list) and people else [{}]
-        receipt = Receipt(Platform.GRADESCOPE, _time(_get(value, "created_at")))
+        receipt = Receipt(NAME, _time(_get(value, "created_at")))
         group = key if len(people) > 1 else ""
         found += [
             (key, replace(_student(member, key), group=group), receipt)

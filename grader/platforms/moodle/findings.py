@@ -4,36 +4,30 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from grader.common.students import Platform, describe
-from grader.exports import moodle_rows
+from grader.common.students import describe
+from grader.common.text import Reason
+from grader.exports import holds
+from grader.platforms.moodle import rows
+from grader.platforms.moodle.download import NAME
 from grader.rosters.identity import name_key
 from grader.rosters.roster import Roster
-from grader.rosters.roster_formats import (
-    MOODLE_NO_SUBMISSION,
-    MOODLE_REOPENED,
-    MOODLE_SUBMITTED,
-)
-from grader.scores.entries import Entry, Finding, LabResults, Overlap, Reason, Row
-
-Entries = list[tuple[Row, Entry]]
+from grader.scores.entries import Entries, Entry, Finding, LabResults, Overlap, Row
 
 
-def awaits_worksheet(entry: Entry, roster: Roster | None) -> bool:
+def awaits_worksheet(entry: Entry, roster: Roster) -> bool:
     """Returns whether a submission is unmatched because the roster is the worksheet of
     another assignment, which has other participant numbers and groups."""
-    if not (roster and entry.result) or entry.lines:
-        return False
-    if not roster.platform == entry.result.receipt.platform == Platform.MOODLE:
+    if not entry.result or entry.lines or entry.result.receipt.platform != NAME:
         return False
     return not all(student.participant for student in roster.students.values())
 
 
-def omission(entry: Entry, lab_results: LabResults) -> Reason | None:
-    """Like moodle_rows.omission(), but ignores the statuses of an old worksheet."""
-    reason = moodle_rows.omission(entry, lab_results.roster)
+def _omission(entry: Entry, lab_results: LabResults) -> Reason | None:
+    """Like holds.omission(), but ignores the statuses of an old worksheet."""
+    reason = holds.omission(entry, lab_results)
     if reason is None or lab_results.old_rows.isdisjoint(entry.lines):
         return reason
-    return reason if reason.title == moodle_rows.DEFAULT_GROUP.title else None
+    return reason if reason.title == rows.SHARED_UPLOAD.title else None
 
 
 def _misassigned(entries: Entries, roster: Roster) -> Iterator[tuple[Row, str]]:
@@ -51,8 +45,7 @@ def _misassigned(entries: Entries, roster: Roster) -> Iterator[tuple[Row, str]]:
 
 def findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
     roster, file = lab_results.roster, lab_results.adjustments.path
-    if roster is None or roster.platform != Platform.MOODLE:
-        return
+    assert roster is not None
     yield Finding(
         "Not matched to a student yet",
         [(row, "") for row, entry in entries if awaits_worksheet(entry, roster)],
@@ -70,14 +63,14 @@ def findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
     reopened, unsubmitted = [], []
     omitted: dict[tuple[str, str], list[tuple[Row, str]]] = {}
     for row, entry in entries:
-        if reason := omission(entry, lab_results):
+        if reason := _omission(entry, lab_results):
             students = omitted.setdefault((reason.title, reason.advice), [])
             students.append((row, reason.detail))
         elif set(entry.lines) - lab_results.old_rows and entry.code_score is not None:
-            status = roster.status(entry.lines[0])
-            if status == MOODLE_REOPENED:
+            status = rows.status(roster, entry.lines[0])
+            if status == rows.STATUS_REOPENED:
                 reopened.append((row, ""))
-            elif status not in ("", MOODLE_SUBMITTED, MOODLE_NO_SUBMISSION):
+            elif status not in ("", rows.STATUS_SUBMITTED, rows.STATUS_NONE):
                 unsubmitted += [(row, status)] if entry.result else []
     for (title, advice), students in omitted.items():
         yield Finding(

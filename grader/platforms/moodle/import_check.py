@@ -8,8 +8,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from grader.common.text import counted, format_names
-from grader.exports import moodle_names, moodle_progress
-from grader.exports.moodle_progress import Match, Progress, Worksheet
+from grader.platforms.moodle import file_names, rows
+from grader.platforms.moodle.progress import Match, Progress, Worksheet, digest
 from grader.rosters.roster import SUBMITTED, Roster
 
 
@@ -39,15 +39,15 @@ class ImportCheck:
         saved = path.stat().st_mtime
         self.is_repeated = saved == old.exported_from
         match = Match()
-        if not (has_rows or self.unreleased or moodle_names.selected_group(path.name)):
+        if not (has_rows or self.unreleased or file_names.selected_group(path.name)):
             submissions = [
-                (student.key, export.status(line), export.cell(line, SUBMITTED))
+                (student.key, rows.status(export, line), export.cell(line, SUBMITTED))
                 for line, student in export.students.items()
             ]
             files = set(self.files).intersection(old.download.files) or set(self.files)
             excluded = self.skipped + self.unlisted
-            digest = moodle_progress.digest(sorted(submissions))
-            match = Match(self.matching, excluded, grades, digest, sorted(files))
+            state = digest(sorted(submissions))
+            match = Match(self.matching, excluded, grades, state, sorted(files))
         return replace(
             old,
             worksheet=Worksheet(path.name, saved, sorted(self.resubmitted)),

@@ -20,13 +20,12 @@ from hashlib import sha256
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.students import Platform, Source
+from grader.common.students import Source
 from grader.common.text import counted
-from grader.exports import moodle_names
+from grader.platforms.moodle import download, file_names
 from grader.results import attempts
 from grader.results.result import read_json, write_shared
-from grader.scores import class_results
-from grader.scores.entries import LabResults
+from grader.scores.entries import Entries, LabResults
 
 NAME = ".moodle-progress.json"
 
@@ -93,17 +92,16 @@ def digest(values: object) -> str:
     return sha256(repr(values).encode()).hexdigest()[:12]
 
 
-def fingerprint(course_results: Sequence[LabResults], index: int) -> str:
-    """Returns a hash of the submissions and grades of the lab at `index`."""
+def fingerprint(lab_results: LabResults, entries: Entries) -> str:
+    """Returns a hash of a lab's submissions and grades."""
     work = [
         (each.student.file, attempts.seen(each)[-1], each.receipt.is_older_in_download)
-        for pair in course_results[index].pairs
+        for pair in lab_results.pairs
         for each in filter(None, pair)
     ]
-    entries = [row.entries[index] for row in class_results.everybody(course_results)]
     grades = [
         repr((e.key[1], e.score, e.max, e.is_cut_short, e.adjustment))
-        for e in entries
+        for _, e in entries
         if e.result or e.score is not None
     ]
     return digest([sorted(work), sorted(grades)])
@@ -112,13 +110,12 @@ def fingerprint(course_results: Sequence[LabResults], index: int) -> str:
 def record_download(
     out: Path, path: Path, sources: Sequence[Source], is_chosen: bool
 ) -> list[str]:
-    """Records that a download was graded completely, if it is from Moodle. Returns
-    warnings. `is_chosen` says that its attempts count even if they are older."""
-    files = [s.student.file for s in sources if s.receipt.platform == Platform.MOODLE]
+    """Implements Platform.record_download()."""
+    files = [s.student.file for s in sources if s.receipt.platform == download.NAME]
     if not files:
         return []
     progress, stat, name = load(out), path.stat(), path.resolve().name
-    warnings = moodle_names.partial_warnings(name)
+    warnings = file_names.partial_warnings(name)
     # The change time says when the file reached this machine. Moving an old download
     # updates that time too, but not the modification time.
     is_new = not stat.st_mtime <= progress.download.saved <= time.time()
@@ -131,12 +128,10 @@ def record_download(
     return warnings
 
 
-def is_imported(
-    progress: Progress, course_results: Sequence[LabResults], index: int
-) -> bool:
-    """Returns whether step 1 is done for the current grades of the lab at `index`."""
+def is_imported(progress: Progress, lab_results: LabResults, entries: Entries) -> bool:
+    """Returns whether step 1 is done for the lab's current grades."""
     match = progress.match
-    return bool(match.count) and match.grades == fingerprint(course_results, index)
+    return bool(match.count) and match.grades == fingerprint(lab_results, entries)
 
 
 def status(progress: Progress, lab_id: str) -> str:

@@ -3,7 +3,6 @@
 report            writes all student pages and the overview
 student_page      the page for one student
 feedback          packs the student pages for a platform's bulk upload
-recipients        decides where each report goes, and who may receive it
 report_formats    converts a student page to plain text or an archive
 similar_page      shows similar submissions side by side
 answers_page      shows the class's written answers, question by question

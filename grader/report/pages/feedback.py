@@ -6,21 +6,21 @@ receive shows only what they have in common.
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 from zlib import crc32
 
-from grader.common.students import Platform, Student, describe
 from grader.common.text import format_names
 from grader.decisions.adjustments import Adjustment
 from grader.exports import holds, offered_reports
 from grader.exports.freshness import FEEDBACK_ZIP
-from grader.report.pages.recipients import Address, Recipients
+from grader.platforms import registry
+from grader.platforms.recipients import Address
 from grader.report.pages.report_formats import converted, zipped
 from grader.report.pages.student_page import student_page
 from grader.report.pages.templating import environment
+from grader.results import attempt_log
 from grader.results.result import write_shared
 from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults, Row
@@ -66,25 +66,19 @@ def _in_common(entries: Sequence[Entry], recipients: int) -> Entry:
     return replace(entry, marks=tuple(m for m in marks if m.shared))
 
 
-def _missing_warning(missing: Sequence[Student]) -> str:
-    names = format_names(map(describe, missing), limit=None)
-    options = (f"--left={s.email or s.login or s.id or s.name}" for s in missing)
-    return (
-        "omits the groups' reports, because these students are missing from the "
-        f"worksheet, and could be in any group: {names}. Set the group selector to All "
-        "participants, and download the worksheet again. If they have left the course, "
-        f"add this to collect instead: {shlex.join(options)}"
-    )
-
-
 class _Packer:
     def __init__(
         self, course_results: Sequence[LabResults], index: int, pages: Path | None
     ) -> None:
         self.lab_results, self.index, self.pages = course_results[index], index, pages
         self.rows = class_results.everybody(course_results)
-        self.recipients = Recipients(self.lab_results, list(map(self.entry, self.rows)))
-        self.missing = self.recipients.missing_students()
+        entries = list(map(self.entry, self.rows))
+        self.by_platform = {
+            each: each.recipients(self.lab_results, entries)
+            for each in (*registry.PLATFORMS, registry.UNKNOWN)
+        }
+        self.recipients = self.by_platform[registry.of_roster(self.lab_results.roster)]
+        self.obstacle = self.recipients.obstacle()
         self.offered = offered_reports.load(self.lab_results.folder)
         self.listed: dict[str, list[str]] = {}  # the students named in each warning
 
@@ -97,6 +91,19 @@ class _Packer:
     def mention(self, warning: str, rows: Iterable[Row]) -> None:
         for row in rows:
             self.listed.setdefault(warning, []).append(row.name)
+
+    def address(self, row: Row, entry: Entry) -> Address:
+        if listed := self.recipients.listed_address(row, entry):
+            return listed
+        # The platform may need a file ID from the newest upload, even a refused one.
+        uploads = list(filter(None, (entry.newer, entry.result, *entry.others)))
+        if entry.is_chosen:
+            uploads.sort(key=attempt_log.last_upload, reverse=True)
+        for upload in (*uploads, *entry.overruled):
+            if upload.receipt.feedback:
+                recipients = self.by_platform[registry.of_result(upload)]
+                return recipients.upload_address(row, entry, upload)
+        return Address()
 
     def report(self, members: list[Row], address: Address) -> tuple[bytes, list[Row]]:
         """Returns the file, and the members whose personal details it omits."""
@@ -117,11 +124,11 @@ class _Packer:
         ]
 
     def withdrawn(self, path: str, rows: list[Row]) -> Iterator[tuple[str, bytes]]:
-        """Yields a notice in place of a withheld report that may have been uploaded.
-        Only Moodle replaces a file with a later one of the same name."""
+        """Yields a notice in place of a withheld report that may have been uploaded,
+        if the platform replaces reports."""
         if path not in self.offered:
             self.mention(WITHHELD, rows)
-        elif self.recipients.platform != Platform.MOODLE:
+        elif not self.recipients.replaces_reports:
             self.mention(STILL_VISIBLE, rows)
         else:
             self.mention(REPLACED, rows)
@@ -149,7 +156,7 @@ class _Packer:
             return
         if any(holds.reason(self.entry(row), self.lab_results) for row in team):
             safe = []
-        if safe and not self.missing:
+        if safe and not self.obstacle:
             data, redacted = self.report(safe, address)
             self.mention(REDACTED, redacted)
             yield address.path, data
@@ -170,19 +177,19 @@ class _Packer:
         for row, entry in zip(self.rows, map(self.entry, self.rows)):
             has_report = entry.result or entry.adjustment_notes or entry.has_marks
             if has_report and (entry.lines or self.lab_results.roster is None):
-                address = self.recipients.address(row, entry)
+                address = self.address(row, entry)
                 by_path.setdefault(address.path, []).append((row, address))
                 self.mention(MISNAMED, [row] * address.is_misnamed)
         omitted = [row for row, _ in by_path.pop("", [])]
-        if by_path or self.recipients.platform == Platform.MOODLE:
+        if by_path or not self.recipients.needs_upload:
             self.mention(WITHHELD, filter(self.is_withheld, omitted))
             self.mention(NO_UPLOAD, filter(self.is_due, omitted))
         for found in by_path.values():
             yield from self.file_for(found)
 
     def warnings(self) -> Iterator[str]:
-        if self.missing:
-            yield _missing_warning(self.missing)
+        if self.obstacle:
+            yield self.obstacle
         for warning, names in self.listed.items():
             yield f"{warning}: {format_names(names, limit=None)}"
 

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from typing import Iterator, Sequence
 
 from grader.common.text import number, one_line
+from grader.platforms import registry
 from grader.report.pages.templating import environment
 from grader.results.result import Measure, Result
 from grader.results.seeds import grading_seed_of
@@ -62,7 +63,8 @@ def _enrolled(lab_results: LabResults) -> set[str] | None:
     own, course = lab_results.roster, lab_results.course
     if own is None or course.is_implicit:
         return None
-    newest = stored_roster.newest(course.results(lab_results.lab.id).parent)
+    grades = course.results(lab_results.lab.id).parent
+    newest = stored_roster.newest(grades, registry.PLATFORMS)
     students = [student for each in newest for student in each.students.values()]
     if not sections.are_comparable(students, own.students.values()):
         return None

@@ -1,5 +1,5 @@
-"""Converts a report to the file type that its name implies. Canvas delivers a report
-under the name of a file that the student uploaded, such as ring.c or lab3.zip."""
+"""Converts a report to the file type that its name implies. A platform may deliver a
+report under the name of a file that the student uploaded, such as ring.c."""
 
 from __future__ import annotations
 
@@ -72,7 +72,7 @@ def _text(page: bytes) -> bytes:
     return (html.unescape(re.sub("\f ?", "\n", text)) + "\n").encode()
 
 
-# The keys are the extensions that intake/name_patterns.py chooses from.
+# The keys are the extensions that a path in a zip file of feedback may have.
 _CONVERTERS: dict[str, Callable[[bytes], bytes]] = {
     "html": bytes,
     "txt": _text,

@@ -10,6 +10,7 @@ import markupsafe
 
 from grader.common.paths import INSTALLED
 from grader.common.text import Advice, number, visible
+from grader.platforms import registry
 
 TEMPLATES = Path(__file__).parent / "templates"
 
@@ -32,6 +33,10 @@ def breakable(name: str) -> markupsafe.Markup:
     return markupsafe.Markup(re.sub(r"(?<=[a-z0-9.])(?=[A-Z])", "<wbr>", safe))
 
 
+def using_folder_names(platform: str) -> bool:
+    return not platform or registry.named(platform).uses_folder_names
+
+
 @cache  # the environment caches the compiled templates
 def environment() -> jinja2.Environment:
     environment = jinja2.Environment(
@@ -45,6 +50,7 @@ def environment() -> jinja2.Environment:
     environment.filters.update(
         visible=visible, number=number, commands=commands, breakable=breakable
     )
+    environment.tests.update(using_folder_names=using_folder_names)
     environment.globals.update(installed=INSTALLED)
     return environment
 

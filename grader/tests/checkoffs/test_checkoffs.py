@@ -13,6 +13,7 @@ import pytest
 
 from grader.checkoffs import candidates, class_sheets, folder, printouts, records
 from grader.migrations import old_starters
+from grader.platforms.registry import PLATFORMS
 from grader.results.statuses import Kind
 from grader.run.judge_process import Judge
 from grader.scores import class_results
@@ -113,7 +114,7 @@ def scenarios(place: Path) -> set[str]:
 
 
 def outdated(place: Path) -> str:
-    stored = class_results.read([lab_of("lab1")], place / "out")
+    stored = class_results.read([lab_of("lab1")], place / "out", PLATFORMS)
     return "".join(records.outdated_warnings(stored))
 
 

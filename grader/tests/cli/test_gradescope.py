@@ -11,7 +11,7 @@ from dataclasses import dataclass, replace
 import pytest
 
 from grader.cli import gradescope_run, main
-from grader.exports.gradescope_results import PATH, results_json
+from grader.platforms.gradescope.results import PATH, results_json
 from grader.results.result import Measure, Need
 from grader.results.statuses import BuildStatus
 from grader.run.build import Built

@@ -15,6 +15,7 @@ from grader.cli.parser import main
 from grader.common.students import Source
 from grader.intake.find_submissions import find_submissions
 from grader.migrations.old_submissions import read_submission
+from grader.platforms.registry import PLATFORMS
 from grader.results import file_store
 from grader.results.result import next_path
 from grader.tests.support import classes
@@ -54,7 +55,7 @@ def test_stored_files_are_read_back_unchanged(tmp_path: Path) -> None:
     lab = lab_of("lab1")
     students = classes.forty_students()[: len(classes.PACKAGINGS)]
     download = classes.write_canvas(tmp_path / "download", students)
-    for source in find_submissions(download).sources:
+    for source in find_submissions(download, PLATFORMS).sources:
         first = read_submission(source, lab)
         stored = file_store.save(tmp_path, first.all_files)
         again = read_submission(Source(source.student, tmp_path, stored=stored), lab)
@@ -64,7 +65,7 @@ def test_stored_files_are_read_back_unchanged(tmp_path: Path) -> None:
 def test_a_file_replaced_by_the_reference_is_stored_too(course: Course) -> None:
     lab = replace(course.lab, needs=("quorum.c",))
     (course.add_submission("ada") / "quorum.c").write_text("int mine;")
-    (source,) = find_submissions(course.submissions).sources
+    (source,) = find_submissions(course.submissions, PLATFORMS).sources
     first = read_submission(source, lab, {"quorum.c": "requested"})
     stored = file_store.save(course.out, first.all_files)
     again = read_submission(Source(source.student, course.out, stored=stored), lab)

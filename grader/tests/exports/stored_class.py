@@ -11,6 +11,7 @@ from typing import Any
 
 from grader.cli.parser import main
 from grader.intake.find_submissions import find_submissions
+from grader.platforms.registry import PLATFORMS
 from grader.tests.support.course import Course
 from grader.tests.support.sample_results import graded
 from tests.support import write_files
@@ -50,7 +51,7 @@ class Class:
     def store(self, *files: str, lab: str = "lab1", **fields: Any) -> None:
         shutil.rmtree(self.course.submissions, ignore_errors=True)
         download = write_files(self.course.submissions, dict.fromkeys(files, b""))
-        for source in find_submissions(download).sources:
+        for source in find_submissions(download, PLATFORMS).sources:
             known = {"student": source.student, "receipt": source.receipt, "lab": lab}
             result = replace(graded(self.course.lab), **known | fields)
             path = f"{lab}/results/{source.student.file}.json"

@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from grader import __version__
+from grader.platforms.registry import PLATFORMS
 from grader.report.pages.marks_file import prepare_marks
 from grader.rosters import columns
 from grader.scores import class_results
@@ -53,7 +54,9 @@ def collect(run, fall):
 
 def prepare():
     course = course_file.load(SETTINGS.resolve())
-    found = class_results.read_leniently(course, course.chosen_labs()[0], OUT)
+    found = class_results.read_leniently(
+        course, course.chosen_labs()[0], OUT, PLATFORMS
+    )
     return prepare_marks(found[0], found.everybody)
 
 

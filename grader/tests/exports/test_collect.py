@@ -12,6 +12,7 @@ import pytest
 
 from grader.common.students import Receipt
 from grader.exports import written_cells
+from grader.platforms.registry import PLATFORMS
 from grader.results.statuses import Status
 from grader.rosters import stored_roster
 from grader.tests.exports.stored_class import (
@@ -223,7 +224,7 @@ def test_the_newest_roster_is_independent_of_file_times(class_: Class) -> None:
         class_.store(*UPLOADS, lab=lab)
         class_.run("collect", canvas(range(1, size + 1)), lab)
         os.utime(class_.out / lab / stored_roster.NAME, (0, 100 - size))
-        newest = stored_roster.load(third, class_.out / "lab3")
+        newest = stored_roster.load(third, class_.out / "lab3", PLATFORMS)
         assert newest and len(newest.students) == size
 
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.exports.moodle_names import selected_group
+from grader.platforms.moodle.file_names import selected_group
 from grader.tests.exports.stored_class import PRIVATE, moodle, worksheet
 from grader.tests.support.course_folder import OUT, decide
 from grader.tests.support.moodle_site import Moodle

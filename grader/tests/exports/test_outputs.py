@@ -22,7 +22,9 @@ from grader.cli.parser import main
 from grader.common.errors import GraderError, StoreError
 from grader.common.students import Student
 from grader.common.text import cell, cut, storable, visible
-from grader.exports import gradebook, gradescope_results, junit
+from grader.exports import gradebook, junit
+from grader.platforms.gradescope import results as gradescope_results
+from grader.platforms.registry import PLATFORMS
 from grader.report import diff
 from grader.report.pages import class_statistics, leaderboard, overview, report
 from grader.report.pages.student_page import student_page
@@ -581,7 +583,7 @@ def test_parallel_and_serial_reports_are_identical(
     course.grade()
 
     def pages() -> dict[str, bytes]:
-        course_results = read([course.lab], course.out)
+        course_results = read([course.lab], course.out, PLATFORMS)
         report.write_all(course_results, course.out)
         return {path.name: path.read_bytes() for path in course.out.rglob("*.html")}
 

@@ -8,6 +8,7 @@ from typing import Any
 from grader.common.submission import Submission
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
+from grader.platforms.registry import PLATFORMS
 from grader.tests.support.course import Course
 from grader.tests.support.packing import zip_of
 from tests.support import write_files
@@ -27,5 +28,5 @@ def submit(course: Course, works: dict[str, bytes], **more: Any) -> Submission:
         path = course.submissions / "ada" / name
         path.parent.mkdir(parents=True, exist_ok=True)
         path.write_bytes(data)
-    (ada,) = find_submissions(course.submissions).sources
+    (ada,) = find_submissions(course.submissions, PLATFORMS).sources
     return read_submission(ada, replace(course.lab, **more))

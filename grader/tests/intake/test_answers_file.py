@@ -15,6 +15,7 @@ from grader.intake.answers_file import NOT_KEPT
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
 from grader.intake.unpack_main import DEPTH_MAX
+from grader.platforms.registry import PLATFORMS
 from grader.scores.stored_answers import answers_of, attachments_of
 from grader.tests.intake.downloads import GOOD, both_forms
 from grader.tests.support.course import Course, call, change_the_tests, grade
@@ -180,9 +181,12 @@ def test_linked_files_are_kept_on_every_route(course: Course) -> None:
         | {f"{export}/submission_metadata.yml": b"submission_1: {}"},
     ]
     places = [zipped(course.root / f"{n}.zip", d) for n, d in enumerate(downloads)]
-    sources = [find_submissions(place).sources for place in places]
+    sources = [find_submissions(place, PLATFORMS).sources for place in places]
     unpacked = write_files(course.root / "unpacked", files) / "lab1"
-    for (source,) in (*sources, find_submissions(unpacked, author="ada").sources):
+    for (source,) in (
+        *sources,
+        find_submissions(unpacked, PLATFORMS, author="ada").sources,
+    ):
         submission = read_submission(source, course.lab)
         assert (submission.hash, submission.attachments) == (HASH, linked)
 
@@ -217,7 +221,7 @@ def test_a_document_may_be_named_after_the_student(course: Course, name: str) ->
     data = zip_of({"ada.pdf": PDF}) if name.endswith(".zip") else PDF
     write_files(course.submissions, {name: data})
     tarred(course.submissions / "ada.tar.gz", ("ring.c", GOOD))
-    (source,) = find_submissions(course.submissions).sources
+    (source,) = find_submissions(course.submissions, PLATFORMS).sources
     submission = read_submission(source, course.lab)
     assert (submission.hash, submission.attachments) == (HASH, {"ada.pdf": PDF})
 
@@ -274,7 +278,9 @@ def test_platforms_may_upload_the_answers_separately(course: Course) -> None:
         "Lab 1_ada_attempt_2026-09-30-11-00-00_answers.md": FILLED,
     }
     for name, files in (("canvas", canvas), ("blackboard", blackboard)):
-        for source in find_submissions(write_files(course.root / name, files)).sources:
+        for source in find_submissions(
+            write_files(course.root / name, files), PLATFORMS
+        ).sources:
             submission = read_submission(source, course.lab)
             assert (submission.hash, submission.answers) == (HASH, FILLED)
 

@@ -17,8 +17,9 @@ from grader.common.errors import GraderError
 from grader.common.students import Source, person, safe_name
 from grader.common.submission import Submission
 from grader.intake.find_submissions import find_submissions
-from grader.intake.gradescope_export import METADATA
 from grader.intake.read_submission import read_submission
+from grader.platforms.gradescope.download import METADATA
+from grader.platforms.registry import PLATFORMS
 from grader.tests.support.course import Course
 from grader.tests.support.packing import packed, tarred, zipped
 from labs.course.lab import ROOT, Limits
@@ -228,7 +229,10 @@ def test_links_and_devices_in_a_folder(course: Course) -> None:
         make(folder / "ring.c")
         refused(read(course, folder), "ring.c")
     (course.submissions / "dir").symlink_to(course.submissions / "soft")
-    found = {s.student.name: s for s in find_submissions(course.submissions).sources}
+    found = {
+        s.student.name: s
+        for s in find_submissions(course.submissions, PLATFORMS).sources
+    }
     refused(read_submission(found["dir"], course.lab), "link")
     linked = course.submissions / "sub"
     linked.mkdir()
@@ -367,7 +371,7 @@ def test_gradescope_export(course: Course) -> None:
     for place in (root, root.parent, archive):
         found = {
             s.student.login or s.student.name: s
-            for s in find_submissions(place).sources
+            for s in find_submissions(place, PLATFORMS).sources
         }
         assert set(found) == {
             "ada@example.edu",
@@ -388,9 +392,9 @@ def test_a_student_cannot_submit_for_others(course: Course) -> None:
     folder = course.add_submission("mallory")
     (folder / METADATA).write_text(YML)
     (folder / "submission_11").mkdir()
-    assert [s.student.name for s in find_submissions(course.submissions).sources] == [
-        "mallory"
-    ]
+    assert [
+        s.student.name for s in find_submissions(course.submissions, PLATFORMS).sources
+    ] == ["mallory"]
     # Such files must not corrupt an export that was zipped without its top folder.
     archive = zipped(
         course.root / "export.zip",
@@ -400,11 +404,11 @@ def test_a_student_cannot_submit_for_others(course: Course) -> None:
             f"submission_11/{METADATA}": b"submission_12: {}",
         },
     )
-    assert len(find_submissions(archive).sources) == 4
+    assert len(find_submissions(archive, PLATFORMS).sources) == 4
     # Such files must not make a plain zip of all submissions look like an export.
     zipped(archive, {"ada/ring.c": GOOD, f"mallory/{METADATA}": YML.encode()})
     with pytest.raises(GraderError, match="not a download"):
-        find_submissions(archive).sources
+        find_submissions(archive, PLATFORMS).sources
 
 
 @pytest.mark.parametrize("text", ["- 1", "{", "../x: {}", "a: &a [*a]"])
@@ -412,7 +416,7 @@ def test_a_broken_export_raises_grader_error(course: Course, text: str) -> None:
     course.submissions.mkdir()
     (course.submissions / METADATA).write_text(text)
     with pytest.raises(GraderError):
-        find_submissions(course.submissions).sources
+        find_submissions(course.submissions, PLATFORMS).sources
 
 
 def test_files_from_earlier_labs_must_be_in_the_same_folder(course: Course) -> None:
@@ -437,7 +441,10 @@ def test_several_submissions_with_the_same_name(course: Course) -> None:
     zipped(course.submissions / "ada.zip", {"ring.c": GOOD})
     course.add_submission("bob")
     (course.submissions / "roster.csv").write_text("")
-    found = {s.student.name: s for s in find_submissions(course.submissions).sources}
+    found = {
+        s.student.name: s
+        for s in find_submissions(course.submissions, PLATFORMS).sources
+    }
     assert set(found) == {"ada", "bob"}
     refused(read_submission(found["ada"], course.lab), "several")
     assert not read_submission(found["bob"], course.lab).refusal
@@ -446,4 +453,4 @@ def test_several_submissions_with_the_same_name(course: Course) -> None:
 def test_an_empty_or_missing_folder_raises_grader_error(course: Course) -> None:
     for place in (course.root / "nothing", course.root / "kit"):
         with pytest.raises(GraderError):
-            find_submissions(place).sources
+            find_submissions(place, PLATFORMS).sources

@@ -11,10 +11,11 @@ from hypothesis import strategies as st
 
 from grader.common.errors import GraderError
 from grader.common.students import Source
+from grader.intake.downloads import TEXT_ONLY
 from grader.intake.find_submissions import find_submissions
-from grader.intake.gradescope_export import METADATA
-from grader.intake.platforms import TEXT_ONLY
 from grader.intake.read_submission import read_submission
+from grader.platforms.gradescope.download import METADATA
+from grader.platforms.registry import PLATFORMS
 from grader.tests.intake.downloads import GOOD, both_forms
 from grader.tests.support.course import Course
 from grader.tests.support.packing import zip_of
@@ -22,8 +23,8 @@ from tests.support import write_files
 
 
 def found(place: Path) -> dict[str, Source]:
-    sources = {s.student.file: s for s in find_submissions(place).sources}
-    assert len(sources) == len(find_submissions(place).sources)
+    sources = {s.student.file: s for s in find_submissions(place, PLATFORMS).sources}
+    assert len(sources) == len(find_submissions(place, PLATFORMS).sources)
     return sources
 
 
@@ -58,7 +59,7 @@ def test_canvas_download(course: Course) -> None:
         course.root / "alone", {"submissions (1).zip": archive.read_bytes()}
     )
     for each in (place, archive, alone):
-        assert find_submissions(each).description == "Canvas download"
+        assert find_submissions(each, PLATFORMS).description == "Canvas download"
         sources = found(each)
         assert {file: ring(course, s) for file, s in sources.items()} == {
             "canvas-501": GOOD,
@@ -109,7 +110,7 @@ def test_stray_files_do_not_prevent_platform_detection(course: Course) -> None:
         course.submissions, {**CANVAS, "zoe/ring.c": GOOD, "ring_tom.c": GOOD}
     )
     assert (
-        find_submissions(place).description
+        find_submissions(place, PLATFORMS).description
         == "Canvas download, plus 2 with other names"
     )
     sources = found(place)
@@ -171,7 +172,7 @@ def test_moodle_export(course: Course) -> None:
     archive = course.root / "CS 451-Lab 1-77.zip"
     archive.write_bytes(zip_of(MOODLE))
     for place in (folders, prefixes, archive):
-        assert find_submissions(place).description == "Moodle export"
+        assert find_submissions(place, PLATFORMS).description == "Moodle export"
         by_name = {s.student.name: s for s in found(place).values()}
         assert set(by_name) == {"Anna Berg", "Ben Okafor", "Li Wang", "Zoe"}
         assert ring(course, by_name["Zoe"]) == TEXT_ONLY
@@ -195,7 +196,7 @@ def test_blackboard_download(course: Course) -> None:
         f"{typed.replace('100', '101')}_{new}_ring.c": b"",
     }
     for place in both_forms(course, files):
-        assert find_submissions(place).description == "Blackboard download"
+        assert find_submissions(place, PLATFORMS).description == "Blackboard download"
         sources = found(place)
         assert set(sources) == {"j_doe", "2073100", "2073101"}
         jo = sources["j_doe"]
@@ -214,7 +215,7 @@ def test_brightspace_download(course: Course, separator: str) -> None:
     }
     files = {f"{name}{separator}ring.c": data for name, data in attempts.items()}
     for place in both_forms(course, {**files, "index.html": b""}):
-        assert find_submissions(place).description == "Brightspace download"
+        assert find_submissions(place, PLATFORMS).description == "Brightspace download"
         assert {(s.receipt.time, ring(course, s)) for s in found(place).values()} == {
             ("2026-10-02T09:14:00", GOOD),
             ("2026-10-02T12:05:00", b"int namesake;"),
@@ -257,7 +258,7 @@ def test_nested_downloads(
 ) -> None:
     folder, archive = both_forms(course, files)
     for place in (folder, archive, folder / "Lab 1"):
-        assert find_submissions(place).description == f"{title} download"
+        assert find_submissions(place, PLATFORMS).description == f"{title} download"
         students = {s.student.login: s for s in found(place).values()}
         assert set(students) == {"aberg", "lw"}
         assert students["aberg"].student.name == "Berg, Anna"
@@ -271,7 +272,10 @@ def test_github_classroom_repositories(course: Course) -> None:
             write_files(
                 place / name, {".git/HEAD": b"", "starter/ring.c": name.encode()}
             )
-        assert find_submissions(place).description == "GitHub Classroom repositories"
+        assert (
+            find_submissions(place, PLATFORMS).description
+            == "GitHub Classroom repositories"
+        )
         sources = found(place)
         assert all(str(ring(course, s)).count("lab") == 1 for s in sources.values())
         return {(s.student.file, s.student.login) for s in sources.values()}
@@ -331,7 +335,7 @@ def test_an_export_with_several_yaml_documents(course: Course, encoding: str) ->
     assert set(found(place)) == {f"{n}@example.edu" for n in ("ada", "bo", "cy")}
     (place / METADATA).write_text(YML + " x: [")
     with pytest.raises(GraderError, match="see line 19"):
-        find_submissions(place)
+        find_submissions(place, PLATFORMS)
 
 
 def test_the_results_in_an_export_are_not_parsed(course: Course) -> None:
@@ -389,7 +393,7 @@ def test_no_two_students_share_a_result(
     files |= {f"{name}/ring.c": GOOD for name in folders if name}
     write_files(course.submissions, files or {"ada/ring.c": GOOD})
     try:
-        sources = find_submissions(course.submissions).sources
+        sources = find_submissions(course.submissions, PLATFORMS).sources
     except GraderError:  # the folder contains only text entries
         return
     results = [source.student.file for source in sources]

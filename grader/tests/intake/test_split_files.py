@@ -14,6 +14,7 @@ from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.intake.read_submission import read_submission
 from grader.intake.source_text import functions
+from grader.platforms.registry import PLATFORMS
 from grader.results.result import load
 from grader.run import scheduler
 from grader.run.plan import Plan
@@ -61,7 +62,9 @@ def test_helper_files_are_accepted_from_every_platform(
         Splitting(2, "Wang", "Li"),
     ]
     students[1] = replace(students[1], packaging="again")
-    sources = find_submissions(write(course.root / "download", students)).sources
+    sources = find_submissions(
+        write(course.root / "download", students), PLATFORMS
+    ).sources
     assert len(sources) == 2
     for source in sources:
         submission = read_submission(source, course.lab)
@@ -210,7 +213,7 @@ def test_the_result_lists_the_files_that_were_built(course: Course) -> None:
     (folder / "ring_old.c").write_text("this does not compile\n")
     plan = Plan(lab, course.submissions, course.out, Options())
     plan = replace(plan, pytest_args=("-k", "LoadEfficiency or LoadImbalance"))
-    scheduler.grade(plan, find_submissions(course.submissions).sources)
+    scheduler.grade(plan, find_submissions(course.submissions, PLATFORMS).sources)
     ada = load(course.out / "results/ada.json")
     assert ada is not None and ada.tests and all(test.passed for test in ada.tests)
     assert "ring_support.c" in ada.files and "ring_old.c" not in ada.files

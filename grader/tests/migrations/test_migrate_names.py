@@ -8,9 +8,10 @@ import pytest
 
 from grader.common.students import safe_name
 from grader.intake.find_submissions import find_by_file_name
+from grader.platforms.registry import PLATFORMS
 from grader.results.result import next_path
 from grader.scores import class_results
-from grader.tests.support.course import Course, call, change_the_tests
+from grader.tests.support.course import Course, call, change_the_tests, grade
 from tests.support import write_files
 
 CANVAS = "lovelaceada_1001_90001_lab1"
@@ -45,11 +46,14 @@ def test_regrading_does_not_duplicate_students(
 ) -> None:
     store(course, "Ring.Finds fail", name)
     course.add_submission(name)
-    course.grade()
+    grade(course)
     assert stored(course) == [f"{file}.json"]
     result = course.result(file)
     assert (result.score, [old["score"] for old in result.history]) == (70, [60])
-    assert len(class_results.rows(class_results.read([course.lab], course.out))) == 1
+    assert (
+        len(class_results.rows(class_results.read([course.lab], course.out, PLATFORMS)))
+        == 1
+    )
 
 
 def test_the_newest_graded_upload_becomes_the_grade(course: Course) -> None:
@@ -58,9 +62,9 @@ def test_the_newest_graded_upload_becomes_the_grade(course: Course) -> None:
     store(course, "", CANVAS)
     refused = f"{CANVAS.replace('90001', '90009')}.zip"
     (course.submissions / refused).write_bytes(b"PK but no zip")
-    course.grade()
-    grade, grace = course.result("canvas-1001"), course.result("canvas-1002")
-    assert (grade.score, [old["score"] for old in grade.history]) == (60, [70])
+    grade(course, status=1)
+    ada, grace = course.result("canvas-1001"), course.result("canvas-1002")
+    assert (ada.score, [old["score"] for old in ada.history]) == (60, [70])
     assert (grace.student.canvas, grace.score) == ("1002", 60)
     assert next_path(course.out / "results/canvas-1001.json").exists()
     assert not [file for file in stored(course) if "_" in file]
@@ -73,7 +77,7 @@ def test_results_are_not_migrated_for_an_unused_platform(course: Course) -> None
     before = Path(course.out / f"results/{CANVAS}.json").read_bytes()
     course.add_submission("ada")
     course.add_submission("bob")
-    course.grade()
+    grade(course)
     assert (course.out / f"results/{CANVAS}.json").read_bytes() == before
 
 
@@ -124,7 +128,7 @@ def test_results_from_a_platform_that_was_unknown(
     change_the_tests(course)
     assert call(course, "regrade") == 0
     assert call(course, "grade", str(course.submissions)) == 0
-    (row,) = class_results.rows(class_results.read([course.lab], course.out))
+    (row,) = class_results.rows(class_results.read([course.lab], course.out, PLATFORMS))
     assert row.student.name in ("Milo Arden", "marden")
 
 

@@ -5,7 +5,8 @@ import pytest
 from grader.common.errors import GraderError
 from grader.common.students import Student, person
 from grader.decisions.adjustments import Adjustment, Adjustments
-from grader.rosters import matching, roster
+from grader.platforms.registry import PLATFORMS
+from grader.rosters import matching, roster_file
 from grader.rosters.matching import Assignment
 from grader.rosters.roster import Roster
 
@@ -28,7 +29,7 @@ Participant {0}4,Al Doe,al@uni.example,Pair 1,,20
 def read(tmp_path):
     def read(text: str) -> Roster:
         (tmp_path / "roster.csv").write_text(text)
-        return roster.read(tmp_path / "roster.csv")
+        return roster_file.read(tmp_path / "roster.csv", PLATFORMS)
 
     return read
 

@@ -13,12 +13,14 @@ import pytest
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.exports import import_file
+from grader.exports.sheet import Choices
 from grader.exports.written_cells import WrittenCells
+from grader.platforms.registry import PLATFORMS, of_roster
 from grader.report import attention
 from grader.results.result import Result
 from grader.results.settings import StoredOptions
 from grader.results.statuses import Status, Verdict
-from grader.rosters import roster
+from grader.rosters import roster_file
 from grader.scores.entries import LabResults
 from grader.tests.support.course import Course
 from grader.tests.support.sample_results import graded
@@ -47,7 +49,11 @@ def result(course: Course, name: str, score: float = 70, **known: str) -> Result
 def with_roster(course: Course, data: str | bytes, *results: Result) -> LabResults:
     path = course.root / "canvas.csv"
     path.write_bytes(data if isinstance(data, bytes) else data.encode())
-    return LabResults(course.lab, [(each, None) for each in results], roster.read(path))
+    return LabResults(
+        course.lab,
+        [(each, None) for each in results],
+        roster_file.read(path, PLATFORMS),
+    )
 
 
 def filled(course: Course, data: str | bytes, *results: Result, **choices: Any) -> Any:
@@ -55,10 +61,10 @@ def filled(course: Course, data: str | bytes, *results: Result, **choices: Any) 
     assert lab.roster is not None
     column = [choices.pop("column")] if "column" in choices else []
     stored = StoredOptions(column=column, no_scale=not choices.pop("scale", True))
-    options = import_file.Choices(dict(lab1=stored), **choices)
-    done = import_file.fill(lab.roster, [lab], options, {course.lab.id: WrittenCells()})
-    (file,) = done.files
-    return SimpleNamespace(**vars(done), text=file.text, written=file.grades)
+    options = Choices(dict(lab1=stored), **choices)
+    platform, written = of_roster(lab.roster), {course.lab.id: WrittenCells()}
+    sheet, _, (file,) = import_file.fill(lab.roster, platform, [lab], options, written)
+    return SimpleNamespace(**vars(sheet), text=file.text, written=file.grades)
 
 
 def cells(text: str, delimiter: str = ",") -> list[list[str]]:
@@ -133,7 +139,7 @@ def test_separate_last_and_first_name_columns(course: Course) -> None:
 
 def test_classroom_50_names_are_read() -> None:
     data = b"username,first_name,last_name,github_id\nocto,Iva,Ferro,7\n"
-    assert roster.parse(data, Path()).students[0].name == "Ferro, Iva"
+    assert roster_file.parse(data, Path(), PLATFORMS).students[0].name == "Ferro, Iva"
 
 
 def test_one_column_is_enough(course: Course) -> None:
@@ -149,7 +155,6 @@ def test_one_column_is_enough(course: Course) -> None:
         text = f'{title},Lab 1\n"{value}",\n'
         done = filled(course, text, student)
         assert cells(done.text) == [[title, "Lab 1"], [value, "70"]]
-        assert "they cannot import the result" in done.warnings[-1]
 
 
 def test_ids_reformatted_by_a_spreadsheet(course: Course) -> None:
@@ -257,7 +262,7 @@ def test_blackboard_gets_tabs_only_in_an_xls_file(course: Course) -> None:
     want = [row[:3] + row[4:] for row in want]  # without the column Availability
     for tabs, delimiter in ((True, "\t"), (False, ",")):
         done = filled(
-            course, text.encode("utf-16"), result(course, "iferro"), tabs=tabs
+            course, text.encode("utf-16"), result(course, "iferro"), is_xls=tabs
         )
         assert cells(done.text.removeprefix("\ufeff"), delimiter) == want
         assert done.text.endswith(f'"iferro"{delimiter}"7"\r\n')
@@ -291,4 +296,4 @@ def test_an_unreadable_roster_gives_a_one_line_error(
 
 def test_a_missing_roster() -> None:
     with pytest.raises(GraderError, match="cannot read the roster nowhere.csv"):
-        roster.read(Path("nowhere.csv"))
+        roster_file.read(Path("nowhere.csv"), PLATFORMS)

@@ -8,6 +8,7 @@ import pytest
 
 from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
+from grader.platforms.registry import PLATFORMS
 from grader.results.statuses import Status
 from grader.run import scheduler, time_budget
 from grader.run.plan import Plan
@@ -56,7 +57,7 @@ def test_real_judges_replay_a_failed_case_on_the_reference(tmp_path, shared_bug)
         shutil.copy(tmp_path / "host/ring.o", reference)
     options = Options(seed="0x0000000000000007", reference=reference)
     plan = Plan(lab, source.parent, tmp_path / "out", options)
-    tally = scheduler.grade(plan, find_submissions(source.parent).sources)
+    tally = scheduler.grade(plan, find_submissions(source.parent, PLATFORMS).sources)
     (test,) = tally.results["ada"].tests
     assert not test.passed
     assert f"SEED={'0x1' if shared_bug else '0x7'} " in test.message

@@ -16,6 +16,7 @@ from grader.cli.parser import main
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
+from grader.platforms.registry import PLATFORMS
 from grader.results.result import Result, load
 from grader.results.statuses import BuildStatus
 from grader.run import scheduler
@@ -91,7 +92,7 @@ class Machine:
         plan = Plan(
             lab.with_tests(lab.tests[:1]), submissions, self.work / "out", **more
         )
-        scheduler.grade(plan, find_submissions(submissions).sources)
+        scheduler.grade(plan, find_submissions(submissions, PLATFORMS).sources)
 
     def grades(self) -> dict[str, Result]:
         stored = filter(None, map(load, self.work.glob("out/results/*.json")))

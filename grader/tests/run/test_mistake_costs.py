@@ -15,6 +15,7 @@ from grader.cli.parser import main
 from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
 from grader.migrations import editions
+from grader.platforms.registry import PLATFORMS
 from grader.run import scheduler
 from grader.run.plan import Plan
 from grader.tests.support.real_backend import NeverBusyBackend
@@ -48,9 +49,9 @@ def grade(tmp_path_factory):
         plan = Plan(
             lab, folder / "in", folder / "out", options, backend=NeverBusyBackend()
         )
-        result = scheduler.grade(plan, find_submissions(folder / "in").sources).results[
-            "ada"
-        ]
+        result = scheduler.grade(
+            plan, find_submissions(folder / "in", PLATFORMS).sources
+        ).results["ada"]
         assert result.counts and result.build and result.build.status == "ok", result
         return result
 

@@ -13,8 +13,8 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.submission import Submission
-from grader.intake.gradescope_export import METADATA
 from grader.migrations.old_submissions import read_submission
+from grader.platforms.gradescope.download import METADATA
 from grader.results.folders import out_folder
 from grader.results.reader import everything
 from grader.results.result import load, next_path

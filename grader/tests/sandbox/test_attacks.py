@@ -33,6 +33,7 @@ from grader.cli.examples import make_attack
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
+from grader.platforms.registry import PLATFORMS
 from grader.results.reader import everything
 from grader.results.result import Build, Result
 from grader.results.statuses import BuildStatus
@@ -249,7 +250,7 @@ def grade(
         jobs=default_jobs(),
         backend=NeverBusyBackend(),
     )
-    scheduler.grade(plan, find_submissions(plan.submissions).sources)
+    scheduler.grade(plan, find_submissions(plan.submissions, PLATFORMS).sources)
     results = {r.student.name: r for r, _ in everything(grading / "out")}
     found = {name[4:]: r for name, r in results.items() if name[2:4] == "a-"}
     assert set(found) == {attack.name for attack in attacks}

@@ -13,8 +13,8 @@ import pytest
 from grader.common.students import Student
 from grader.decisions.adjustments import Adjustment
 from grader.decisions.marks import Mark
-from grader.exports.gradescope_results import results_json
 from grader.migrations.old_scoring import alternatives
+from grader.platforms.gradescope.results import results_json
 from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page
 from grader.results.result import Build, Result

@@ -12,6 +12,7 @@ from typing import Any
 from grader.cli.parser import main
 from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
+from grader.platforms.registry import PLATFORMS
 from grader.results.result import Result, load
 from grader.run import scheduler
 from grader.run.plan import Plan
@@ -91,7 +92,7 @@ class Course:
 
     def grade(self, *names: str, **more: Any) -> Tally:
         plan = self.plan(**more)
-        sources = find_submissions(plan.submissions).sources
+        sources = find_submissions(plan.submissions, PLATFORMS).sources
         chosen = [s for s in sources if not names or s.student.file in names]
         return scheduler.grade(plan, chosen)
 

@@ -4,6 +4,7 @@ from dataclasses import replace
 
 from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
+from grader.platforms.registry import PLATFORMS
 from grader.run import scheduler
 from grader.run.plan import Plan
 from grader.tests.support.real_backend import NeverBusyBackend
@@ -43,9 +44,9 @@ def grade(folder, lab, texts, total_s=None):
     options = Options(seed="0x0000000000000001", total_s=total_s)
     out = folder / f"out{total_s}"
     plan = Plan(lab, folder / "in", out, options, backend=NeverBusyBackend())
-    result = scheduler.grade(plan, find_submissions(folder / "in").sources).results[
-        "ada"
-    ]
+    result = scheduler.grade(
+        plan, find_submissions(folder / "in", PLATFORMS).sources
+    ).results["ada"]
     assert result.counts and result.build and result.build.status == "ok", result
     return result
 

@@ -3,7 +3,7 @@
 from dataclasses import replace
 
 from grader.common.students import Student
-from grader.exports import gradescope_results
+from grader.platforms.gradescope import results as gradescope_results
 from grader.report.pages.student_page import student_page
 from grader.results.result import Build, Measure, Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Verdict

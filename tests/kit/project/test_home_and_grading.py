@@ -17,6 +17,7 @@ from grader.common.submission import Submission
 from grader.intake.find_submissions import find_submissions
 from grader.migrations import old_starters
 from grader.migrations.old_submissions import read_submission
+from grader.platforms.registry import PLATFORMS
 from labs.course import marked
 from labs.course.lab import ROOT
 from labs.course.lab_loader import lab_of
@@ -65,7 +66,7 @@ class Student:
         return outcome(built, ROOT / self.hosts / "lab1")
 
     def submit(self, lab: str = "lab1") -> Submission:
-        (source,) = find_submissions(self.folder.parent).sources
+        (source,) = find_submissions(self.folder.parent, PLATFORMS).sources
         return read_submission(source, lab_of(lab))
 
     def grading(self) -> Outcome:
