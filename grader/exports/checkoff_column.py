@@ -84,23 +84,19 @@ def _check_unambiguous(lab_results: LabResults, export: Roster, index: int) -> N
         )
 
 
-def decided(
-    lab_results: LabResults, export: Roster, index: int | None, overwrites_all: bool
-) -> LabResults:
+def decided(lab_results: LabResults, export: Roster, index: int | None) -> LabResults:
     """Applies the rules that depend on the lab's column (at `index` in the export).
     Returns `lab_results` itself if nothing changes."""
     typed, lab = lab_results.adjustments, lab_results.lab
     if index is None or typed.checkoff is None or not typed.has_checkoff:
         return lab_results
-    if not typed.is_checkoff_decided:
-        _check_unambiguous(lab_results, export, index)
-    if not typed.checkoff.blank.upcoming:
+    if typed.is_checkoff_decided:
         return lab_results
-    if not typed.is_checkoff_decided:
-        switches = meanings(lab_results, export.maximum(index)) == {True}
-    else:
-        switches = overwrites_all and _is_former_switch(lab_results, export, index)
-    if not switches or lab.id in lab_results.course.includes_checkoff:
+    _check_unambiguous(lab_results, export, index)
+    is_sum = meanings(lab_results, export.maximum(index)) == {True}
+    if not (is_sum and typed.checkoff.blank.upcoming):
+        return lab_results
+    if lab.id in lab_results.course.includes_checkoff:
         return lab_results
     included = typed.separate_checkoff
     return replace(lab_results, adjustments=typed.with_checkoff(included))
@@ -116,18 +112,6 @@ def save(lab_results: LabResults) -> None:
 
 
 # ---- Compatibility with version 2.4.0, which lacked the key in course.toml ----
-
-
-def _is_former_switch(lab_results: LabResults, export: Roster, index: int) -> bool:
-    """Returns whether the instructor has followed that version's steps for moving a
-    check-off into its own column, which end with --overwrite all."""
-    return (
-        not lab_results.adjustments.separate_checkoff
-        and True not in meanings(lab_results, export.maximum(index))
-        and bool(
-            columns.find_checkoff(export.header, lab_results.lab, export.header[index])
-        )
-    )
 
 
 def _included_checkoff(exported: list[Grade], typed: Adjustments, out: Path) -> bool:

@@ -60,7 +60,6 @@ def with_checkoffs_decided(
             each,
             roster,
             _find_column(roster, each, choices, written[each.lab.id]),
-            overwrites_all=EVERYBODY in choices.overwrite,
         )
         for each in course_results
     )

@@ -185,6 +185,7 @@ def test_an_exported_lab_switches_only_on_request(collect, is_older_folder):
     decide("[checkoff]\neverybody_else = 26")
     assert collect(TWO_COLUMNS, "--overwrite=all", says="may count twice")[0] == "90"
     decide("")
+    state("false")
     assert collect(TWO_COLUMNS, "--overwrite=all", says="now excludes")[0] == "100"
     assert collect(TWO_COLUMNS)[0] == "100"
 
