@@ -335,6 +335,11 @@ def parse(argv: list[str] | None) -> argparse.Namespace:
         type=Path,
         help="a course folder, which replaces --track and --parts",
     )
+    parser.add_argument(
+        "--frozen",
+        type=Path,
+        help="without a course: a folder with LAB/frozen.toml for each lab",
+    )
     parser.add_argument("--track", help="core or full (default: full)")
     parser.add_argument(
         "--parts", help="comma-separated parts, by name or letter (default: all)"
@@ -368,6 +373,8 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
     record = frozen.load(course.results(lab.id))
     if record is None:
         raise HandoutError(f"{lab.id} is not frozen yet; run dynamo-labs handout")
+    if record.edition != frozen.EDITION:
+        raise HandoutError(f"{lab.id} has other rules; run dynamo-labs handout")
     metadata = [f"course={escape(course.title)}"]
     if due := course.due.get(lab.id):
         metadata.append(f"due={course_file.due_text(due)}")
@@ -378,12 +385,15 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
 
 
 def without_course(lab: Lab, options: argparse.Namespace) -> Lab:
-    """Applies --track and --parts, and warns if they differ from the last package's."""
+    """Applies the frozen record, or else --track and --parts. Warns if the selection
+    differs from the last package's."""
+    record = frozen.load(options.frozen / lab.id) if options.frozen else None
     new = syllabus.parse(options.track, options.parts, lab)
+    new = record.syllabus if record else new
     old = syllabus.of_package(lab, options.out)
     if old and (old.track, old.parts_of(lab)) != (new.track, new.parts_of(lab)):
         print(f"Warning: replacing {lab.id}'s files for the {old}.", file=sys.stderr)
-    return syllabus.chosen(lab, new)
+    return frozen.apply(lab, record) if record else syllabus.chosen(lab, new)
 
 
 def build(

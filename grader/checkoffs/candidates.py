@@ -6,8 +6,6 @@ from collections.abc import Mapping
 from functools import cache
 
 from grader.intake.split_files import parent_file
-from grader.migrations import old_starters
-from grader.migrations.old_submissions import has_inline_provided_code
 from labs.course.lab import Lab
 from labs.course.merged_source import whole
 from labs.course.starter import provided_files, starter_of
@@ -27,19 +25,16 @@ def ranked(lab: Lab, files: Mapping[str, bytes], seed: int) -> list[Candidate]:
         parent = lab_file(lab, name)
         if parent is None or not name.endswith(".c") or name in provided_files(lab):
             continue
-        is_old = has_inline_provided_code(files.get(parent, source), lab)
-        found.append((name, source, _provided(lab, parent, is_old)))
+        found.append((name, source, _provided(lab, parent)))
     return rank(found, seed)
 
 
 @cache
-def _provided(lab: Lab, name: str, is_old: bool) -> Provided:
+def _provided(lab: Lab, name: str) -> Provided:
     starter, solved = starter_of(lab, name), whole(name, lab.root)
-    if is_old and (old := old_starters.starter_of(lab, name)):
-        starter, solved = old, old_starters.finished(name)
-    else:  # students may copy provided functions into their own files
-        files = provided_files(lab).items()
-        starter += "".join(data.decode() for n, data in files if parent_file(n, [name]))
+    # Students may copy provided functions into their own files.
+    files = provided_files(lab).items()
+    starter += "".join(data.decode() for n, data in files if parent_file(n, [name]))
     bodies = {function.name: function.body for function in functions(solved.encode())}
     given = functions(starter.encode())
     return Provided(

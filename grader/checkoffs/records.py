@@ -15,6 +15,7 @@ from hashlib import sha256
 from pathlib import Path
 
 from grader.checkoffs.folder import FOLDER
+from grader.common import other_rules
 from grader.common.errors import StoreError
 from grader.common.students import safe_name
 from grader.common.text import format_names
@@ -123,9 +124,11 @@ def outdated_warnings(course_results: Sequence[LabResults]) -> list[str]:
             and submission_of(row.entries[index].result) not in drawn[row.student.file]
         ]
         if names:
+            version = f" of version {other_rules.LAST_VERSION}"
+            version = "" if lab_results.lab.has_current_rules else version
             warnings.append(
                 f"the check-off keys for {lab_results.lab.id} are not based on the "
                 f"current submissions of {format_names(names)}. Run the checkoffs "
-                "command to add new sheets; it keeps the existing ones."
+                f"command{version} to add new sheets; it keeps the existing ones."
             )
     return warnings

@@ -11,8 +11,7 @@ from grader.checkoffs.workbench import Workbench
 from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.common.text import one_line
-from grader.migrations import old_scoring
-from grader.migrations.old_submissions import read_submission
+from grader.intake.read_submission import read_submission
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
 from grader.run import reference_files
@@ -40,7 +39,7 @@ def draw_sheet(
 ) -> Drawn:
     """Returns a student's sheet. `out` is the lab's results folder."""
     result = row.entries[0].with_tests().result
-    lab, name = old_scoring.assigned(bench.lab, result), one_line(row.name)
+    lab, name = bench.lab, one_line(row.name)
     reference = bench.runner("reference", reference_flags)
     run = flawed_run(lab, seed)
 

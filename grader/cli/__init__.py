@@ -12,6 +12,7 @@ folder_guard    protects what a command stores from other users and from git cle
 secret_guard    protects and replaces the course's secret, and detects its reuse
 download_check  checks which lab and track a download is for
 kit_check       stops a command whose kit does not fit the stored grades
+rules_guard     stops a command that would run the code of a class with other rules
 unsandboxed     words the command that disables the sandbox
 survey          infers which lab and track one submission is for
 grade           the grade command

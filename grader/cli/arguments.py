@@ -10,6 +10,7 @@ from functools import cache, partial
 from itertools import product
 from pathlib import Path
 
+from grader import migrations
 from grader.cli import class_setup, stored_options
 from grader.cli.class_setup import Setup
 from grader.common.errors import GraderError
@@ -17,7 +18,6 @@ from grader.common.options import Options, parse_options
 from grader.common.students import Student
 from grader.decisions import waivers
 from grader.exports import checkoff_column, export_log, own_files
-from grader.migrations import lab_copies
 from grader.platforms import registry
 from grader.results import seeds
 from grader.results.statuses import Waiver
@@ -37,7 +37,7 @@ from grader.scores.entries import LabResults
 from labs.course.course_file import Course
 from labs.course.errors import UserError
 from labs.course.lab import Lab
-from labs.course.lab_loader import all_labs, find_lab, invalid_labs, load_lab
+from labs.course.lab_loader import all_labs, find_lab, invalid_labs
 
 
 def skipped_labs(course: Course) -> dict[str, UserError]:
@@ -63,10 +63,11 @@ def _default_labs(course: Course) -> list[Lab]:
 def labs(args: argparse.Namespace) -> list[Lab]:
     """Returns the kit's version of the selected labs."""
     names = [name for word in args.lab or () for name in word.split(",")]
-    found = [load_lab(find_lab(name)) for name in names] or _default_labs(args.course)
+    found = [migrations.load_lab(find_lab(name)) for name in names]
+    found = found or _default_labs(args.course)
     if len({lab.id for lab in found}) != len(found):
         raise GraderError(f"--lab {','.join(names)}: each lab may be listed only once")
-    return [lab_copies.completed(lab) for lab in found]
+    return found
 
 
 def folders(
@@ -224,16 +225,20 @@ def remember(
         setup.save()
 
 
+def graded(args: argparse.Namespace) -> list[tuple[Lab, Path]]:
+    """Returns the kit's version of each lab to read, with its results folder."""
+    selected = labs(args)
+    out = class_results.folder(args.course, selected, args.out)
+    return class_results.graded_labs(selected, out, bool(args.lab))
+
+
 def stored(
     args: argparse.Namespace, export: Roster | None = None
 ) -> tuple[Path, Sequence[LabResults]]:
     """Returns the output folder and the stored results of each lab."""
-    selected = labs(args)
-    out = class_results.folder(args.course, selected, args.out)
-    graded = class_results.graded_labs(selected, out, bool(args.lab))
-    regrade = args.command == "regrade"
-    setups = [class_setup.resolve(lab, path, args, regrade) for lab, path in graded]
-    if all((path / "results").is_dir() for _, path in graded):
+    out = class_results.folder(args.course, labs(args), args.out)
+    setups = [class_setup.resolve(lab, path, args) for lab, path in graded(args)]
+    if all((setup.out / "results").is_dir() for setup in setups):
         remember(args, setups, export=export)
     return out, read(args, [(setup.lab, setup.out) for setup in setups])
 

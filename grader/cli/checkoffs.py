@@ -5,13 +5,15 @@ from __future__ import annotations
 import argparse
 from itertools import cycle
 
-from grader.cli import arguments, installed
+from grader.cli import arguments, class_setup, installed, rules_guard
 from grader.cli.constants import FAILED
 from grader.common.errors import GraderError
 from grader.common.text import counted, format_names, one_line
+from grader.platforms import registry
 from grader.results.folders import out_folder
 from grader.rosters.roster import TEST_STUDENT
 from grader.scores import class_results
+from grader.scores.entries import Row
 from labs.course.file_url import page_link
 
 
@@ -23,14 +25,14 @@ def checkoffs(args: argparse.Namespace) -> int:
     from labs.framework.checkoff_questions.sheet import DEFAULT_POINTS
 
     options, seed = arguments.options(args), _seed(args.sheet_seed)
+    _check_rules(args, seed)
     _, course_results = arguments.stored(args)
     lab_results = arguments.one_lab(course_results, args.command)
     lab, out = lab_results.lab, lab_results.folder.resolve()
     everybody = class_results.everybody(course_results)
     if not everybody:
         raise GraderError(f"{out} has no results; grade the class first")
-    enrolled = [row for row in everybody if row.student.name != TEST_STUDENT]
-    rows = class_results.named(everybody, args.only) if args.only else enrolled
+    rows = _requested(everybody, args)
     installed.build(args.course, [lab], options, "checkoff-tools")
     points, roster = (
         lab_results.adjustments.sheet_points or DEFAULT_POINTS,
@@ -53,7 +55,7 @@ def checkoffs(args: argparse.Namespace) -> int:
         drawn = class_sheets.draw_class(plan, missing, records) if missing else []
         requested = kept | {record.file: record for record, _ in drawn}
         paths = printouts.write(records, lab.label, everybody, requested, not args.only)
-        destination = prepare_marks(lab_results, enrolled)
+        destination = prepare_marks(lab_results, _enrolled(everybody))
     if again := [each.sheet.student for record, each in drawn if record.number]:
         print(
             f"New sheets to print for {format_names(again)}. The earlier sheets and "
@@ -75,6 +77,29 @@ def checkoffs(args: argparse.Namespace) -> int:
             f"is based on the reference: {one_line(each.error, 400)}"
         )
     return FAILED if failed else 0
+
+
+def _enrolled(everybody: list[Row]) -> list[Row]:
+    return [row for row in everybody if row.student.name != TEST_STUDENT]
+
+
+def _requested(everybody: list[Row], args: argparse.Namespace) -> list[Row]:
+    return class_results.named(everybody, args.only) or _enrolled(everybody)
+
+
+def _check_rules(args: argparse.Namespace, seed: int) -> None:
+    """Existing sheets can be printed again under any rules, but drawing a new one runs
+    the student's code."""
+    from grader.checkoffs.records import Records
+
+    for kit, out in arguments.graded(args):
+        lab = class_setup.resolve(kit, out, args).lab
+        if not lab.has_current_rules:
+            found = class_results.read_lab(args.course, lab, out, registry.PLATFORMS)
+            everybody = class_results.everybody([found])
+            records = Records(out, everybody)
+            if not all(records.current(r, seed) for r in _requested(everybody, args)):
+                rules_guard.check(args.course, lab, out)
 
 
 def _seed(text: str | None) -> int:

@@ -1,9 +1,8 @@
 """Decides which parts, points, questions and settings apply to one lab of a class.
 
-In a course, the frozen record changes only with --update, or when --earlier-packages
-switches the edition. Without a course, --track and --parts change it too, and regrading
-the whole class applies the kit's points unless frozen.toml has been edited or is for an
-earlier edition. Every change is reported.
+The first `handout` or `grade` freezes the lab. After that, the frozen record changes
+only with --update or, without a course, with --track and --parts. Every change is
+reported.
 """
 
 from __future__ import annotations
@@ -16,12 +15,12 @@ from dataclasses import dataclass, replace
 from hashlib import sha256
 from pathlib import Path
 
-from grader.cli import stored_options
-from grader.cli.constants import POINTS, QUESTIONS
+from grader import migrations
+from grader.cli import rules_guard, stored_options
+from grader.cli.constants import POINTS, QUESTIONS, RULES
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
-from grader.common.text import number
-from grader.migrations import class_edition, editions, migrate_options, migrate_points
+from grader.common.text import format_names, number
 from grader.results import settings
 from grader.results.reader import results_in
 from grader.results.result import write_shared
@@ -30,14 +29,8 @@ from grader.scores import class_results
 from labs.course import frozen, puzzles, questions, site_files, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen
-from labs.course.history import as_of
-from labs.course.lab import EDITION, Lab
+from labs.course.lab import Lab
 from labs.course.syllabus import Syllabus
-
-EARLIER_EDITION = (
-    "most submissions come from an earlier package, so its parts and points apply to "
-    f"the whole class. If you handed out the current package, add --update {POINTS}."
-)
 
 
 @dataclass
@@ -71,25 +64,15 @@ class Setup:
             return  # an archived class can still be read
         old = frozen.load(self.out)
         if self.record != old:  # keep the instructor's comments
-            if old and (old.edited or not self.course.is_implicit):
+            if old and (
+                old.edited or _has_grades(self.out) or not self.course.is_implicit
+            ):
                 self.back_up()
             write_shared(self.out / frozen.NAME, frozen.to_toml(self.record).encode())
         order = list(self.lab.numbered_tests)
         settings.save(self.out, replace(self.settings, hidden_order=order))
         while self.notices:
             print(f"{self.lab.id}: {self.notices.pop(0)}", file=sys.stderr)
-
-
-def _class_lab(kit: Lab, record: Frozen, stored: Settings) -> Lab:
-    lab = frozen.apply(kit, record)
-    order = tuple(map(lab.current_name, stored.hidden_order))
-    return replace(lab, hidden_order=order, earlier_packages=stored.earlier_packages)
-
-
-def stored_lab(kit: Lab, out: Path) -> Lab:
-    """Returns the lab as it is stored in a results folder."""
-    record, stored = migrate_points.load(kit, out)
-    return _class_lab(kit, record, stored) if record else kit
 
 
 def requested(kit: Lab, args: argparse.Namespace, current: Syllabus) -> Syllabus:
@@ -106,8 +89,7 @@ def _in_course(
         raise GraderError(f"{course.path} has no [{kit.id}]; add it to assign this lab")
     listed = course.labs[kit.id]
     typed = requested(kit, args, listed)
-    lab = as_of(kit, old.edition) if old and POINTS not in args.update else kit
-    if (typed.track, typed.parts_of(lab)) != (listed.track, listed.parts_of(lab)):
+    if (typed.track, typed.parts_of(kit)) != (listed.track, listed.parts_of(kit)):
         raise GraderError(
             f"{course.path} sets {kit.id} to the {listed}; omit --track and --parts, "
             "or edit that file"
@@ -158,20 +140,19 @@ def _load(
     """Reads a results folder. A new one inherits from the folders of collect --add, or
     else from the course."""
     _check_same_lab(kit, out)
-    record, stored = migrate_points.load(kit, out)
-    stored.options = migrate_options.load(out)
+    record, stored = migrations.open_class(kit, out)
     course = args.course
     added = (class_results.with_results([kit], Path(each)) for each in args.add)
     others = [each[kit] for each in added if each]
     if not (others or record or course.is_implicit):
         others = [course.results(kit.id)]
     for other in others:
-        theirs, their_settings = migrate_points.load(kit, other)
+        theirs, their_settings = migrations.open_class(kit, other)
         if theirs is None:
             continue
         if record is None:
             record, stored = theirs, replace(their_settings, earlier_terms=[])
-        their_options = migrate_options.load(other)
+        their_options = their_settings.options or StoredOptions()
         ours = stored.options or StoredOptions()
         if not _has_grades(out):
             ours = stored.options = replace(their_options, **ours.given())
@@ -218,9 +199,10 @@ def _lost_edits(kit: Lab, old: Frozen, new: Frozen) -> list[str]:
         points = {kit.current_name(test.name): test.points for test in record.tests}
         return {"harm_share": record.harm_share, **dict(sorted(points.items()))}
 
-    if not old.edited or new.edited:
+    # The kit can tell an edit from an original value only if it has the same rules.
+    if not old.edited or new.edited or old.edition != new.edition:
         return []
-    original, now = values(editions.freeze(kit, old.syllabus, old.edition)), values(new)
+    original, now = values(frozen.freeze(kit, old.syllabus)), values(new)
     return [
         f"your edit {name} = {value:g} was replaced. To keep it, repeat it in "
         f"{frozen.NAME} and regrade."
@@ -250,7 +232,13 @@ def _reselected(
     if not args.course.is_implicit:
         answered = QUESTIONS not in args.update and _has_grades(out)
         return replace(new, questions=old.questions) if answered else new
-    if not _is_grading(args) and old != editions.freeze(kit, old.syllabus, new.edition):
+    if args.command == "handout":
+        if old.edited or _has_grades(out):
+            raise GraderError(
+                f"{out} has grades or edited points for the {old.syllabus}; omit "
+                "--track and --parts, or move that folder away to start a new class"
+            )
+    elif not _is_grading(args) and old != frozen.freeze(kit, old.syllabus):
         raise GraderError(
             f"{out} has its own points for the {old.syllabus}; omit --track and "
             "--parts, or pass them to regrade to replace those points"
@@ -281,101 +269,62 @@ def _is_grading(args: argparse.Namespace) -> bool:
     return args.command in ("grade", "regrade")
 
 
-def resolve(
-    kit: Lab,
-    out: Path,
-    args: argparse.Namespace,
-    regrades_everybody: bool = False,
-    count_editions: class_edition.Count | None = None,
-) -> Setup:
+def resolve(kit: Lab, out: Path, args: argparse.Namespace) -> Setup:
     """Combines the course, the results folder and the options."""
     notices: list[str] = []
     old, stored = _load(kit, out, args, notices)
-    if args.earlier_packages:
-        stored.earlier_packages = args.earlier_packages == "yes"
-        notices.append(f"--earlier-packages={args.earlier_packages} is now stored.")
-    course, selection = args.course, _selection(kit, out, old, args)
-    # A course's edition never depends on students' files. Without a course, the
-    # submissions determine the edition until the first grade is stored.
-    count = count_editions if course.is_implicit else None
-    is_new = old is None or bool(count and not _has_grades(out))
-    edition = EDITION
-    if POINTS not in args.update:
-        edition = class_edition.choose(kit, selection, old, stored, is_new, count)
-    if is_new or old is None:
-        record = editions.freeze(kit, selection, edition)
-        notices += [EARLIER_EDITION] if record.edition != EDITION else []
-    elif not old.has_selection(selection, kit):
-        new = editions.freeze(kit, selection, edition)
-        record = _reselected(kit, out, old, new, args)
-    else:
-        updates = _updates(kit, old, edition, args, regrades_everybody)
-        record = _updated(kit, old, updates, edition)
-        added = _added_tests(kit, record, course, out, args)
-        if added:
-            notices.append(added)
-        elif (_is_grading(args) and course.is_implicit) or record.edition != edition:
-            notices += _unapplied_points(kit, record)
+    selection = _selection(kit, out, old, args)
+    record = old or frozen.freeze(kit, selection)
+    before = migrations.class_lab(kit, record, stored)
+    if not before.has_current_rules and {POINTS, RULES}.intersection(args.update):
+        record, stored = migrations.with_current_rules(record, stored)
+        notices.append("the class now has today's build and scoring rules.")
+    if old and old.has_selection(selection, kit):
+        record = _updated(kit, record, args.update)
+        notices += _unapplied_changes(kit, record, out, args)
+    elif old:
+        # Another selection has the kit's current points, and so needs its rules.
+        rules_guard.check(args.course, migrations.class_lab(kit, record, stored), out)
+        record = _reselected(kit, out, old, frozen.freeze(kit, selection), args)
     record = replace(record, puzzles=_graded_puzzles(kit, old, args))
     notices += _changes(old, record) + _lost_edits(kit, old, record) if old else []
-    kit = replace(kit, in_course=not course.is_implicit)
-    lab = _class_lab(kit, record, stored)
-    before = _class_lab(kit, old, stored) if old and old != record else lab
-    return Setup(lab, before, course, out, record, stored, notices)
+    lab = migrations.class_lab(kit, record, stored)
+    return Setup(lab, before if old else lab, args.course, out, record, stored, notices)
 
 
-def _updates(
-    kit: Lab,
-    old: Frozen,
-    edition: int,
-    args: argparse.Namespace,
-    regrades_everybody: bool,
-) -> list[str]:
-    """Returns the values of --update, including those that the command implies."""
-    follows_kit = regrades_everybody and args.course.is_implicit and not old.edited
-    upgrades = _is_grading(args) and args.earlier_packages and old.edition < edition
-    if upgrades or (follows_kit and editions.is_current(kit, edition)):
-        return [*args.update, POINTS]
-    return list(args.update)
-
-
-def _updated(kit: Lab, old: Frozen, updates: list[str], edition: int) -> Frozen:
+def _updated(kit: Lab, record: Frozen, updates: list[str]) -> Frozen:
     """Replaces the items named in `updates` with the kit's versions."""
-    if QUESTIONS not in updates:
-        kit = replace(kit, questions=old.questions)
-    if not updates and old.questions is not None:
-        return old
-    current = editions.freeze(kit, old.syllabus, edition)
-    if QUESTIONS in updates and current.questions is None:
-        questions.pool(kit)  # raises the error that names the typo
-    return current if POINTS in updates else replace(old, questions=current.questions)
+    if POINTS in updates:
+        current = frozen.freeze(kit, record.syllabus)
+        record = replace(current, questions=record.questions)
+    if QUESTIONS in updates:
+        questions.pool(kit)  # raises an error that names any typo
+    if QUESTIONS in updates or record.questions is None:
+        record = frozen.with_current_questions(kit, record)
+    return record
 
 
-def _added_tests(
-    kit: Lab, record: Frozen, course: Course, out: Path, args: argparse.Namespace
-) -> str:
-    """Returns a notice about the tests that were added to lab.toml after the lab was
-    frozen, or an empty string. Tests that belong to a later edition are ignored."""
+def _unapplied_changes(
+    kit: Lab, record: Frozen, out: Path, args: argparse.Namespace
+) -> list[str]:
+    """Returns a notice if lab.toml has gained tests since the lab was frozen. Without a
+    course, other changes to its points get a notice too."""
     if args.command != "handout" and not _is_grading(args):
-        return ""
-    current = editions.freeze(kit, record.syllabus, record.edition)
+        return []
+    is_graded = _is_grading(args) or _has_grades(out)
+    name = "regrade" if is_graded else "handout"
+    command = class_results.command(args.course, kit, out, name, "--update", POINTS)
+    current = frozen.freeze(kit, record.syllabus)
     added = {kit.current_name(test.name) for test in current.tests}
     added -= {kit.current_name(test.name) for test in record.tests}
-    if not added:
-        return ""
-    is_graded = _is_grading(args) or _has_grades(out)
-    command = [*COMMAND, "regrade" if is_graded else "handout"]
-    command += [*class_results.flags(course, [kit], out), "--update", POINTS]
-    return (
-        f"the class's points were frozen without {', '.join(sorted(added))}. To count "
-        f"{'them' if len(added) > 1 else 'that test'}, run: {shlex.join(command)}"
-    )
-
-
-def _unapplied_points(kit: Lab, record: Frozen) -> list[str]:
-    if _updated(kit, record, [POINTS], EDITION).tests == record.tests:
-        return []
-    return [
-        "this class keeps the points that it was handed, although the kit's differ. To "
-        f"switch to the kit's points, run regrade --update {POINTS}."
-    ]
+    if added:
+        return [
+            f"the class's points were frozen without {format_names(sorted(added))}. To "
+            f"count {'them' if len(added) > 1 else 'that test'}, run: {command}"
+        ]
+    if args.course.is_implicit and current.tests != record.tests:
+        return [
+            "this class keeps the points that it was handed, although the kit's "
+            f"differ. To switch to the kit's points, run: {command}"
+        ]
+    return []

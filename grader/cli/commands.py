@@ -10,7 +10,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Sequence
 
-from grader.cli import arguments, class_setup, installed
+from grader import migrations
+from grader.cli import arguments, installed
 from grader.cli.constants import FAILED
 from grader.cli.output import (
     print_problems,
@@ -207,7 +208,7 @@ def diff(args: argparse.Namespace) -> int:
         folders = [class_results.results_folder(labs, lab, path) for path in paths]
         old, *new = (
             class_results.read_lab(
-                args.course, class_setup.stored_lab(lab, out), out, registry.PLATFORMS
+                args.course, migrations.stored_lab(lab, out), out, registry.PLATFORMS
             )
             for out in folders
         )

@@ -1,4 +1,4 @@
-"""Detects the lab, track and edition of a download, and stops on a mismatch."""
+"""Detects the lab and track of a download, and stops on a mismatch."""
 
 from __future__ import annotations
 
@@ -15,12 +15,10 @@ from grader.cli.class_setup import Setup
 from grader.cli.survey import Contents
 from grader.common.errors import GraderError
 from grader.common.students import Source
-from grader.migrations import class_edition, editions
 from grader.results import file_store
 from grader.results.reader import grades_in
 from grader.sandbox.slot import SlotConfig
 from labs.course import course_file
-from labs.course.history import as_of
 from labs.course.lab import ROOT, Lab
 from labs.course.lab_loader import all_labs, lab_of
 from labs.course.syllabus import Syllabus, chosen
@@ -57,17 +55,6 @@ class Download:
         votes = Counter(filter(None, (each.lab(self.labs) for each in self.sample)))
         majority = (lab for lab, n in votes.items() if 2 * n > sum(votes.values()))
         return next(majority, None)
-
-    def editions(self, lab: Lab) -> Counter[int]:
-        """Counts the submissions by the edition of their package."""
-        if not editions.has_changed(lab):
-            return Counter()
-        votes = Counter(filter(None, (each.edition(lab) for each in self.sample)))
-        if len(votes) > 1 and len(self.sample) < len(self.sources):
-            print("Checking which edition of the package most students have.")
-            everybody = map(self.read, self.sources)
-            votes = Counter(filter(None, (each.edition(lab) for each in everybody)))
-        return votes
 
     def check_lab(self, setup: Setup) -> None:
         """Raises GraderError if the download is for another lab. A multi-lab folder is
@@ -124,22 +111,10 @@ class Download:
             f"{fix} to match the package that you handed out. {OVERRIDE}"
         )
 
-    def check_edition(self, setup: Setup) -> None:
-        """Stops if the stored edition was inferred from a few atypical submissions."""
-        lab, selection = setup.lab, setup.record.syllabus
-        if not 0 < 2 * len(grades_in(setup.out / "results")) < len(self.sources):
-            return
-        if option := class_edition.option_to_switch(lab, selection, self.editions):
-            raise GraderError(
-                f"{lab.id} has the points of an earlier package, but most submissions "
-                f"come from a later one; add {option} to switch the class. {OVERRIDE}"
-            )
-
     def check(self, setups: Sequence[Setup]) -> None:
         for setup in setups:
-            if self.args.course.is_implicit:
-                self.check_edition(setup)
-            if setup.lab.home.parent == ROOT / "labs":  # skip labs outside the kit
+            is_in_kit = setup.lab.home.parent == ROOT / "labs"
+            if is_in_kit and setup.lab.has_current_rules:
                 if len(setups) == 1:
                     self.check_lab(setup)
                 self.check_track(setup)
@@ -153,12 +128,10 @@ def _is_stored(contents: Contents, setup: Setup) -> bool:
 
 def _other_selections(setup: Setup) -> dict[Syllabus, Lab]:
     """Returns the lab's other versions in the recommended courses."""
-    kit = lab_of(setup.lab.id)
-    lab = as_of(kit, setup.lab.edition)
+    lab = lab_of(setup.lab.id)
     listed = (each.labs.get(lab.id) for each in course_file.recommended().values())
-    selections = (editions.selection_for(lab, kit, each) for each in listed if each)
     return {
         each: chosen(lab, each)
-        for each in selections
-        if not setup.record.has_selection(each, lab)
+        for each in listed
+        if each and not setup.record.has_selection(each, lab)
     }

@@ -8,6 +8,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from grader import migrations
 from grader.cli import (
     arguments,
     class_setup,
@@ -15,6 +16,7 @@ from grader.cli import (
     kit_check,
     one_student,
     output,
+    rules_guard,
     stored_options,
 )
 from grader.cli.class_setup import Setup
@@ -29,12 +31,10 @@ from grader.intake.downloads import without_other_labs
 from grader.intake.find_submissions import FoundSubmissions, find_submissions
 from grader.intake.repositories import with_known_authors
 from grader.intake.single_submission import is_loose_file
-from grader.migrations.migrate_names import rename_results, with_stored_names
-from grader.migrations.migrate_options import reference_exceptions
 from grader.platforms import registry
 from grader.results import shard_log, unfinished, version
 from grader.results.folders import out_folder, work_folder
-from grader.results.reader import grades_in, results_in
+from grader.results.reader import results_in
 from grader.rosters import matching, stored_roster, teams
 from grader.run import scheduler, sharding
 from grader.run.plan import Plan
@@ -72,6 +72,13 @@ def grade(args: argparse.Namespace) -> int:
         setups = _setups(download, args, is_file)
     labs = [setup.lab for setup in setups]
     out = class_results.folder(args.course, labs, args.out).resolve()
+    # The gradebook also has the stored grades of labs that this kit cannot run.
+    shown = [
+        (setup.lab, setup.out)
+        for setup in setups
+        if setup.lab.has_current_rules or (setup.out / "results").is_dir()
+    ]
+    setups = [setup for setup in setups if setup.lab.has_current_rules]
     targets = [(setup.lab, setup.out) for setup in setups]
     for lab, path in targets if not is_example else ():
         kit_check.before_grading(args.course, lab, path, args.again)
@@ -129,7 +136,7 @@ def grade(args: argparse.Namespace) -> int:
         location = Path(args.submissions)
         for each in platforms:
             warnings += each.record_download(path, location, found.sources, args.again)
-    output.finish_grading(args, targets, out, warnings)
+    output.finish_grading(args, shown, out, warnings)
     return status
 
 
@@ -145,7 +152,7 @@ def _sources(
             without_other_labs(each, lab.id, registry.named(each.receipt.platform))
             for each in found.sources
         ]
-        sources = with_stored_names(out, sources, registry.PLATFORMS)
+        sources = migrations.with_stored_names(out, sources, registry.PLATFORMS)
         if _is_by_hand(found):
             alone = len(targets) == 1
             sources = [one_student.as_attempt(sources[0], args.course, lab, out, alone)]
@@ -162,7 +169,7 @@ def _inputs(sources: Sequence[Source], args: argparse.Namespace) -> tuple[Path, 
 
 def _has_grading_options(args: argparse.Namespace) -> bool:
     forgotten = {"total-s", "with-reference"}.intersection(args.forget)
-    given = args.total_s, args.with_reference, args.earlier_packages
+    given = args.total_s, args.with_reference
     return any((*given, forgotten, POINTS in args.update))
 
 
@@ -186,16 +193,10 @@ def _setups(download: Download, args: argparse.Namespace, is_file: bool) -> list
                 "the right download, and name the lab with --lab"
             )
         args.lab = [lab.id]
-    setups = []
-    for kit, out in arguments.folders(arguments.labs(args), args):
-        sources = with_stored_names(out, download.sources, registry.PLATFORMS)
-        files = {each.student.file for each in sources}
-        regraded = files if args.again else set()
-        has_everybody = all(p.stem in regraded for p in grades_in(out / "results"))
-        everybody = has_everybody and not args.only
-        setups.append(
-            class_setup.resolve(kit, out.resolve(), args, everybody, download.editions)
-        )
+    folders = arguments.folders(arguments.labs(args), args)
+    setups = [class_setup.resolve(kit, out.resolve(), args) for kit, out in folders]
+    targets = [(setup.lab, setup.out) for setup in setups]
+    rules_guard.check_all(args.course, targets, named=bool(args.lab))
     if not (args.force or is_file):
         download.check(setups)
     return setups
@@ -206,7 +207,7 @@ def run(plan: Plan, sources: list[Source], args: argparse.Namespace) -> Tally:
     students = [each.student for each in sources]
     score = scorer(plan.course, plan.lab, plan.out, registry.PLATFORMS, students)
     if plan.lab.needs and "with-reference" not in args.forget:
-        plan = replace(plan, exceptions=reference_exceptions(plan.out))
+        plan = replace(plan, exceptions=migrations.reference_exceptions(plan.out))
     if names := [each.name for each in students if each.file in plan.exceptions]:
         print(f"An earlier --with-reference still applies to: {format_names(names)}.")
     plan = replace(
@@ -216,7 +217,7 @@ def run(plan: Plan, sources: list[Source], args: argparse.Namespace) -> Tally:
         class_flags=tuple(class_results.flags(plan.course, [plan.lab], plan.out)),
     )
     with out_folder(plan.out, plan.shared):
-        rename_results(plan.out, students, registry.PLATFORMS)
+        migrations.rename_results(plan.out, students, registry.PLATFORMS)
     tally = scheduler.grade(plan, sources)
     zero_refused = stored_options.in_effect(plan.lab, plan.out, args).zero_refused
     print(*summary(tally, zero_refused), sep="\n")

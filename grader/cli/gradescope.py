@@ -17,10 +17,12 @@ from grader.cli import (
     class_setup,
     handout,
     installed,
+    rules_guard,
     stored_options,
 )
 from grader.cli.class_setup import Setup
 from grader.cli.constants import DEFAULT_TIMEOUT
+from grader.common import other_rules
 from grader.common.errors import GraderError
 from grader.common.text import number
 from grader.decisions import waivers
@@ -41,7 +43,8 @@ PACKAGED_OPTIONS = """total-s with-reference hidden-scores autograder-points
 def _without_course(lab: Lab, args: argparse.Namespace) -> Setup:
     """Returns the lab with the settings of the default results folder."""
     out = class_results.folder(args.course, [lab], None)
-    setup = class_setup.resolve(lab, out, args, regrades_everybody=True)
+    setup = class_setup.resolve(lab, out, args)
+    rules_guard.check(args.course, setup.lab, out)
     setup.settings.options = stored_options.updated(setup.options, setup.lab, args)
     return setup
 
@@ -93,9 +96,11 @@ def warnings(course: Course) -> list[str]:
         except (OSError, ValueError, zipfile.BadZipFile):
             continue  # not packaged for a course, or by an earlier release
         if any(_fingerprint(course, lab) != old for lab, old in built.items()):
+            can_run = all(handout.has_current_rules(course, lab) for lab in built)
+            version = "" if can_run else f" with version {other_rules.LAST_VERSION}"
             found.append(
                 f"{path.name} has outdated points or options; run package-gradescope "
-                f"--lab {','.join(built)} again, and upload the new file"
+                f"--lab {','.join(built)} again{version}, and upload the new file"
             )
     return found
 
@@ -107,14 +112,7 @@ def package_gradescope(args: argparse.Namespace) -> int:
     else:
         setups = handout.freeze(args)
     labs = [setup.lab for setup in setups]
-    answers = {lab.earlier_packages for lab in labs}
-    if len(answers) > 1:
-        raise GraderError(
-            "these labs treat earlier packages differently; package them separately, "
-            "or add --earlier-packages=yes or --earlier-packages=no"
-        )
-    flags = [f"--earlier-packages={'yes' if a else 'no'}" for a in answers - {None}]
-    flags += _stored_flags(setups)
+    flags = _stored_flags(setups)
     flags += [f"--sandbox={args.sandbox}"] if args.sandbox else []
     changes = waivers.requested(labs, args)
     maximums = []

@@ -9,7 +9,6 @@ from grader.cli.shared_parser import (
     Commands,
     add_command,
     add_course,
-    add_earlier_packages,
     add_forget,
     add_hidden_scores,
 )
@@ -72,7 +71,6 @@ def _gradescope_run(commands: Commands) -> None:
         help="the autograder's folder (default: %(default)s)",
     )
     waivers.add_arguments(sub, stored=False)
-    add_earlier_packages(sub, stored=False)
     _add_assignment_settings(sub)
     declare(sub.add_argument, "seed", *MACHINE)
 
@@ -89,7 +87,6 @@ def _package_gradescope(commands: Commands) -> None:
     sub.add_argument("--to", metavar="ZIP", help="the output file")
     add_course(sub)
     waivers.add_arguments(sub, stored=False)
-    add_earlier_packages(sub, stored=False)
     _add_assignment_settings(sub)
     add_forget(sub)
     declare(sub.add_argument, "seed", "total_s", "sandbox")

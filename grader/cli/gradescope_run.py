@@ -17,6 +17,7 @@ from pathlib import Path
 
 from grader.cli import arguments, autograder
 from grader.cli.constants import DEFAULT_TIMEOUT, EXIT_ERROR, MAX_TIMEOUT
+from grader.common import other_rules
 from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.common.text import counted, number
@@ -168,12 +169,12 @@ def _run(args: argparse.Namespace) -> None:
             f"{folder / 'submission'} does not exist; this command is meant to run on "
             "Gradescope"
         )
+    for lab in labs:
+        if not lab.has_current_rules:
+            raise GraderError(other_rules.refusal_of_file(lab))
     (folder / gradescope_results.PATH).unlink(missing_ok=True)
     reference_files.check_names(labs, arguments.options(args).with_reference)
     changes = waivers.requested(labs, args)
-    if args.earlier_packages:
-        accepted = args.earlier_packages == "yes"
-        labs = [replace(lab, earlier_packages=accepted) for lab in labs]
     schemes = [Scheme(lab, waivers.updated(lab, {}, changes)) for lab in labs]
     metadata = gradescope_metadata.read(folder)
     points = args.autograder_points or total(scheme.max for scheme in schemes)

@@ -13,8 +13,10 @@ from dataclasses import replace
 from hashlib import sha256
 from pathlib import Path
 
-from grader.cli import arguments, class_setup, installed, kit_check
+from grader import migrations
+from grader.cli import arguments, class_setup, installed, kit_check, rules_guard
 from grader.cli.class_setup import Setup
+from grader.cli.constants import POINTS
 from grader.common import privacy
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
@@ -26,7 +28,7 @@ from grader.scores import class_results
 from labs.course import course_file, frozen, site_files
 from labs.course.course_file import Course, due_text
 from labs.course.lab import Lab
-from labs.course.lab_loader import invalid_labs, lab_of
+from labs.course.lab_loader import all_labs, invalid_labs, lab_of
 from labs.course.site_draft import Draft, drafting
 
 ALL = "all"  # the value of --lab that selects every lab
@@ -51,11 +53,22 @@ def warn_without_course(args: argparse.Namespace) -> None:
 
 def _setups(args: argparse.Namespace) -> list[Setup]:
     course, labs = args.course, arguments.labs(args)
-    return [class_setup.resolve(lab, course.results(lab.id), args) for lab in labs]
+    setups = [class_setup.resolve(lab, course.results(lab.id), args) for lab in labs]
+    for setup in setups:
+        rules_guard.check(course, setup.lab, setup.out)
+    return setups
+
+
+def _stored_lab(course: Course, lab_id: str) -> Lab:
+    return migrations.stored_lab(lab_of(lab_id), course.results(lab_id))
+
+
+def has_current_rules(course: Course, lab_id: str) -> bool:
+    return lab_id in invalid_labs() or _stored_lab(course, lab_id).has_current_rules
 
 
 def freeze(args: argparse.Namespace) -> list[Setup]:
-    """Freezes the selected labs of a course, unless they are frozen already."""
+    """Freezes the selected labs, unless they are frozen already."""
     setups = _setups(args)
     kit_check.before_publishing(args.course, (setup.lab for setup in setups))
     arguments.remember(args, setups)
@@ -119,9 +132,13 @@ def _outdated(course: Course, out: Path) -> list[str]:
 def warnings(course: Course) -> list[str]:
     """Returns a warning if the course's settings have changed since `handout` ran."""
     out = course.folder / site_files.FOLDER
-    if not (out / FINGERPRINTS).is_file() or not (released := _released(course, out)):
+    if not (out / FINGERPRINTS).is_file():
         return []
-    ids = _outdated(course, out)
+    # This kit cannot rebuild the other labs.
+    released = [lab for lab in _released(course, out) if has_current_rules(course, lab)]
+    if not released:
+        return []
+    ids = [lab for lab in _outdated(course, out) if lab in released]
     if not ids and _built(out).get(HOME) in (None, _home_fingerprint(course)):
         return []
     lab_id = [*ids, *released][0]
@@ -130,6 +147,13 @@ def warnings(course: Course) -> list[str]:
         f"the website shows earlier settings for {', '.join(ids) or 'upcoming labs'}; "
         f"to update it, run: {shlex.join([*COMMAND, 'handout', *flags])}"
     ]
+
+
+def _buildable(args: argparse.Namespace, ids: list[str]) -> list[str]:
+    """Omits the labs whose rules this kit lacks, unless no lab would remain."""
+    course = args.course
+    usable = [i for i in ids if POINTS in args.update or has_current_rules(course, i)]
+    return usable or ids
 
 
 def _select(args: argparse.Namespace, released: list[str]) -> None:
@@ -143,7 +167,7 @@ def _select(args: argparse.Namespace, released: list[str]) -> None:
             "no lab is released yet, so there is nothing to rebuild; to release the "
             f"first one, run: {shlex.join([*COMMAND, 'handout', *flags, *out])}"
         )
-    args.lab = args.lab or released
+    args.lab = args.lab or _buildable(args, released)
     named = {lab.id for lab in arguments.labs(args)}
     # A run that was killed right after publishing has not frozen its labs.
     unfrozen = (lab for lab in released if not frozen.load(course.results(lab)))
@@ -173,15 +197,23 @@ def _stale(ids: set[str], course: Course, draft: Draft) -> list[Lab]:
     the same sources and settings."""
     built, outdated, labs = _built(draft.site), _outdated(course, draft.site), []
     for lab_id in sorted(ids):
-        lab = lab_of(lab_id)
+        lab = _stored_lab(course, lab_id)
+        if not lab.has_current_rules:
+            continue
         if lab_id in outdated:
             print(f"Rebuilding {lab_id} too, with the current settings.", flush=True)
         elif built.get(f"{lab_id}-package") != _package_fingerprint(lab, draft):
             print(f"Rebuilding {lab_id} too, from the current kit.", flush=True)
         else:
             continue
-        labs.append(class_setup.stored_lab(lab, course.results(lab_id)))
+        labs.append(lab)
     return labs
+
+
+def _write_records(setups: list[Setup], grades: Path) -> None:
+    for setup in setups:
+        text = frozen.to_toml(setup.record)
+        write_shared(grades / setup.lab.id / frozen.NAME, text.encode())
 
 
 def _planned_course(course: Course, setups: list[Setup], folder: Path) -> Course:
@@ -193,9 +225,7 @@ def _planned_course(course: Course, setups: list[Setup], folder: Path) -> Course
     for lab_id in course.labs:
         if (path := course.results(lab_id) / frozen.NAME).is_file():
             write_shared(planned.results(lab_id) / frozen.NAME, path.read_bytes())
-    for setup in setups:
-        text = frozen.to_toml(setup.record)
-        write_shared(planned.results(setup.lab.id) / frozen.NAME, text.encode())
+    _write_records(setups, planned.folder / "grades")
     return planned
 
 
@@ -246,26 +276,38 @@ def _release(args: argparse.Namespace, draft: Draft) -> None:
     installed.packages(labs, draft, f"COURSE={planned.folder}")
     draft.check()
     built = {HOME: _home_fingerprint(course)}
-    for lab_id in (each for each in course.labs if each in {*released, *selected}):
+    current = selected | {lab for lab in released if has_current_rules(course, lab)}
+    for lab_id in (each for each in course.labs if each in current):
         built[lab_id] = _fingerprint(planned, lab_id)
         built[f"{lab_id}-package"] = _package_fingerprint(lab_of(lab_id), draft)
     write_shared(draft.new / FINGERPRINTS, json.dumps(built).encode())
     draft.publish(then=lambda: _freeze_all_or_none(args))
 
 
+def _release_without_course(args: argparse.Namespace, draft: Draft) -> None:
+    warn_without_course(args)
+    setups, grades = _setups(args), draft.folder / "grades"
+    labs = [setup.lab for setup in setups]
+    kit_check.before_publishing(args.course, labs)
+    _write_records(setups, grades)
+    selection = f"TRACK={args.track or ''}", f"PARTS={args.parts or ''}"
+    installed.packages(labs, draft, *selection, f"FROZEN={grades}")
+    draft.publish(then=lambda: _freeze_all_or_none(args))
+
+
 def handout(args: argparse.Namespace) -> int:
     course = args.course
-    if course.is_implicit and args.update:
-        raise GraderError("without a course, handout freezes nothing; omit --update")
     if any(ALL in word.split(",") for word in args.lab or ()):
-        args.lab = list(course.labs)
+        args.lab = _buildable(args, list(course.labs))
+    if course.is_implicit and not args.lab:
+        args.lab = _buildable(args, [lab.id for lab in arguments.labs(args)])
     out = Path(args.out or course.folder / site_files.FOLDER)
     with work_folder() as work, privacy.public(), drafting(out, work) as draft:
         if course.is_implicit:
-            warn_without_course(args)
-            selection = f"TRACK={args.track or ''}", f"PARTS={args.parts or ''}"
-            installed.packages(arguments.labs(args), draft, *selection)
-            draft.publish()
+            _release_without_course(args, draft)
         else:
             _release(args, draft)
+    for lab_id in (kit.id for kit in all_labs() if course.assigns(kit.id)):
+        if not (lab := _stored_lab(course, lab_id)).has_current_rules:
+            rules_guard.report_skipped(course, lab, course.results(lab_id))
     return 0

@@ -10,11 +10,11 @@ import shutil
 from dataclasses import replace
 from pathlib import Path
 
+from grader import migrations
 from grader.cli.folder_guard import protect_course
 from grader.common import git_clean, privacy
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, INSTALLED, enclosing_course
-from grader.migrations import migrate_points
 from grader.results import course_secret, settings
 from grader.results.result import write_shared
 from grader.scores import class_results
@@ -103,7 +103,7 @@ def _adopt(lab: Lab, source: Path, target: Path) -> frozen.Frozen | None:
     """Copies a lab's results folder into a course, and returns its frozen record."""
     from grader.checkoffs.folder import back_up_legacy_pages  # not in the autograder
 
-    record, stored = migrate_points.load(lab, source)
+    record, stored = migrations.open_class(lab, source)
     if source != target:
         # An interrupted copy must not be mistaken for the class's results.
         partial = target.with_name(f".{target.name}.new")

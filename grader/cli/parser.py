@@ -78,7 +78,7 @@ def parser() -> argparse.ArgumentParser:
     commands = top.add_subparsers(dest="command", metavar="COMMAND", required=True)
     # Code that all commands share reads these options, although only some accept them.
     top.set_defaults(add=[], update=[], confirm_marks=[], zero_refused=False)
-    top.set_defaults(out=None, roster=None, earlier_packages=None)
+    top.set_defaults(out=None, roster=None)
     top.set_defaults(new_teams=False, same_class=False, course=IMPLICIT_COURSE)
     top.set_defaults(forget=[])
     for module in COMMAND_PARSERS:

@@ -6,7 +6,7 @@ import argparse
 from typing import TYPE_CHECKING
 
 from grader.cli import stored_options
-from grader.cli.constants import POINTS, QUESTIONS, TESTS
+from grader.cli.constants import POINTS, QUESTIONS, RULES, TESTS
 from grader.decisions import waivers
 from labs.course.jobs import default_jobs
 
@@ -61,16 +61,20 @@ def add_course(sub: argparse.ArgumentParser) -> None:
     )
 
 
-def add_update(sub: argparse.ArgumentParser, with_tests: bool = False) -> None:
-    tests = f". With {TESTS}, discard any corrections that this kit lacks"
+def add_update(sub: argparse.ArgumentParser, is_regrade: bool = False) -> None:
+    more = (
+        f". With {RULES}, switch a class from an earlier release to today's build and "
+        f"scoring rules, but keep its points. With {TESTS}, discard any corrections "
+        "that this kit lacks"
+    )
     sub.add_argument(
         "--update",
         action="append",
         default=[],
-        choices=(POINTS, QUESTIONS, TESTS) if with_tests else (POINTS, QUESTIONS),
+        choices=(POINTS, QUESTIONS, *((RULES, TESTS) if is_regrade else ())),
         help="replace the frozen points or questions with the kit's current ones. "
         "Updating the points also applies the current tests and scoring rules"
-        + (tests if with_tests else ""),
+        + (more if is_regrade else ""),
     )
 
 
@@ -102,7 +106,6 @@ def add_class_options(sub: argparse.ArgumentParser) -> None:
     )
     add_zero_refused(sub)
     waivers.add_arguments(sub)
-    add_earlier_packages(sub)
     add_forget(sub)
 
 
@@ -115,16 +118,6 @@ def add_forget(sub: argparse.ArgumentParser) -> None:
         metavar="OPTION",
         help="remove one of the options that are stored with the lab on first use: "
         "%(choices)s; can be repeated",
-    )
-
-
-def add_earlier_packages(sub: argparse.ArgumentParser, stored: bool = True) -> None:
-    sub.add_argument(
-        "--earlier-packages",
-        choices=("yes", "no"),
-        help="with yes, newer parts and points count only in favour of students whose "
-        "files come from an earlier package; with no, they count for everybody"
-        + ("; later commands remember this" if stored else ""),
     )
 
 

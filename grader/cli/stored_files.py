@@ -8,16 +8,15 @@ import tempfile
 from dataclasses import replace
 from pathlib import Path
 
-from grader.cli import arguments, installed, kit_check, output
-from grader.cli.constants import FAILED, TESTS
+from grader import migrations
+from grader.cli import arguments, class_setup, installed, kit_check, output, rules_guard
+from grader.cli.constants import FAILED, RULES, TESTS
 from grader.cli.grade import run
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.students import Source
 from grader.common.text import counted, format_names, one_line, visible
 from grader.intake.find_submissions import find_by_file_name, find_submissions
-from grader.migrations.migrate_names import with_stored_names
-from grader.migrations.migrate_options import reference_exceptions
 from grader.report import outdated
 from grader.platforms import registry
 from grader.results import file_store, input_paths
@@ -51,23 +50,40 @@ def _stored_source(out: Path, result: Result) -> Source:
 
 def regrade(args: argparse.Namespace) -> int:
     options = arguments.options(args)
-    if TESTS not in args.update:
-        # Check first, because reading the class stores the options and new points.
-        labs = arguments.labs(args)
-        folder = class_results.folder(args.course, labs, args.out)
-        for lab, path in class_results.graded_labs(labs, folder, bool(args.lab)):
-            kit_check.keep_corrections(lab, results_in(path), DISCARD)
-    args.update = [each for each in args.update if each != TESTS]
+    # Check first, because reading the class stores the options and new points.
+    setups = [
+        class_setup.resolve(lab, out, args) for lab, out in arguments.graded(args)
+    ]
+    targets = [(setup.lab, setup.out) for setup in setups]
+    rules_guard.check_all(args.course, targets, named=bool(args.lab))
+    for lab, path in targets if TESTS not in args.update else ():
+        kit_check.keep_corrections(lab, results_in(path), DISCARD)
+    is_graded = any((path / "results").is_dir() for _, path in targets)
+    if RULES in args.update and _switch_ungraded_labs(args) and not is_graded:
+        return 0
     out, course_results = arguments.stored(args)
-    installed.build(
-        args.course, [each.lab for each in course_results if each.results], options
-    )
-    found = map(_with_unfinished_reports, output.find_outdated(args, course_results))
+    runnable = [each for each in course_results if each.lab.has_current_rules]
+    installed.build(args.course, [r.lab for r in runnable if r.results], options)
+    found = map(_with_unfinished_reports, output.find_outdated(args, runnable))
     complete = [_regrade_lab(old, args) for old in found if old.results]
     if not complete:
         print("All grades are up to date.")
     output.finish_grading(args, [(r.lab, r.folder) for r in course_results], out)
     return 0 if all(complete) else FAILED
+
+
+def _switch_ungraded_labs(args: argparse.Namespace) -> bool:
+    """Applies --update rules to the labs that were handed out but have no results.
+    Returns whether there were any."""
+    setups = [
+        class_setup.resolve(lab, out, args)
+        for lab, out in arguments.folders(arguments.labs(args), args)
+        if not (out / "results").is_dir()
+    ]
+    switched = [setup for setup in setups if not setup.stored_lab.has_current_rules]
+    for setup in switched:
+        setup.save()
+    return bool(switched)
 
 
 def _with_unfinished_reports(old: outdated.Outdated) -> outdated.Outdated:
@@ -133,7 +149,7 @@ def _batches(out: Path, previous: dict[str, Result]) -> dict[Path, list[Source]]
             found = find_submissions(location, registry.PLATFORMS, any_zip=True).sources
         except GraderError:
             continue
-        found = with_stored_names(out, found, registry.PLATFORMS)
+        found = migrations.with_stored_names(out, found, registry.PLATFORMS)
         found = [*find_by_file_name(location), *found]
         by_file = {source.student.file: source for source in found}
         if own := [by_file[file] for file in sorted(files & by_file.keys())]:
@@ -202,15 +218,18 @@ def extract(args: argparse.Namespace) -> int:
     for name, data in files.items():
         output.write(target / Path(name).name, data)
     print(f"{output.relative(target)}: {names}")
-    flags = class_results.flags(args.course, [lab_results.lab], lab_results.folder)
-    command = [*COMMAND, "test", result.student.file, *flags]
-    print(f"To test the submitted files in the sandbox, run: {shlex.join(command)}")
+    if lab_results.lab.has_current_rules:
+        flags = class_results.flags(args.course, [lab_results.lab], lab_results.folder)
+        command = shlex.join([*COMMAND, "test", result.student.file, *flags])
+        print(f"To test the submitted files in the sandbox, run: {command}")
     return 0
 
 
 def test(args: argparse.Namespace) -> int:
     """Tests a student's stored files in a temporary results folder, so that the grade
     does not change."""
+    for kit, out in arguments.graded(args):
+        rules_guard.check(args.course, class_setup.resolve(kit, out, args).lab, out)
     lab_results, result = _find(args)
     lab, out, result = lab_results.lab, lab_results.folder, with_tests(result)
     file_store.files_of(out, result)  # reports a missing or damaged file
@@ -230,7 +249,7 @@ def test(args: argparse.Namespace) -> int:
             backend=args.backend,
             course=args.course,
             previous={result.student.file: result},
-            exceptions=reference_exceptions(out),
+            exceptions=migrations.reference_exceptions(out),
             inputs=tuple(input_paths.load(out)),
             class_flags=tuple(class_results.flags(args.course, [lab], out)),
             score=scorer(args.course, lab, out, registry.PLATFORMS, [result.student]),

@@ -30,7 +30,7 @@ def _regrade(commands: Commands) -> None:
         out=True,
     )
     add_class_options(sub)
-    add_update(sub, with_tests=True)
+    add_update(sub, is_regrade=True)
     add_jobs(sub)
     add_no_report(sub)
     declare(sub.add_argument, *MACHINE)

@@ -11,8 +11,7 @@ from typing import Any
 
 from grader.common.errors import GraderError
 from grader.decisions import waivers
-from grader.migrations import migrate_options
-from grader.results import seeds
+from grader.results import seeds, settings
 from grader.results.settings import Settings, StoredOptions
 from labs.course.lab import Lab
 
@@ -45,7 +44,7 @@ def updated(old: StoredOptions, lab: Lab, args: argparse.Namespace) -> StoredOpt
 
 def in_effect(lab: Lab, out: Path, args: argparse.Namespace) -> StoredOptions:
     """Returns the options for this command, even if it cannot or does not save them."""
-    return updated(migrate_options.load(out), lab, args)
+    return updated(settings.load(out).options or StoredOptions(), lab, args)
 
 
 def for_export(lab: Lab, out: Path, args: argparse.Namespace) -> StoredOptions:
@@ -77,10 +76,7 @@ def changes(old: StoredOptions, new: StoredOptions) -> Iterator[str]:
 
 
 def _all_flags(stored: Settings) -> list[str]:
-    found = flags(stored.options or StoredOptions()) + waivers.flags(stored.waivers)
-    if stored.earlier_packages is not None:
-        found.append(f"--earlier-packages={'yes' if stored.earlier_packages else 'no'}")
-    return found
+    return flags(stored.options or StoredOptions()) + waivers.flags(stored.waivers)
 
 
 def reminders(old: Settings, new: Settings) -> list[str]:

@@ -1,4 +1,4 @@
-"""Infers which lab, track and edition a submission was written for.
+"""Infers which lab and track a submission was written for.
 
 Students control this evidence, so it is used only for decisions about a whole download.
 """
@@ -16,7 +16,6 @@ from grader.intake.read_submission import uploads_of
 from grader.intake.select_files import Choice, choose
 from grader.intake.source_text import quoted_strings
 from grader.intake.split_files import parent_file, reference_helpers
-from grader.migrations import old_starters, old_submissions
 from grader.sandbox.slot import SlotConfig
 from labs.course import questions
 from labs.course.lab import Lab
@@ -35,15 +34,13 @@ def _lines(text: str) -> frozenset[str]:
 
 
 @cache
-def _starter_lines(lab: Lab, name: str, is_old: bool) -> frozenset[str]:
-    old = old_starters.starter_of(lab, name) if is_old else ""
-    return _lines(old or starter_of(lab, name))
+def _starter_lines(lab: Lab, name: str) -> frozenset[str]:
+    return _lines(starter_of(lab, name))
 
 
 @cache
-def _reference_lines(lab: Lab, name: str, is_old: bool) -> frozenset[str]:
-    old = old_starters.finished(name) if is_old else ""
-    return _lines(old or whole(name, lab.root))
+def _reference_lines(lab: Lab, name: str) -> frozenset[str]:
+    return _lines(whole(name, lab.root))
 
 
 def _has(own: frozenset[str], lines: frozenset[str]) -> bool:
@@ -102,9 +99,6 @@ class Contents:
         worked_on = list(filter(self.has_work_for, present)) or present
         return worked_on[-1] if worked_on else None
 
-    def edition(self, lab: Lab) -> int | None:
-        return old_submissions.edition_of(self.choice(lab.for_earlier_package()), lab)
-
     def evidence_for(self, other: Lab, lab: Lab) -> int:
         """Compares two selections of one lab. Returns a positive number if the files
         come from a package of `other`, which is larger for a better match."""
@@ -112,11 +106,8 @@ class Contents:
         evidence = int(set(other.files) == texts.keys() != set(lab.files))
         for name in texts.keys() & set(other.files):
             own = _lines(texts[name].decode(errors="replace"))
-            if old_submissions.is_same_on_both_tracks(name, texts[name], lab):
-                continue
-            is_old = old_submissions.has_inline_provided_code(texts[name], lab)
-            ours, theirs = (_starter_lines(each, name, is_old) for each in (lab, other))
-            reference = _reference_lines(lab, name, is_old)
+            ours, theirs = (_starter_lines(each, name) for each in (lab, other))
+            reference = _reference_lines(lab, name)
             # A copy of the reference has every track's provided code, and the rest too.
             has_more = _has(own, theirs - ours) and _lacks(
                 own, reference - ours - theirs
@@ -143,7 +134,6 @@ class Contents:
         return (
             bool(ours - theirs)
             and included.isdisjoint(ours)
-            and not old_submissions.has_inline_provided_code(text, lab)
-            and not own.isdisjoint(_starter_lines(other, name, False))
-            and not _has(own, _reference_lines(lab, name, False))
+            and not own.isdisjoint(_starter_lines(other, name))
+            and not _has(own, _reference_lines(lab, name))
         )

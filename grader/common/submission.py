@@ -22,10 +22,6 @@ class Submission:
     # Notes for the student about how the files were interpreted, one sentence each.
     remarks: tuple[str, ...] = ()
     untouched: bool = False  # True if the lab's files are the unmodified starter
-    edition: int = 0  # of the package that the files seem to come from; 0 if unknown
-    # True if the files of added parts are in `earlier` or `reference`; see
-    # Lab.for_earlier_package().
-    added_files_optional: bool = False
     # The text of answers.md in UTF-8. It does not affect the hash or the tests.
     answers: bytes | None = None
     # Other files for the marker, such as answers.pdf or a plot, by name.

@@ -13,7 +13,7 @@ def out_of_time(lab_results: LabResults) -> Reason:
     course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
     options = settings.load(out).options
     seconds = str(2 * max(options and options.total_s or 0, lab.limits.total_s))
-    regrade = class_results.command(course, lab, out, "regrade", "--total-s", seconds)
+    regrade = class_results.regrade_command(course, lab, out, "--total-s", seconds)
     advice = (
         "Their tests or reruns were cut short, so their grades and reports are held "
         f"back. To regrade with more time, run: {regrade}. If their code is simply too "

@@ -6,7 +6,7 @@ just before it is graded, so a bad submission cannot affect other students.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import groupby
@@ -25,7 +25,7 @@ from grader.intake import (
     submission_contents,
 )
 from grader.intake.archives import archive_stem
-from grader.intake.folder_reader import FileRef, LoadedFile, Refusal, is_linked, quoted
+from grader.intake.folder_reader import FileRef, Refusal, is_linked, quoted
 from grader.intake.select_files import Choice, candidate, remarks
 from grader.intake.source_text import canonical_form
 from grader.results import file_store
@@ -37,34 +37,23 @@ from labs.course.starter import provided_files
 Uploads = Sequence[Sequence[FileRef]]  # the files of each upload, newest first
 
 
-def read_uploads(
-    uploads: Uploads,
-    lab: Lab,
-    reference: Mapping[str, str],
-    slot_config: SlotConfig | None,
-) -> Submission:
-    """Selects and validates the files of a submission. May raise Refusal."""
-    choice, found = submission_contents.select_from_uploads(uploads, lab, slot_config)
-    return assemble(uploads, choice, found, lab, reference)
-
-
 def read_submission(
     source: Source,
     lab: Lab,
     reference: Mapping[str, str] | None = None,
     slot_config: SlotConfig | None = None,
-    read: Callable[..., Submission] = read_uploads,
 ) -> Submission:
     """Reads a submission. Raises OSError if the grading machine is at fault.
 
     `reference` maps file names from earlier labs to the reason why the reference
     version must be used for them. Archives are unpacked in the sandbox described by
-    `slot_config`. `read` has the signature of read_uploads().
+    `slot_config`.
     """
 
     def read_one(each: Source) -> Submission:
         try:
-            return read(list(uploads_of(each, lab)), lab, reference or {}, slot_config)
+            uploads = list(uploads_of(each, lab))
+            return _read_uploads(uploads, lab, reference or {}, slot_config)
         except Refusal as refusal:
             return Submission(refusal=str(refusal))
 
@@ -98,14 +87,14 @@ def _comparison_key(submission: Submission) -> object:
     }
 
 
-def assemble(
+def _read_uploads(
     uploads: Uploads,
-    choice: Choice,
-    found: list[list[LoadedFile]],
     lab: Lab,
     reference: Mapping[str, str],
+    slot_config: SlotConfig | None,
 ) -> Submission:
-    """Builds a submission from the two results of select_from_uploads()."""
+    """Selects and validates the files of a submission. May raise Refusal."""
+    choice, found = submission_contents.select_from_uploads(uploads, lab, slot_config)
     only_file = uploads[0][0].name if sum(map(len, uploads)) == 1 else ""
     submission = _from_choice(choice, lab, reference, only_file)
     folders = {each.loaded.folder for each in choice.files.values()}

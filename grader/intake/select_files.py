@@ -60,8 +60,7 @@ def _course_starter_definitions(lab: Lab, name: str) -> tuple[frozenset[bytes], 
     """Returns the definitions in two variants of a starter file: the one for this
     course's track and parts, and the one for the lab's core track."""
     starters = []
-    own = (*lab.files, *lab.added_files)
-    if name in own and (lab.root / "solution" / name).is_file():
+    if name in lab.files and (lab.root / "solution" / name).is_file():
         full_lab = load_lab(lab.origin) if lab.origin else lab
         for each in (lab, core(full_lab)):
             starters.append(canonical_form(starter_of(each, name).encode()))
@@ -167,14 +166,6 @@ def candidate(lab: Lab, file: str, loaded: LoadedFile) -> Candidate:
         return Candidate(file, loaded, refusal, None)
 
 
-# Matches the paths that kit files had in earlier releases.
-_FORMER_KIT_FILE = re.compile(
-    r"(^|/)(labs/(base|env|host|lib|runtime|scripts|store|trace|wire)/"
-    r"|labs/framework/(harness|check)/|handouts/plots/"
-    r"|tests/(harness/|check/|lab[^/]+/[^/]+[.]cc$))"
-)
-
-
 # The framework's folders of C sources. Earlier releases had them directly in labs/.
 _FRAMEWORK_FOLDER = re.compile(
     r"(^|/)(labs|framework)/(base|env|host|lib|load|runtime|store|wire)$"
@@ -185,7 +176,7 @@ def is_kit_file(parts: Folder) -> bool:
     """Returns whether a path belongs to the course kit. Students who submit their whole
     folder include such files."""
     tails = (parts[i:] for i in range(len(parts) - 1))
-    return _FORMER_KIT_FILE.search("/".join(parts)) is not None or any(
+    return any(
         tail[0] != "starter" and os.path.isfile(ROOT.joinpath(*tail)) for tail in tails
     )
 

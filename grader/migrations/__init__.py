@@ -1,17 +1,35 @@
-"""Converts the inputs of earlier releases into today's form.
+"""Opens the data that any release has stored, and converts it into today's types.
 
-Intake and scoring are in lower layers, so they cannot depend on editions. The readers
-of two old file formats are in labs/course/ (history.py and marked.py), because packages
-and starters are built without the grader.
+The rest of the grader uses only the names below. Nothing here builds or runs code.
 
-editions         compares the editions of a lab, and freezes an earlier one's points
-class_edition    decides which edition a class has
-old_submissions  recognizes and reads a submission from an earlier package
-old_scoring      lists the other ways to score such a submission
-old_builds       how editions 1 to 6 treat a student's files from earlier labs
-old_reports      recovers the broken rule from an old failure report
-old_starters     the starters of earlier editions
-lab_copies       completes an instructor's copy of a lab.toml
+stored_class     opens a results folder: the class's points, settings and results
 migrate_points   recovers the points of a class that has no frozen.toml
+migrate_options  recovers the options of a class that has not stored them
 migrate_names    finds results that were stored under other names
+old_scoring      the former scoring rules, which stored grades still need
+old_reports      recovers the fields of a failure report that was stored as text
+lab_copies       loads an instructor's copy of a lab.toml
 """
+
+from grader.migrations.lab_copies import load_lab
+from grader.migrations.migrate_names import rename_results, with_stored_names
+from grader.migrations.migrate_options import reference_exceptions
+from grader.migrations.stored_class import (
+    class_lab,
+    open_class,
+    open_results,
+    stored_lab,
+    with_current_rules,
+)
+
+__all__ = [
+    "class_lab",
+    "load_lab",
+    "open_class",
+    "open_results",
+    "reference_exceptions",
+    "rename_results",
+    "stored_lab",
+    "with_current_rules",
+    "with_stored_names",
+]

@@ -1,39 +1,69 @@
-"""Completes an instructor's copy of a lab.toml, which may be from any release."""
+"""Loads an instructor's copy of a lab.toml, which may be from any release."""
 
 from __future__ import annotations
 
 from dataclasses import replace
+from pathlib import Path
+from typing import Any
 
-from grader.migrations import editions
+from labs.course import frozen, lab_loader
 from labs.course.errors import UserError
 from labs.course.lab import ROOT, Lab
-from labs.course.lab_loader import load_lab
+from labs.course.toml_reader import read_toml
+
+_REMOVED_KEYS = ("edition", "origin", "renamed", "whole_track")
+_REMOVED_FROM_LISTS = {
+    "part": ("added", "added_files"),
+    "test": ("since", "earlier", "earlier_core"),
+}
 
 
-def completed(lab: Lab) -> Lab:
-    """Adapts an instructor's copy of a lab.toml. The reference solution supplies the
-    files that an earlier edition lacked. Outside the kit, parts cannot be selected, so
-    the optional parts are removed and the reference supplies their files too."""
+def load_lab(path: Path) -> Lab:
+    """Loads one of the kit's labs, or a copy of its lab.toml in another place."""
+    if path.parent.parent == ROOT / "labs":
+        return lab_loader.load_lab(path)
+    table = read_toml(path)
+    lab = lab_loader.parse_lab(path, _without_removed_keys(table))
+    # The lab.toml of a package or an autograder used to state the class's edition.
+    is_current = table.get("edition", frozen.EDITION) == frozen.EDITION
+    return replace(_completed(lab), has_current_rules=is_current)
+
+
+def _without(table: Any, keys: tuple[str, ...]) -> Any:
+    if not isinstance(table, dict):
+        return table  # the parser reports it
+    return {key: value for key, value in table.items() if key not in keys}
+
+
+def _without_removed_keys(table: dict[str, Any]) -> dict[str, Any]:
+    table = _without(table, _REMOVED_KEYS)
+    for name, keys in _REMOVED_FROM_LISTS.items():
+        if isinstance(table.get(name), list):
+            table[name] = [_without(each, keys) for each in table[name]]
+    return table
+
+
+def _completed(lab: Lab) -> Lab:
+    """The reference solution supplies the files that the kit's lab has gained since the
+    copy was made. Outside the kit, parts cannot be selected, so the optional parts are
+    removed and the reference supplies their files too."""
     path = ROOT / "labs" / lab.slug / "lab.toml"
-    kit = load_lab(path) if path != lab.path and path.is_file() else lab
+    kit = lab_loader.load_lab(path) if path.is_file() else lab
     # Without this file, the judge would drop all messages and fail correct work.
     messages = path.with_name("messages.h")
     if messages.is_file() and not lab.path.with_name(messages.name).is_file():
         raise UserError(f"{lab.path} needs its lab's messages; copy {messages} there")
-    given = []
-    if editions.new_files(kit) - set(lab.sources):
-        given += [name for name in kit.sources if name not in lab.sources]
+    # Before version 2.4.0, parts did not list their files.
+    files = {part.id: part.files for part in kit.parts}
+    given = [name for name in kit.sources if name not in lab.sources]
     optional = [part for part in lab.parts if part.optional]
     if optional and not (lab.root / "solution").is_dir():
-        given += [name for part in optional for name in part.added_files]
+        given += [n for p in optional for n in p.files or files.get(p.id, ())]
         parts = {part.id: part for part in lab.parts if not part.optional}
         lab = lab.with_tests(test for test in lab.tests if test.part in parts)
         lab = replace(lab, parts=tuple(parts.values())).with_divided_points()
-    # Before edition 7, parts did not list their files. The kit's lists apply unless the
-    # instructor has moved tests between parts.
-    files = {part.id: part.files for part in kit.parts}
     if any(kit.by_name.get(test.name, test).part != test.part for test in lab.tests):
-        files = {}
+        files = {}  # the instructor has moved tests between parts
     return replace(
         lab,
         parts=tuple(

@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections import Counter
 from pathlib import Path
 
-from grader.results import settings
 from grader.results.reader import results_in
 from grader.results.result import Result
 from grader.results.seeds import explicit_seed
@@ -45,10 +44,8 @@ def reference_exceptions(out: Path) -> dict[str, dict[str, str]]:
     return found
 
 
-def load(out: Path) -> StoredOptions:
-    """Returns the stored options of a results folder of any release."""
-    if stored := settings.load(out).options:
-        return stored
+def infer(out: Path) -> StoredOptions:
+    """Returns the options that the grades in a results folder were computed with."""
     grades = [each for each in results_in(out) if each.status == Status.GRADED]
     counts = Counter(map(explicit_seed, grades))
     # Use the most common seed. In a tie, prefer the default.

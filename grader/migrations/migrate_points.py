@@ -6,12 +6,13 @@ generated lab.toml.
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from grader.migrations import editions
-from grader.results import settings
+from grader.migrations import old_scoring
+from grader.migrations.old_scoring import FIRST, SECOND
 from grader.results.reader import results_in
 from grader.results.result import Result
 from grader.results.score import Scheme, breakdown
@@ -20,42 +21,62 @@ from grader.results.statuses import Status
 from labs.course import frozen
 from labs.course.errors import UserError
 from labs.course.frozen import Frozen
-from labs.course.history import FIRST, SECOND, as_of
-from labs.course.lab import EDITION, Lab, Test
-from labs.course.syllabus import Syllabus
+from labs.course.lab import TRACKS, Lab, Test
+from labs.course.syllabus import Syllabus, chosen
 from labs.course.toml_reader import read_toml
 
+# The edition that each release handed out, by the start of its version.
+_EDITIONS = {"1.0": SECOND, "2.0.": 3, "2.1.": 4, "2.2.": 5, "2.3.": 6, "2.4.": 7}
 
-def load(lab: Lab, out: Path) -> tuple[Frozen | None, Settings]:
-    """Reads a results folder of any release. Returns no record if nothing has been
-    handed out or graded yet. Writes nothing."""
-    record, stored = frozen.load(out), settings.load(out)
-    if record is not None:
-        return record, stored
+
+def recover(lab: Lab, out: Path, stored: Settings) -> tuple[Frozen | None, Settings]:
+    """Returns the class's record, and `stored` with the settings that the results
+    imply. There is no record if the folder has no grades and no lab.toml."""
     syllabus = _stored_selection(out / "lab.toml")
     grades = [
         r for r in results_in(out) if (r.status, r.lab) == (Status.GRADED, lab.id)
     ]
-    second = editions.latest_like(lab, SECOND)
     if not grades:
-        return editions.freeze(lab, syllabus, second) if syllabus else None, stored
+        return _ungraded(lab, syllabus) if syllabus else None, stored
     # After a partial regrade, the newest grade has the class's current points.
     newest = max(grades, key=lambda result: result.graded_at)
     tests = frozenset(Test(t.name, t.part, t.suite, t.max) for t in newest.tests)
-    parts = tuple(sorted({test.part for test in tests}))
-    # The releases that had edition 1 did not store the submitted files.
-    edition = second if newest.stored else FIRST
-    record = frozen.freeze(
-        as_of(lab, edition), syllabus or _lost_selection(lab, tests, parts)
-    )
-    record = replace(record, parts=parts, tests=tests, edition=edition)
+    record = _record(lab, syllabus or _lost_selection(lab, tests), tests)
+    record = replace(record, edition=_edition_of(newest))
     hidden = [test.name for test in newest.tests if test.suite == "hidden"]
-    stored.hidden_order = stored.hidden_order or hidden
+    stored = replace(stored, hidden_order=stored.hidden_order or hidden)
     mixed = any(r.earlier_package or (newest.stored and not r.stored) for r in grades)
     if stored.earlier_packages is None and mixed:
         stored.earlier_packages = True  # this used to be the default
-    share = _harm_share(frozen.apply(lab, record), grades)
-    return replace(record, harm_share=share), stored
+    graded = old_scoring.with_rules_of(frozen.apply(lab, record), record.edition)
+    return replace(record, harm_share=_harm_share(graded, grades)), stored
+
+
+def _edition_of(result: Result) -> int:
+    if not result.stored:  # the releases that had edition 1 did not store the files
+        return FIRST
+    found = (n for start, n in _EDITIONS.items() if result.grader.startswith(start))
+    return next(found, frozen.EDITION)
+
+
+def _parts_of(tests: frozenset[Test]) -> tuple[str, ...]:
+    return tuple(sorted({test.part for test in tests}))
+
+
+def _record(lab: Lab, syllabus: Syllabus, tests: frozenset[Test]) -> Frozen:
+    record = Frozen(syllabus, _parts_of(tests), tests, lab.harm_share, None)
+    return frozen.with_current_questions(lab, record)
+
+
+def _second_edition(lab: Lab, track: str, parts: tuple[str, ...]) -> frozenset[Test]:
+    tests = old_scoring.tests_of(lab, track, SECOND)
+    return frozenset(test for test in tests if not parts or test.part in parts)
+
+
+def _ungraded(lab: Lab, syllabus: Syllabus) -> Frozen:
+    tests = _second_edition(lab, syllabus.track, syllabus.parts)
+    record = _record(lab, syllabus, tests) if tests else frozen.freeze(lab, syllabus)
+    return replace(record, edition=SECOND)
 
 
 def _stored_selection(path: Path) -> Syllabus | None:
@@ -66,25 +87,25 @@ def _stored_selection(path: Path) -> Syllabus | None:
     return Syllabus(table.get("track", "full"), tuple(parts))
 
 
-def _lost_selection(
-    lab: Lab, tests: frozenset[Test], parts: tuple[str, ...]
-) -> Syllabus:
+def _lost_selection(lab: Lab, tests: frozenset[Test]) -> Syllabus:
     """Recognizes the core track in results that were merged without their lab.toml.
     Only that track omits the tests of provided code."""
+    parts = _parts_of(tests)
 
-    def points(track: str, edition: int) -> dict[str, float]:
-        record = editions.freeze(lab, Syllabus(track, parts), edition)
-        return {lab.current_name(test.name): test.points for test in record.tests}
+    def points(listed: Iterable[Test]) -> dict[str, float]:
+        return {lab.current_name(test.name): test.points for test in listed}
 
-    graded = {lab.current_name(test.name): test.points for test in tests}
-    with suppress(
-        UserError, OSError
-    ):  # the lab lacks these parts, or has no core track
-        for edition in (SECOND, EDITION):
-            core, full = points("core", edition), points("full", edition)
-            telling = [name for name in full if core.get(name) != full[name]]
-            if telling and all(graded.get(name) == core.get(name) for name in telling):
-                return Syllabus("core", parts)
+    def fits_core(core: dict[str, float], full: dict[str, float]) -> bool:
+        graded = points(tests)
+        telling = [name for name in full if core.get(name) != full[name]]
+        return bool(telling) and all(graded.get(n) == core.get(n) for n in telling)
+
+    second = (points(_second_edition(lab, track, parts)) for track in TRACKS)
+    current = (points(chosen(lab, Syllabus(track, parts)).tests) for track in TRACKS)
+    # The lab may lack these parts, or have no core track.
+    with suppress(UserError, OSError):
+        if fits_core(*second) or fits_core(*current):
+            return Syllabus("core", parts)
     return Syllabus()
 
 

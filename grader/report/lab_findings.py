@@ -9,13 +9,11 @@ from grader.common.text import format_names, number
 from grader.decisions import decision_files
 from grader.exports import holds
 from grader.exports.accounting import ZEROED
-from grader.migrations import editions
 from grader.platforms import registry
 from grader.results.result import Result
 from grader.scores import attempt_list, stale_marks
 from grader.scores.entries import Entries, Entry, Finding, LabResults, Overlap, Row
 from grader.scores.row_builder import has_zip_times
-from labs.course.lab import Lab
 
 
 def _lateness(entry: Entry) -> str:
@@ -30,30 +28,15 @@ def _score(entry: Entry) -> str:
     return "no grade" if score is None else f"score {number(score)}"
 
 
-def _edition_finding(lab: Lab, entries: Entries) -> Finding:
-    if editions.is_mixed_class(lab):
-        return Finding(
-            "Started from an earlier package",
-            [
-                (row, f"{number(entry.breakdown.allowance.points)} points added")
-                for row, entry in entries
-                if entry.result and entry.result.earlier_package
-                if entry.breakdown.allowance
-            ],
-            "Their files lack the comment 'Package edition', so newer parts and points "
-            "count only in their favour. If you handed out only the current package, "
-            "add --earlier-packages=no to the report or collect command.",
-        )
+def _alternative_finding(entries: Entries) -> Finding:
     return Finding(
-        "Files from another edition of the package",
+        "Started from an earlier package",
         [
-            (row, "")
+            (row, f"{number(entry.breakdown.allowance.points)} points added")
             for row, entry in entries
-            if entry.result and editions.is_foreign(lab, entry.result.edition)
+            if entry.result and entry.result.alternatives and entry.breakdown.allowance
         ],
-        "They are graded like the rest of the class. If you also handed out packages "
-        "without the comment 'Package edition', grade the download again with "
-        "--earlier-packages=yes.",
+        "Newer parts and points count only in their favour.",
     )
 
 
@@ -354,7 +337,6 @@ def findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
     yield from _deadline_findings(lab_results, entries)
     yield _new_team_finding(lab_results, entries)
     yield from _attempt_findings(entries)
-    if lab_results.lab.earlier_packages or not lab_results.lab.in_course:
-        yield _edition_finding(lab_results.lab, entries)
+    yield _alternative_finding(entries)
     yield from _adjustment_findings(lab_results, entries)
     yield from _mark_findings(lab_results, entries)

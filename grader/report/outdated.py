@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from grader import __version__
+from grader.common import other_rules
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import COMMAND, INSTALLED
@@ -142,7 +143,11 @@ def find(lab_results: LabResults, options: Options) -> Outdated:
 
 def _regrade_command(lab_results: LabResults) -> str:
     course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
-    return class_results.command(course, lab, out, "regrade")
+    return class_results.regrade_command(course, lab, out)
+
+
+def _rules_note(lab: Lab) -> str:
+    return "" if lab.has_current_rules else f"\n{other_rules.REGRADE_NOTE}"
 
 
 def note(old: Outdated, command: str) -> str | None:
@@ -157,7 +162,7 @@ def note(old: Outdated, command: str) -> str | None:
         return (
             f"{old.lab.id}: graded with another version of the kit. It needs no "
             "regrade, unless you have changed its tests or options."
-        ) + (kept if command == "grade" else "")
+        ) + (kept if command == "grade" and old.lab.has_current_rules else "")
     if command != "grade":
         return ""
     return f"{old.lab.id}: another compiler built some grades, which are kept.{kept}"
@@ -172,7 +177,8 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
     grade_command = f"make grade SUBMISSIONS=FOLDER LAB={flags[1]}"
     if INSTALLED or flags[2:]:
         grade_command = shlex.join([*COMMAND, "grade", *flags]) + " FOLDER"
-    lost = len(old.lost)
+    # With other rules, the regrade has to come first. It then names any missing files.
+    lost = len(old.lost) if lab.has_current_rules else 0
     known = len(old.results) - lost
     fixes = [f"run: {regrade_command}"] if known else []
     if lost:
@@ -184,7 +190,8 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
     return Advice(
         f"{len(old.results)} of {old.graded} grades for {lab.label} are out of date: "
         f"they were computed with {' or '.join(old.reasons)}. To regrade them, "
-        + "; ".join(fixes),
+        + "; ".join(fixes)
+        + _rules_note(lab),
         [regrade_command, grade_command],
     )
 
@@ -210,7 +217,7 @@ def _is_mixed(grades: Sequence[Result]) -> bool:
 
 
 def _remedy(lab_results: LabResults) -> str:
-    regrade = f"run: {_regrade_command(lab_results)}"
+    regrade = f"run: {_regrade_command(lab_results)}{_rules_note(lab_results.lab)}"
     if better := better_kit(lab_results.lab, lab_results.results):
         return f"This kit lacks corrections, so {how_to_get(better)}. Then {regrade}"
     return f"First {regrade}"

@@ -8,7 +8,7 @@ reloaded on demand.
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from copy import copy
 from functools import cache, cached_property
 from pathlib import Path
@@ -29,6 +29,8 @@ from grader.results.result import (
 from grader.results.score import Outcome
 from grader.results.statuses import Verdict
 
+Convert = Callable[[TestResult], TestResult]
+
 
 class LazyResult(Result):
     """A stored result that loads its tests on first use."""
@@ -36,6 +38,7 @@ class LazyResult(Result):
     path: Path
     # None in a copy made by dataclasses.replace.
     stored_outcomes: Sequence[Outcome] | None = None
+    convert: Convert | None = None  # applied to each test when it is loaded
 
     @cached_property
     def tests(self) -> list[TestResult]:  # type: ignore[override]
@@ -46,7 +49,7 @@ class LazyResult(Result):
         current = load(self.path)
         if current is None or current.graded_at != self.graded_at:
             raise StoreError(f"{self.path} changed while it was being read; try again")
-        return current.tests
+        return list(map(self.convert, current.tests)) if self.convert else current.tests
 
     @property
     def outcomes(self) -> Sequence[Outcome]:
@@ -61,7 +64,7 @@ def _outcome(
     return Outcome(name, part, round(points, 6), verdict == Verdict.PASSED, *details)
 
 
-def load_lazily(path: Path) -> Result | None:
+def load_lazily(path: Path, convert: Convert | None = None) -> Result | None:
     """Returns the result stored at `path`, or None if the file does not exist."""
     table = read_json(path)
     if table is None:
@@ -85,7 +88,7 @@ def load_lazily(path: Path) -> Result | None:
         return parse(table, path)  # reports the problem
     result = parse(table | {"tests": []}, path, LazyResult)
     assert isinstance(result, LazyResult)
-    result.path, result.stored_outcomes = path, outcomes
+    result.path, result.stored_outcomes, result.convert = path, outcomes, convert
     del result.tests
     return result
 
@@ -124,9 +127,11 @@ def results_in(out: Path) -> Iterator[Result]:
             yield result
 
 
-def everything(out: Path) -> list[tuple[Result, Result | None]]:
+def everything(
+    out: Path, convert: Convert | None = None
+) -> list[tuple[Result, Result | None]]:
     """Returns a (result, attempt) pair for each student. `attempt` is a newer attempt
-    that has no grade yet, or None."""
+    that has no grade yet, or None. `convert` is applied to the tests of each result."""
     folder = out / "results"
     if not folder.is_dir():
         grade = (
@@ -136,7 +141,7 @@ def everything(out: Path) -> list[tuple[Result, Result | None]]:
     attempts = {n.removesuffix(ATTEMPT) for n in _names(folder) if n.endswith(ATTEMPT)}
     pairs: list[tuple[Result, Result | None]] = []
     for path in grades_in(folder):
-        if result := load_lazily(path):
+        if result := load_lazily(path, convert):
             has_newer = path.name.removesuffix(".json") in attempts
             pairs.append((result, load(next_path(path)) if has_newer else None))
     return pairs

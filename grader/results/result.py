@@ -37,7 +37,6 @@ from grader.results.score import (
     breakdown,
 )
 from grader.results.statuses import BuildStatus, Chosen, Fault, Kind, Status, Verdict
-from labs.course.history import FIRST
 from labs.course.lab import Lab
 
 SCHEMA = 1
@@ -213,7 +212,7 @@ class Result:
     # The content hash of each other file for the marker, by name.
     attachments: dict[str, str] = field(default_factory=dict)
     tests: list[TestResult] = field(default_factory=list)
-    edition: int = 0  # of the package that the files seem to come from; 0 if unknown
+    earlier_package: bool = False  # only read; see migrations/old_scoring.py
     # The score without the instructor's decisions. settle() updates these three fields.
     score: float = 0
     deduction: Deduction | None = None
@@ -226,6 +225,8 @@ class Result:
     history: list[dict[str, Any]] = field(default_factory=list)
     # Set by --zero-refused to score a refused submission as 0. Not stored.
     zero: bool = False
+    # Other ways to score this result, which are set when it is opened. Not stored.
+    alternatives: Sequence[Alternative] = ()
 
     @property
     def complete(self) -> bool:
@@ -240,13 +241,8 @@ class Result:
         )
 
     @property
-    def earlier_package(self) -> bool:
-        """Whether --earlier-packages=yes applies to these files."""
-        return self.edition == FIRST
-
-    @property
     def advice(self) -> list[str]:
-        """Hints about the student's files from earlier labs (editions 1 to 6 only)."""
+        """The stored hints about the student's files from earlier labs."""
         return sorted({n.why for n in self.needs if n.whose == "own" and n.why})
 
     @property
@@ -298,9 +294,7 @@ class Result:
         test.message = cut(storable(test.message))
         self.tests = sorted([*kept, test], key=lambda t: order.get(t.name, 0))
 
-    def settle(
-        self, lab: Lab, note: str = "", alternatives: Sequence[Alternative] = ()
-    ) -> None:
+    def settle(self, lab: Lab, note: str = "") -> None:
         """Updates the score, the status and the timestamp to reflect the verdicts."""
         verdicts = {test.name: test.verdict for test in self.tests}
         unfinished = [
@@ -309,7 +303,7 @@ class Result:
             if test.name not in verdicts
         ]
         outcomes = [*self.outcomes, *unfinished]
-        found = breakdown(outcomes, Scheme(lab), alternatives=alternatives)
+        found = breakdown(outcomes, Scheme(lab))
         self.score = found.tests or 0
         self.deduction, self.allowance = found.deduction, found.allowance
         if Verdict.INFRA_ERROR in verdicts.values() or (
@@ -356,7 +350,6 @@ class Result:
         table = asdict(self)
         table["sandbox"] = {"level": table.pop("level"), "reason": table.pop("reason")}
         table.update(schema=SCHEMA, complete=self.complete)
-        table["earlier_package"] = self.earlier_package
         table["receipt"] = {k: value for k, value in table["receipt"].items() if value}
         for parent, key in (
             *((table["student"], key) for key in ("canvas", "participant", "group")),
@@ -373,7 +366,6 @@ class Result:
             (table, "grading_seed"),
             (table, "provenance"),
             (table, "deduction"),
-            (table, "edition"),
             (table, "earlier_package"),
             (table, "allowance"),
             (table, "out_of_time"),
@@ -413,7 +405,6 @@ class Result:
             "attachments",
             "tests",
             "deduction",
-            "edition",
             "earlier_package",
             "allowance",
             "out_of_time",
@@ -515,7 +506,7 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             provenance=Provenance.parse(table.get("provenance")),
             tests=list(map(_parse_test, table["tests"])),
             deduction=Deduction(**deduction) if deduction else None,
-            edition=FIRST if table.get("earlier_package") else table.get("edition", 0),
+            earlier_package=bool(table.get("earlier_package")),
             allowance=_parse_allowance(table.get("allowance")),
             out_of_time=bool(table.get("out_of_time")),
         )

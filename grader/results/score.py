@@ -318,8 +318,9 @@ def _sum(outcomes: Sequence[Outcome], lab: Lab) -> _Sum:
     if score > earned:
         reasons.append(_explain_caps(failed, cost))
     harmful, minimum = [each for each in failed if each.harm], harm_share * maximum
-    by_part = lab.has_rule("carry_forward")
-    shortfall = _cost(failed, maximum, minimum, by_part) - cost if harmful else 0
+    shortfall = 0.0
+    if harmful:
+        shortfall = _cost(failed, maximum, minimum, lab.harm_by_part) - cost
     # The share is a minimum, so the difference is rounded up.
     points = min(score, _rounded_up(shortfall))
     if points > 0:

@@ -50,7 +50,7 @@ class Settings:
     # The results folders of earlier terms, which submissions are compared with. The
     # paths are relative to this lab's results folder.
     earlier_terms: list[str] = field(default_factory=list)
-    earlier_packages: bool | None = None  # the answer to --earlier-packages
+    earlier_packages: bool | None = None  # only read; see migrations/old_scoring.py
     options: StoredOptions | None = None  # None in the folder of an earlier release
 
 

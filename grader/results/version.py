@@ -123,8 +123,7 @@ def provenance(lab: Lab, options: Options = Options()) -> Provenance:
     hashes, released = source_hashes(lab), _released().get(lab.id, {})
     # Results store this text, so a change of its format would regrade them.
     choices = (
-        f"edition={lab.edition} track={lab.track} harm_share={lab.harm_share:g} "
-        f"earlier_packages={bool(lab.earlier_packages)} total_s={options.total_s} "
+        f"track={lab.track} harm_share={lab.harm_share:g} total_s={options.total_s} "
         f"with_reference={','.join(_replaced_files(lab, options))}"
     )
     return Provenance(
@@ -170,8 +169,7 @@ def built_files(lab: Lab, options: Options) -> list[tuple[str, Path]]:
 
 def lab_version(lab: Lab, options: Options) -> str:
     """Returns a hash of the files, programs and options that can change a grade."""
-    text = lab_toml(lab) + str(bool(lab.earlier_packages))
-    text += ascii(provided_files(lab)) + ascii(source_hashes(lab))
+    text = lab_toml(lab) + ascii(provided_files(lab)) + ascii(source_hashes(lab))
     text += " ".join(_replaced_files(lab, options)) + str(options.total_s or "")
     text += _hash_files(built_files(lab, options))
     return hashlib.sha256(text.encode()).hexdigest()

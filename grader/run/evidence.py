@@ -11,7 +11,7 @@ from collections.abc import Callable, Collection
 
 from grader.run.judge_process import TestOutcome
 from grader.run.reruns import Reruns
-from grader.run.selection import Files
+from grader.run.selection import Files, judged_tests
 from labs.course.lab import Test
 
 Symptom = Callable[[TestOutcome], bool]
@@ -29,7 +29,7 @@ def safety_failure(outcome: TestOutcome) -> bool:
 class Evidence:
     def __init__(self, reruns: Reruns, failed: Collection[Test]) -> None:
         self.reruns, self.files = reruns, reruns.hosts.files.compiled
-        self.tests = reruns.hosts.files.judged_tests()
+        self.tests = judged_tests(reruns.hosts.files.lab)
         self.tests.sort(key=lambda test: test not in failed)
 
     def shows(self, files: Files, symptom: Symptom, likeliest: Test) -> bool:

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from functools import cached_property
 
-from grader.migrations import old_builds
 from grader.results.result import Build
 from grader.results.statuses import BuildStatus
 from grader.run.build import Built
@@ -37,13 +36,13 @@ def _without_culprit(
         if name in files.replaced:
             if culprit != name and culprit in files.texts:
                 return files.without([culprit])  # another file still links this helper
-        elif name in files.optional:
+        elif name in files.lab.needs:
             dependency = dependency_of(name, submitted, files, built)
             why, log, cause = dependency or (DOES_NOT_BUILD, built.log, "")
             return files.with_reference([name], why, log, cause=cause)
         elif name in files.own:
             # Never replace the student's last file, since stubs alone earn no points.
-            if len(files.own) == 1 or not files.lab.has_rule("starter_fallback"):
+            if len(files.own) == 1:
                 return None
             if dependency := dependency_of(name, submitted, files, built):
                 return files.with_starter(name, *dependency)
@@ -72,14 +71,7 @@ class Gradings:
     def first(self) -> Selection:
         """Selects the files to grade first. A student's file from an earlier lab is
         included only if this lab's files do not build without it."""
-        files = self.submitted
-        if not files.lab.has_rule("carry_forward"):
-            own = [name for name in files.optional if name in files.texts]
-            names, log = old_builds.replaced_files(
-                own, lambda names: self.build(files.with_reference(names))
-            )
-            return files.with_reference(names, DOES_NOT_BUILD, log)
-        alone = self.without_earlier
+        files, alone = self.submitted, self.without_earlier
         if not files.earlier or (alone and alone.own == files.own):
             return alone or files
         best = self.with_earlier

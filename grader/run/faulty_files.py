@@ -43,7 +43,7 @@ def failures_of(result: Result, lab: Lab) -> dict[Test, TestOutcome]:
         test: TestOutcome.of(stored)
         for test, stored in zip(lab.tests, result.tests_of(lab))
         if stored and not (stored.passed or test.puzzle or test.retired)
-        if stored.kind not in (Kind.BUILD, Kind.UNWRITTEN) and not result.untouched
+        if stored.kind != Kind.BUILD and not result.untouched
     }
 
 

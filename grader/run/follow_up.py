@@ -6,12 +6,11 @@ import time
 from contextlib import suppress
 from dataclasses import replace
 
-from grader.migrations import old_builds, old_scoring
 from grader.results import grouping
 from grader.results.result import Result, TestResult
 from grader.results.statuses import BuildStatus, Fault, Kind
 from grader.run import second_grading
-from grader.run.faulty_files import Search, failures_of, sampled, severity
+from grader.run.faulty_files import Search, failures_of, severity
 from grader.run.host_tests import INFRA_ERRORS, InfraError
 from grader.run.job import ADVICE_SHARE
 from grader.run.judge_process import TestOutcome
@@ -27,7 +26,7 @@ def with_reruns(run: SubmissionRun, result: Result) -> Result:
     result.out_of_time = any(each.kind == Kind.TIME for each in failures.values())
     is_built = result.build and result.build.status == BuildStatus.OK
     has_work = (failures and len(lab.files) > 1) or run.job.submission.earlier
-    if not (is_built and has_work and lab.has_rule("carry_forward")):
+    if not (is_built and has_work):
         return result
     budget = Budget(run.total_s, run.total_s)
     started_s = budget.clock_s()
@@ -44,7 +43,7 @@ def with_reruns(run: SubmissionRun, result: Result) -> Result:
         # Add any unused test time to the budget for the second grading.
         budget.until += max(0, run.total_s - result.spent_ms / 1000)
         run.builder.left_s = min(run.builder.left_s, budget.until - time.monotonic())
-        result.settle(lab, alternatives=old_scoring.alternatives(lab, result))
+        result.settle(lab)
         result = second_grading.best_result(run, result, search)
     result.spent_ms += int((budget.clock_s() - started_s) * 1000)
     return result
@@ -54,22 +53,8 @@ def add_advice(run: SubmissionRun, result: Result) -> None:
     """Improves the report until a deadline, without changing the score."""
     budget = Budget(0, ADVICE_SHARE * run.total_s)
     with suppress(*INFRA_ERRORS):
-        if not run.lab.has_rule("carry_forward"):
-            _advise_on_earlier_files(run, result, budget)
         if run.lab.limits.shrink_s:
             _shrink_shown_failures(run, result, budget)
-
-
-def _advise_on_earlier_files(
-    run: SubmissionRun, result: Result, budget: Budget
-) -> None:
-    if (failures := failures_of(result, run.lab)) and run.job.submission.earlier:
-        reruns = run.reruns(budget)
-        earlier = Files(reruns.hosts.files.earlier)
-        if files := reruns.replaceable(earlier, earlier):
-            outcomes = reruns.outcomes(sampled(failures), files).values()
-            passed = sum(outcome.passed for outcome in outcomes)
-            old_builds.advise(result, files, passed, len(failures))
 
 
 def _shrink_shown_failures(run: SubmissionRun, result: Result, budget: Budget) -> None:

@@ -62,7 +62,6 @@ def remark(outcome: Result, score: Breakdown | None) -> str:
     ]
     if outcome.out_of_time:
         notes.append("ran out of time.")
-    notes += outcome.advice
     if outcome.untouched:
         notes += [*outcome.remarks[:-1], "unmodified starter"]
     else:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 import signal
 import tempfile
 from collections.abc import Generator
@@ -11,12 +12,13 @@ from weakref import WeakKeyDictionary
 
 import pytest
 
-from grader.common import options
+from grader import migrations
+from grader.common import options, other_rules
 from grader.common.errors import GraderError
+from grader.common.paths import COMMAND
 from grader.common.students import Source, person
 from grader.common.text import one_line
 from grader.common.toolchain import require_recent_compiler
-from grader.migrations.old_submissions import read_submission
 from grader.run.backend import Backend
 from grader.run.job import Job, unpacked
 from grader.run.pytest_items import RUN, LabFile, LabItem, remaining_tests
@@ -24,11 +26,13 @@ from grader.run.recorder import Recorder
 from grader.run.reference_files import wanted
 from grader.run.submission_run import SubmissionRun
 from grader.intake.archives import archive_stem
+from grader.intake.read_submission import read_submission
 from grader.results import result as results
 from grader.results import seeds, version
 from grader.sandbox.slot import Level, SlotConfig
 from labs.course.lab import Lab
-from labs.course.lab_loader import load_lab
+
+EXIT_OTHER_RULES = 2  # the same status as for the grader's commands
 
 # Another plugin may set JOB in its pytest_configure hook. If the job comes from
 # command-line options, that plugin may set BACKEND instead.
@@ -103,6 +107,7 @@ def pytest_sessionstart(session: pytest.Session) -> None:
             lab = _named_lab(config)
             if lab is None:
                 return  # the error is reported during collection
+            _require_current_rules(lab, config.option.result)
             JOB[config] = _job_from_options(config, lab)
         if config in JOB:
             _start_run(session, JOB[config], is_worker=worker is not None)
@@ -140,7 +145,19 @@ def _named_lab(config: pytest.Config) -> Lab | None:
         for argument in config.args
     }
     found = [path for path in paths if path.name == "lab.toml"]
-    return load_lab(found[0]) if len(found) == 1 else None
+    return migrations.load_lab(found[0]) if len(found) == 1 else None
+
+
+def _require_current_rules(lab: Lab, result: Path | None) -> None:
+    """Exits if the lab.toml, or the class that `result` belongs to, has other rules."""
+    if result is not None and result.parent.name == "results":
+        out = result.parent.parent
+        if not migrations.stored_lab(lab, out).has_current_rules:
+            words = "regrade", "--lab", str(lab.path), "--out", str(out)
+            command = shlex.join([*COMMAND, *words, "--update", "rules"])
+            pytest.exit(other_rules.refusal(lab, command), EXIT_OTHER_RULES)
+    if not lab.has_current_rules:
+        pytest.exit(other_rules.refusal_of_file(lab), EXIT_OTHER_RULES)
 
 
 def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
@@ -152,8 +169,7 @@ def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
     name = archive_stem(path.name) if path.is_file() else None
     student = person(args.student or name or path.name)
     problem = None if path.exists() else f"{path.name} does not exist."
-    if lab.has_rule("strict_build"):
-        require_recent_compiler()
+    require_recent_compiler()
     lab_version = args.lab_version or version.lab_version(lab, settings)
     level = (
         backend.detect_sandbox(settings.confine, settings.sandbox)

@@ -11,7 +11,6 @@ import pytest
 
 from grader.common.errors import StoreError
 from grader.common.text import one_line
-from grader.migrations import old_scoring
 from grader.run import follow_up
 from grader.run.job import EXIT_STORE
 from grader.run.judge_process import TestOutcome
@@ -125,8 +124,7 @@ class Recorder:
     def _save(self, note: str = "") -> None:
         if self.attempt is None:
             return
-        lab, result = self.run.lab, self.attempt.result
-        result.settle(lab, note, old_scoring.alternatives(lab, result))
+        self.attempt.result.settle(self.run.lab, note)
         try:
             self.run.job.kit_watch.check()
             self.attempt.save()

@@ -29,8 +29,6 @@ from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
 from grader.common.toolchain import require_recent_compiler
-from grader.migrations import old_scoring
-from grader.migrations.old_submissions import read_submission
 from grader.run import reference_files, written_work
 from grader.run.fork_server import ForkServer
 from grader.run.job import ADVICE_SHARE, Job
@@ -39,6 +37,7 @@ from grader.run.plan import Plan
 from grader.run.progress import Tally, format_score, remark
 from grader.run.sharding import StudentLocks
 from grader.intake import repositories
+from grader.intake.read_submission import read_submission
 from grader.results import attempt_log, attempts, file_store, input_paths
 from grader.results import result as results
 from grader.results import seeds, unfinished, version
@@ -321,7 +320,6 @@ class Grading:
             self.options.seed,
         )
         fresh.provenance = self.provenance
-        fresh.edition = submission.edition if submission else 0
         if task.source.stored:
             return results.with_metadata(fresh, self.plan.previous[fresh.student.file])
         fresh.folder = self.folder
@@ -492,8 +490,7 @@ class Grading:
     def _score(self, grade: Result) -> Breakdown:
         if self.plan.score is not None:
             return self.plan.score(grade)
-        others = old_scoring.alternatives(self.lab, grade)
-        return breakdown(grade.outcomes, Scheme(self.lab), alternatives=others)
+        return breakdown(grade.outcomes, Scheme(self.lab))
 
 
 def check_tools(lab: Lab, options: Options) -> None:
@@ -506,8 +503,7 @@ def check_tools(lab: Lab, options: Options) -> None:
     if not options.kit.is_dir():
         raise GraderError(f"there is no kit at {options.kit}; build it with 'make kit'")
     reference_files.check(lab, options.reference)
-    if lab.has_rule("strict_build"):
-        require_recent_compiler()
+    require_recent_compiler()
 
 
 def grade(plan: Plan, sources: list[Source]) -> Tally:

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from grader.migrations import old_scoring
 from grader.results.result import Result
 from grader.run.faulty_files import (
     Search,
@@ -20,7 +19,7 @@ from grader.run.faulty_files import (
 from grader.run.host_tests import INFRA_ERRORS
 from grader.run.judge_process import TestOutcome
 from grader.run.reruns import Reruns
-from grader.run.selection import Files
+from grader.run.selection import Files, judged_tests
 from grader.run.submission_run import SubmissionRun
 from labs.course.lab import Test
 
@@ -28,7 +27,7 @@ from labs.course.lab import Test
 def best_result(run: SubmissionRun, first: Result, search: Search) -> Result:
     """Returns the higher-scoring result, given the first grading and its search."""
     best, files = first, search.reruns.hosts.files
-    can_improve = bool(search.failures or files.unwritten_parts())
+    can_improve = bool(search.failures)
     try:
         second = run.gradings.with_earlier
         broken = second.replaced if second else {}
@@ -89,10 +88,10 @@ def _graded(run: SubmissionRun, reruns: Reruns, first: Result) -> Result:
     hosts, lab = reruns.hosts, run.lab
     result = replace(first, build=hosts.build, needs=hosts.files.needs)
     result.files = hosts.sources
-    outcomes = reruns.outcomes(hosts.files.judged_tests(), Files())
+    outcomes = reruns.outcomes(judged_tests(lab), Files())
     for test in lab.tests:
-        if outcome := outcomes.get(test) or run.fixed_outcome(test, hosts.files):
+        if outcome := outcomes.get(test) or run.retired_outcome(test):
             result.add(outcome.result_for(test), lab)
     Search(reruns, failures_of(result, lab)).update(result)
-    result.settle(lab, alternatives=old_scoring.alternatives(lab, result))
+    result.settle(lab)
     return result

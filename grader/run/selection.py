@@ -24,17 +24,13 @@ Files = frozenset[str]  # a set of file names
 class Selection:
     lab: Lab
     texts: Mapping[str, bytes]  # the source files, including split files and starters
-    # Files that the student may omit: files from earlier labs, and any files that were
-    # added to this lab after the student's package was released.
-    optional: tuple[str, ...]
     replaced: Mapping[str, Need]
 
     @classmethod
     def of(cls, lab: Lab, submission: Submission) -> Selection:
         """Selects every file that intake accepted."""
-        rules = lab.for_earlier_package() if submission.added_files_optional else lab
         given = {n: Need(n, "reference", r) for n, r in submission.reference.items()}
-        return cls(lab, submission.files | submission.earlier, rules.needs, given)
+        return cls(lab, submission.files | submission.earlier, given)
 
     @property
     def own(self) -> Files:
@@ -54,7 +50,7 @@ class Selection:
     @property
     def needs(self) -> list[Need]:
         starters = [need for need in self.replaced.values() if need.whose == "starter"]
-        return starters + [self.replaced.get(n, Need(n, "own")) for n in self.optional]
+        return starters + [self.replaced.get(n, Need(n, "own")) for n in self.lab.needs]
 
     def main_file(self, name: str) -> str:
         """Returns the file that `name` was split from, or else `name` itself."""
@@ -97,18 +93,7 @@ class Selection:
             names.append(name)
         return names, {**self.texts, **files}
 
-    def unwritten_parts(self) -> dict[str, str]:
-        """Returns the added parts that cannot be tested, each with the missing file. A
-        part also depends on the files of the added parts that precede it."""
-        absent = Files(self.lab.files) - self.compiled
-        found, missing = {}, []
-        for part in self.lab.added_parts:
-            missing += [name for name in part.added_files if name in absent]
-            if missing:
-                found[part.id] = missing[-1]
-        return found
 
-    def judged_tests(self) -> list[Test]:
-        """Returns the tests that a judge can run with this selection of files."""
-        unwritten, tests = self.unwritten_parts(), self.lab.tests
-        return [t for t in tests if not (t.puzzle or t.retired or t.part in unwritten)]
+def judged_tests(lab: Lab) -> list[Test]:
+    """Returns the tests that a judge runs."""
+    return [test for test in lab.tests if not (test.puzzle or test.retired)]

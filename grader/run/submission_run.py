@@ -21,7 +21,7 @@ from grader.run.judge_process import TestOutcome
 from grader.run.known_good import KnownGood
 from grader.run.reference_check import ReferenceCheck
 from grader.run.reruns import Hosts, Reruns
-from grader.run.selection import Selection
+from grader.run.selection import Selection, judged_tests
 from grader.run.time_budget import Budget
 from grader.results.result import STARTER, Build, Result
 from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
@@ -29,7 +29,6 @@ from grader.sandbox.slot import Slot
 from labs.course.lab import Test
 
 NOT_BUILT = "Not run, because your code did not build. See the build log for details."
-UNWRITTEN = "Not run, because your {file} is missing, unmodified or does not build."
 RETIRED = "This test no longer exists, so you get its points."
 
 
@@ -183,13 +182,10 @@ class SubmissionRun:
         if build.status != BuildStatus.OK:
             return TestOutcome(Verdict.FAILED, Kind.BUILD, NOT_BUILT)
         assert self.tests is not None
-        return self.fixed_outcome(test, self.hosts.files) or self.tests.outcome(test)
+        return self.retired_outcome(test) or self.tests.outcome(test)
 
-    def fixed_outcome(self, test: Test, files: Selection) -> TestOutcome | None:
-        """Returns the preset outcome of an unwritten or retired test, or else None."""
-        if file := files.unwritten_parts().get(test.part):
-            message = UNWRITTEN.format(file=file)
-            return TestOutcome(Verdict.FAILED, Kind.UNWRITTEN, message)
+    def retired_outcome(self, test: Test) -> TestOutcome | None:
+        """Returns the preset outcome of a retired test, or None for any other test."""
         if test.retired:  # only the unmodified starter is sure to have failed it
             if self.job.submission.untouched:
                 return TestOutcome(Verdict.FAILED, Kind.EXPECTATION, STARTER)
@@ -200,7 +196,7 @@ class SubmissionRun:
         """Returns the names of the tests that a new judge of this suite should run."""
         if self.one_by_one:
             return []
-        judged = set(self.hosts.files.judged_tests())
+        judged = set(judged_tests(self.lab))
         names = (t.name for t in self.remaining() if t.suite == suite and t in judged)
         return [name for name in names if name not in self.stored_tests]
 

@@ -9,14 +9,14 @@ from dataclasses import replace
 from functools import cached_property
 from pathlib import Path
 
+from grader import migrations
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND, IMPLICIT_COURSE, enclosing_course
 from grader.common.text import format_names
 from grader.decisions import adjustments as adjustments_file
 from grader.decisions import confirmations, waivers
-from grader.migrations.migrate_names import superseded
 from grader.results import settings
-from grader.results.reader import everything, results_in
+from grader.results.reader import results_in
 from grader.results.result import Result
 from grader.results.score import Scheme
 from grader.results.settings import StoredOptions
@@ -65,6 +65,13 @@ def flags(course: Course, labs: Sequence[Lab], out_dir: Path) -> list[str]:
 def command(course: Course, lab: Lab, out: Path, name: str, *options: str) -> str:
     """Returns the command line that runs a command on one lab's results."""
     return shlex.join([*COMMAND, name, *flags(course, [lab], out), *options])
+
+
+def regrade_command(course: Course, lab: Lab, out: Path, *options: str) -> str:
+    """Returns the command line that regrades a lab. If this kit lacks the class's
+    rules, that command has to replace them."""
+    rules = () if lab.has_current_rules else ("--update", "rules")
+    return command(course, lab, out, "regrade", *options, *rules)
 
 
 def results_folder(labs: Sequence[Lab], lab: Lab, out_dir: Path) -> Path:
@@ -124,9 +131,7 @@ def read(
 def read_lab(
     course: Course, lab: Lab, out: Path, formats: Formats, zero_refused: bool = False
 ) -> LabResults:
-    pairs = everything(out)
-    obsolete = superseded([result for result, _ in pairs])
-    pairs = [pair for pair in pairs if pair[0].student.file not in obsolete]
+    pairs = migrations.open_results(lab, out)
     if zero_refused or (settings.load(out).options or StoredOptions()).zero_refused:
         pairs = [(_zero(result), newer) for result, newer in pairs]
     return with_decisions(course, lab, out, formats, pairs)

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Any
 
-from grader.migrations import old_scoring
 from grader.results.result import Result, parse_rerun
 from grader.results.score import Breakdown, Decisions, Outcome, Scheme, breakdown
 from labs.course.lab import Test
@@ -15,8 +14,7 @@ def score_result(
 ) -> Breakdown:
     if result is None or not result.counts:
         return breakdown(None, scheme, decisions)
-    others = old_scoring.alternatives(scheme.lab, result)
-    return breakdown(result.outcomes, scheme, decisions, others)
+    return breakdown(result.outcomes, scheme, decisions, result.alternatives)
 
 
 def score_summary(
@@ -25,7 +23,7 @@ def score_summary(
     """Scores an earlier grade from the history of `result`."""
     lab, harms = scheme.lab, summary.get("harms", {})
     causes, rules = summary.get("causes", {}), summary.get("rules", {})
-    others = old_scoring.alternatives(lab, result)
+    others = result.alternatives if result else ()
     outcomes = [
         Outcome(
             name,

@@ -18,7 +18,6 @@ from typing import NamedTuple
 
 from grader.common.string_enum import StringEnum
 from grader.common.text import cut, number, visible
-from grader.migrations import old_reports
 from grader.results.grouping import GroupKey, GroupKind, key_of
 from grader.results.result import Need, Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict, Waiver
@@ -128,7 +127,7 @@ def _with_groups(
     """Adds each failure's group, if the student is allowed to see it."""
     redact = _redactor(lab)
     failed = {
-        index: old_reports.completed(stored)
+        index: stored
         for index, stored in enumerate(results)
         if stored and tests[index].status == ShownStatus.FAILED
     }

@@ -14,7 +14,6 @@ from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.intake.split_files import parent_file
-from grader.migrations import old_starters
 from grader.platforms import registry
 from grader.results import file_store
 from grader.results.reader import everything
@@ -138,8 +137,7 @@ def of_earlier_term(lab: Lab, folder: Path) -> list[Document]:
 
 def reference(lab: Lab) -> list[Document]:
     names = [name for name in lab.files if (ROOT / "solution" / name).is_file()]
-    texts = {n: old_starters.class_reference(lab, n) or whole(n) for n in names}
-    return [Document(REFERENCE, {name: texts[name].encode() for name in names})]
+    return [Document(REFERENCE, {name: whole(name).encode() for name in names})]
 
 
 def starter(lab: Lab) -> Document:
@@ -150,8 +148,6 @@ def starter(lab: Lab) -> Document:
             files[name] = starter_of(lab, name).encode()
         elif (ROOT / "starter" / name).is_file():
             files[name] = (ROOT / "starter" / name).read_bytes()
-        # Old packages may turn up in any class, and in earlier terms.
-        files |= old_starters.all_starters(lab, name)
     library = {
         path.name: path.read_bytes() for path in ROOT.glob("labs/framework/lib/*.c")
     }

@@ -9,7 +9,6 @@ from pathlib import Path
 
 import pytest
 
-from grader.migrations import editions
 from handouts import build
 from handouts.tests.course_packages import shortcuts
 from handouts.tools import directives, omitted_parts, package, steps
@@ -60,14 +59,6 @@ def test_only_the_task_of_a_lecture_part_can_be_omitted(lab: Lab) -> None:
     for section in steps.SECTION.finditer(source):
         if "<!-- source: lecture -->" in section[0]:
             assert not re.search(r"Task|PART=|<!-- (write|check)", kept[section[1]])
-
-
-@pytest.mark.parametrize("edition", [1, 2, 3])
-def test_an_edition_without_the_shop_gets_a_handout(edition: int) -> None:
-    kit = lab_of("lab5")
-    lab = frozen.apply(kit, editions.freeze(kit, parse("full", ""), edition))
-    text = directives.expand(lab)
-    assert "{#part-a}" in text and "{#part-i}" not in text
 
 
 def test_a_rebuilt_handout_shows_the_course_and_its_frozen_lab(tmp_path: Path) -> None:

@@ -12,9 +12,7 @@ from contextlib import closing, contextmanager
 
 import pytest
 
-from grader.migrations import old_starters
 from handouts.tests.sessions import TIMEOUT_S, Terminal, free_ports
-from labs.course import marked
 from labs.course.lab import with_split
 from labs.course.lab_loader import lab_of
 from tests.kit.leftovers import check_nothing_is_left, processes_with, sockets_of
@@ -27,6 +25,18 @@ USE_AFTER_FREE = """    if (key.size == 4) {
         free((void *)block);
         *block = 1;
     }
+"""
+STARTED_EXTENSION = """
+#include "dynamo/surroundings.h"
+void coordinator_surround(struct node *node, const struct surroundings *around)
+{ if (node == NULL || around == NULL) abort(); }
+const struct version_rules *coordinator_rules(const struct node *node) { return NULL; }
+int coordinator_next(struct node *node, struct env *env, struct slice after,
+                     struct slice *key, struct slice *set) { return DYN_ETODO; }
+int coordinator_merge(struct node *node, struct env *env, struct slice key,
+                      struct slice set, struct slice *held) { return DYN_ETODO; }
+int coordinator_drop(struct node *node, struct env *env, struct slice key)
+{ return DYN_ETODO; }
 """
 
 
@@ -196,11 +206,9 @@ def test_a_stub_is_reported(tmp_path):
 
 def test_an_unfinished_coordinator_is_rejected_in_lab_4(tmp_path):
     """The extension has been started, so the build does not replace the file."""
-    old = old_starters.solution()
-    pieces = marked.pieces(old / "coordinator.c")
-    text = marked.starter(pieces, lambda piece: piece.part == "lab4", old)
-    text = text.replace("    (void)around;\n", "    node->around = *around;\n")
-    source = sources("old-coordinator", "lab4", {"coordinator.c": text})
+    lab3 = ROOT / "tests/solutions/alternatives/lab3-lists/coordinator.c"
+    text = lab3.read_text() + STARTED_EXTENSION
+    source = sources("lab3-coordinator", "lab4", {"coordinator.c": text})
     with cluster(tmp_path, f"SRC={source}") as (terminal, printed):
         assert "your coordinator.c does not support lab 4" in printed
         assert terminal.process.wait() != 0

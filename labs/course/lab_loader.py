@@ -41,7 +41,7 @@ _TEST_KEYS = "name part suite weight points hint core robustness real".split()
 # Further keys in the files that the kit generates for packages and the autograder.
 _GENERATED_TOP_KEYS = "track given self_study side_trips step edition".split()
 _GENERATED_PART_KEYS = ("hidden_points", "added", "added_files")
-_GENERATED_TEST_KEYS = ("retired", "step", "since")
+_GENERATED_TEST_KEYS = ("retired", "step")
 
 # The values that a [[program]] can use, and the names that it cannot. They correspond
 # to the tables in labs/framework/base/programs.c.
@@ -317,7 +317,6 @@ def _tests(top: Reader, parts: list[Part], renamed: dict[str, str]) -> list[Test
             hint=reader.text("hint", ""),
             robustness=reader.flag("robustness", False),
             retired=reader.flag("retired", False),
-            since=reader.count("since", EDITION) if "since" in reader.table else None,
             real=reader.flag("real", False) if "real" in reader.table else None,
         )
         test = _with_worth(test, reader, weighted)

@@ -30,8 +30,7 @@ PER_PACKAGE = 3
 SECTION = re.compile(r"^## Written questions$(.*?)(?=^## |\Z)", re.M | re.S)
 ENTRY = re.compile(
     r"(?P<title>[^\n]+)\n+"
-    r"Parts: (?P<parts>any|[A-Z](?:, [A-Z])*)"
-    r"(?: \(since edition (?P<since>[0-9]+)\))?\n\n+"
+    r"Parts: (?P<parts>any|[A-Z](?:, [A-Z])*)\n\n+"
     r"(?P<text>.+?)\n\n+"
     r"\*\*Model answer\.\*\*\s+(?P<model>.+?)\n\n+"
     r"\*\*Rubric\.\*\*\n\n+(?P<rubric>- .+)",
@@ -65,7 +64,6 @@ def _read(path: Path) -> tuple[Question, ...]:
                 match["text"],
                 match["model"],
                 tuple(" ".join(item.split()) for item in items),
-                int(match["since"] or 0),
             )
         )
     return tuple(found)
@@ -88,8 +86,7 @@ def assigned(lab: Lab) -> tuple[Question, ...]:
     if lab.questions is not None:
         return lab.questions
     parts = {part.id for part in lab.parts if part not in side_trips(lab)}
-    suitable = (q for q in pool(lab) if q.parts <= parts and q.since <= lab.edition)
-    return tuple(suitable)[:PER_PACKAGE]
+    return tuple(q for q in pool(lab) if q.parts <= parts)[:PER_PACKAGE]
 
 
 # ---- The blank file ----

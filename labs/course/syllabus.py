@@ -23,7 +23,6 @@ from pathlib import Path
 from typing import Any
 
 from labs.course.errors import UserError
-from labs.course.history import FIRST_SAVED_EDITION, as_of
 from labs.course.lab import TRACKS, Lab, Limits
 from labs.course.lab_loader import all_labs, find_lab, load_lab
 from labs.course.starter import starter_of, to_write
@@ -59,7 +58,7 @@ def parse(track: str | None, parts: str | None, lab: Lab | None = None) -> Sylla
 
 def chosen(lab: Lab, syllabus: Syllabus, handed_out: tuple[str, ...] = ()) -> Lab:
     """Returns the lab restricted to the track and parts of a syllabus. `handed_out`
-    overrides the parts, for a class that got them from an earlier release."""
+    overrides the parts, for a class whose parts are frozen."""
     selected = handed_out or syllabus.parts_of(lab)
     known = tuple(part.id for part in lab.parts)
     if syllabus == Syllabus() and selected == known:
@@ -77,16 +76,6 @@ def chosen(lab: Lab, syllabus: Syllabus, handed_out: tuple[str, ...] = ()) -> La
         for part in lab.parts
         if part.id in selected
     ]
-    if syllabus.parts:
-        # With an explicit list of parts, a part counts as added only if it is new to
-        # the full track. If all listed parts are new, there was no earlier package.
-        only_added = all("full" in part.added for part in parts)
-        parts = [
-            part
-            if "full" in part.added and not only_added
-            else replace(part, added=(), added_files=())
-            for part in parts
-        ]
     ids = {part.id for part in parts}
     tests = [test for test in lab.tests if test.part in ids]
     if core:
@@ -130,9 +119,7 @@ def of_package(lab: Lab, folder: Path) -> Syllabus | None:
     except (OSError, EOFError, KeyError, ValueError, tarfile.TarError):
         return None
     whole = Syllabus(table.get("track", "full"))
-    # Packages have recorded their edition since edition 4.
-    packaged = as_of(lab, table.get("edition", FIRST_SAVED_EDITION))
-    return whole if whole.parts_of(packaged) == parts else replace(whole, parts=parts)
+    return whole if whole.parts_of(lab) == parts else replace(whole, parts=parts)
 
 
 # ---- Writing lab.toml ----
@@ -153,7 +140,7 @@ def toml_table(table: Mapping[str, Any]) -> list[str]:
 
 def lab_toml(lab: Lab) -> str:
     """Returns the text of a lab.toml that describes a class's version of a lab."""
-    names = "id slug title handout files needs given track edition harm_share".split()
+    names = "id slug title handout files needs given track harm_share".split()
     lines = ["# Generated for the selected track and parts of the lab.", ""]
     lines += toml_table({name: getattr(lab, name) for name in names})
     lines += ["", "[limits]"]

@@ -77,7 +77,6 @@ def result(lab: Lab, student: Student, rng: random.Random) -> Result:
         seed="",
         max=lab.points,
         level="full",
-        edition=lab.edition,
         build=Build(BuildStatus.OK, ms=800),
         spent_ms=rng.randrange(10000, 20000),
     )
@@ -148,7 +147,6 @@ def full_score(lab: Lab, student: Student, data: dict[str, bytes]) -> Result:
     """Returns a full-score result for the submitted files in `data`."""
     submission = Submission(data)
     graded = blank_result(lab, student, submission.hash, version_of(lab), SEEDS)
-    graded.edition = lab.edition
     for test in lab.tests:
         fields = (test.name, test.part, test.suite, test.points, test.points)
         graded.tests.append(TestResult(*fields, Verdict.PASSED))

@@ -12,7 +12,6 @@ from typing import Iterable, Sequence
 from markupsafe import Markup
 
 from grader.common.text import number
-from grader.migrations import old_reports
 from grader.report.pages.templating import render
 from grader.results.result import Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
@@ -82,8 +81,8 @@ def costly_errors(entry: Entry) -> list[str]:
         return []
     charges, names_by_site = score.charges, defaultdict(set)
     for test in result.tests:
-        if not test.passed and (site := old_reports.completed(test).site):
-            names_by_site[site].add(entry.lab.current_name(test.name))
+        if not test.passed and test.site:
+            names_by_site[test.site].add(entry.lab.current_name(test.name))
     costs = {site: charges.cost(names) for site, names in names_by_site.items()}
     limit, causes = COSTLY_SHARE * score.code_max, {n.cause for n in result.needs}
     found = [

@@ -12,13 +12,12 @@ from typing import Any
 import pytest
 
 from grader.checkoffs import candidates, class_sheets, folder, printouts, records
-from grader.migrations import old_starters
 from grader.platforms.registry import PLATFORMS
 from grader.results.statuses import Kind
 from grader.run.judge_process import Judge
 from grader.scores import class_results
 from grader.tests.support.real_commands import SECRET, grade, run
-from labs.course import marked
+from labs.course import starter
 from labs.course.lab import ROOT, Lab
 from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
@@ -36,7 +35,6 @@ from tests.thorough import is_thorough
 pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("checkoffs")]
 BUILD = ROOT / "build"
 ALTERNATIVES = ROOT / "tests/solutions/alternatives"
-EDITION = "/* Package edition 2. Keep this line. */\n"
 MARKUP = "</pre><script>alert(1)</script>"
 ROSTER = f"""\
 Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (1)
@@ -50,11 +48,9 @@ Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (1)
 
 def partial_solution() -> str:
     """Returns a ring.c in which only part A is implemented."""
-    return marked.starter(
-        marked.pieces(old_starters.solution() / "ring.c"),
-        lambda piece: piece.part not in ("", "A"),
-        old_starters.solution(),
-    )
+    lab = lab_of("lab1")
+    rest = tuple(part.id for part in lab.parts[1:])
+    return starter.starter_of(chosen(lab, Syllabus("full", rest)), "ring.c")
 
 
 def with_markup(text: str) -> str:
@@ -224,33 +220,9 @@ def test_keys_of_the_other_labs(name: str, track: str, tmp_path: Path) -> None:
         f"student/{file}": path.read_text("utf-8") if path.exists() else whole(file)
         for file, path in paths.items()
     }
-    files = {name: EDITION + text for name, text in files.items()}
     grade(lab.id, tmp_path, files, f"--track={track}", "--seed=0x1")
     assert run("checkoffs", lab.id, tmp_path) == 0
     check_key(lab, tmp_path, "student", tmp_path)
-
-
-def test_an_earlier_package_is_not_asked_about_added_parts(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    lab = chosen(lab_of("lab3"), Syllabus("core"))
-    older = ("vclock.c", "siblings.c", "coordinator.c")
-    files = {
-        f"student/{name}": (ALTERNATIVES / "lab3-lists" / name).read_text("utf-8")
-        for name in older
-    }
-    options = "--track=core", "--earlier-packages=yes"
-    grade(lab.id, tmp_path, files, *options, "--", "-k", "Clock.")
-    # Of these two topics, a student with the current package would get both.
-    topics = questions.TOPICS[lab.id]
-    (added, *_) = (topic for topic in topics if topic.part == "E")
-    older_topic = next(topic for topic in topics if topic.part == "A")
-    monkeypatch.delitem(questions.STORES, lab.id)  # lets both topics fit
-    monkeypatch.setitem(questions.TOPICS, lab.id, [added, older_topic])
-    assert run("checkoffs", lab.id, tmp_path) == 0
-    sheet = page(tmp_path, "sheets/student")
-    assert " in vclock.c? " in sheet and "based on the reference" not in sheet
-    assert f". {added.title} <span>" not in sheet
 
 
 # ---- The class ----

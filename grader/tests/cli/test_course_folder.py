@@ -4,18 +4,17 @@ import csv
 import re
 import subprocess
 import tarfile
-from dataclasses import replace
 from pathlib import Path
 
 import pytest
 
-from grader.cli import arguments
+from grader import migrations
 from grader.common.options import Options
 from grader.results.version import lab_version
 from grader.tests.support.course_folder import download, edit, work
 from grader.tests.support.golden import GOLDEN
 from labs.course import course_file, frozen, questions, syllabus
-from labs.course.lab import EDITION, ROOT
+from labs.course.lab import ROOT
 from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
 from tests.support import git, write_files
@@ -95,13 +94,11 @@ def test_the_selection_changes_only_on_request(run, fall):
 def test_a_test_that_was_added_after_the_handout_is_named(run, fall, monkeypatch):
     def use_tests(*tests):
         lab = kit.with_tests(tests).with_divided_points()
-        monkeypatch.setattr(arguments, "load_lab", lambda _: lab)
+        monkeypatch.setattr(migrations, "load_lab", lambda _: lab)
 
     kit, record = lab_of("lab1"), fall / "grades/lab1" / frozen.NAME
     added, *others = kit.tests
     use_tests(*others)
-    assert "frozen without" not in run("handout", "--lab=lab1")
-    use_tests(replace(added, since=EDITION + 1), *others)
     assert "frozen without" not in run("handout", "--lab=lab1")
 
     use_tests(added, *others)

@@ -6,7 +6,6 @@ from pathlib import Path
 
 import pytest
 
-from grader.migrations import old_starters
 from grader.tests.support.classes import zipped
 from grader.tests.support.course_folder import (
     BROKEN,
@@ -114,11 +113,6 @@ def test_a_folder_returns_to_earlier_code(run, fall):
     for code in (GOOD, BROKEN, GOOD):
         run("grade", write_files(Path("../in"), {"marden/ring.c": code}), "--no-report")
     assert cells(run)[0] == "20"
-
-
-def test_a_core_class_may_keep_an_earlier_starter(run, fall):
-    kept = {"hedge.c": old_starters.third_core_starter("hedge.c") + "int mine;"}
-    run("grade", download("in", work("lab5", parts="A,B,D,I") | kept), "--no-report")
 
 
 @pytest.mark.parametrize("cell", ["Needs Grading(0.00)", "In Progress (0.00)"])

@@ -383,14 +383,14 @@ def test_a_codespace_keeps_courses_out_of_the_home_folder(run, monkeypatch):
 
 
 @pytest.mark.parametrize("name", course_file.recommended())
-def test_the_first_example_works_without_edition_comments(run, monkeypatch, name):
+def test_the_first_example_works(run, monkeypatch, name):
     monkeypatch.setenv("HOME", str(Path.cwd()))
     monkeypatch.delenv("CODESPACES", raising=False)
     example = (ROOT / "grader/README.md").read_text().split("```")[1]
     lab = re.findall(r"--lab (\w+)", example)[0]
     selection = course_file.recommended()[name].labs[lab]
     files = {
-        f"x_{user}_{user}{n}_{file}": re.sub(".*Package edition.*", "", text).encode()
+        f"x_{user}_{user}{n}_{file}": text.encode()
         for user in (11, 12)
         for n, (file, text) in enumerate(
             work(lab, selection.track, ",".join(selection.parts)).items()
@@ -403,22 +403,14 @@ def test_the_first_example_works_without_edition_comments(run, monkeypatch, name
             monkeypatch.chdir(words[0])
             Path("export.csv").write_text(ROSTER.replace("Lab 1", lab))
         else:
-            assert "another edition" not in run(*words)
+            run(*words)
     assert Path("grades/import.csv").read_text().count("A,20") == 2
 
 
 @pytest.mark.parametrize("track, status", [("core", 0), ("full", 2)])
-def test_a_course_recognizes_the_track_without_the_comment(run, track, status):
+def test_a_course_recognizes_the_track(run, track, status):
     run("init", "fall")
-    text = re.sub(".*Package edition.*", "", work("lab1", track)["ring.c"])
-    run("grade", download("in", {"ring.c": text}), "--course=fall", status=status)
-
-
-def test_core_files_need_no_comment_outside_a_course(run):
-    text = re.sub(".*Package edition.*", "", work("lab1", "core")["ring.c"])
-    options = ["--lab=lab1", "--track=core", "--out=out"]
-    output = run("grade", download("in", {"ring.c": text}), *options)
-    assert "earlier package" not in output and "graded" in output
+    run("grade", download("in", work("lab1", track)), "--course=fall", status=status)
 
 
 def test_a_released_course_folder_keeps_its_grades_and_can_be_adopted(run, monkeypatch):
@@ -433,6 +425,7 @@ def test_a_released_course_folder_keeps_its_grades_and_can_be_adopted(run, monke
         output = run("collect", "--roster=../export.csv", "--individual-grades")
         check_released_import("grades/import.csv")
         assert "checkoff = 3; new code" in output and "Lowered" not in output
+    run("regrade", "--lab=lab1", "--update=rules")
     assert "later attempt is already stored: red" in run("grade", "../first")
 
 

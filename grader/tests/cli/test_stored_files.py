@@ -14,7 +14,7 @@ import pytest
 from grader.cli.parser import main
 from grader.common.students import Source
 from grader.intake.find_submissions import find_submissions
-from grader.migrations.old_submissions import read_submission
+from grader.intake.read_submission import read_submission
 from grader.platforms.registry import PLATFORMS
 from grader.results import file_store
 from grader.results.result import next_path

@@ -28,7 +28,7 @@ from tests.support import write_files
 # The remaining options, grouped by the reason why they need no field in StoredOptions.
 OTHER_OPTIONS = {
     "stored in another file or field": """track parts update roster same-class new-teams
-        confirm-marks drop-test pass-test restore-test earlier-packages earlier
+        confirm-marks drop-test pass-test restore-test earlier
         no-earlier add overwrite adopt forget confirm-score left""",
     "selects what the command works on": """lab course out submissions only share
         resume-shards again keep-scores folder""",
@@ -164,6 +164,6 @@ def test_a_course_of_version_2_1_keeps_its_grades_options_and_seeds(run, monkeyp
         assert "--with-reference=ring.c" in output and "Lowered" not in output
         check_released_import(*Path("grades").glob("lab*/import.csv"))
     before = result()
-    run("regrade", "--lab=lab1", "--no-report")
+    run("regrade", "--lab=lab1", "--update=rules", "--no-report")
     assert result()["grader"] != before["grader"] and result()["seed"] == before["seed"]
     assert seeds.load(OUT)

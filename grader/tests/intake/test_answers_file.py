@@ -100,7 +100,7 @@ def test_unparsable_answers_are_attached(course: Course, data: bytes) -> None:
 
 WORD = zip_of({"word/media/image1.png": PNG})
 PACKAGE = """README.md AGENTS.md compile_flags.txt handouts/lab1.pdf handouts/guide.html
-handouts/plots/lab1-page.html labs/experiments/lab1-page.html
+labs/experiments/lab1-page.html
 labs/packages.txt labs/starter/answers.md.in build/trace.html build/plot.png""".split()
 
 

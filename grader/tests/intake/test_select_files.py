@@ -190,10 +190,8 @@ def test_submitting_the_whole_project_folder(course: Course, lab: Lab) -> None:
     kit = [*ROOT.glob(f"labs/{lab.slug}/*.c"), *ROOT.glob(f"tests/{lab.slug}/*.cc")]
     kit += ROOT.glob("labs/framework/**/*.cc")
     files = {f"dynamo/{path.relative_to(ROOT)}": path.read_bytes() for path in kit}
-    files["dynamo/labs/framework/harness/world/ring_model.cc"] = b"int former;"
     starter = {name: (STARTER / name).read_bytes() for name in lab.files}
     own = b'#include "dynamo/%s.h"\n' % Path(lab.files[0]).stem.encode()
-    own += b"/* Package edition 2. Keep this line. */\n"
     works: list[dict[str, bytes]] = [{}, {lab.files[0]: own}]
     for work in (*works, dict.fromkeys(lab.files, own)):
         mine = {f"dynamo/starter/{n}": d for n, d in {**starter, **work}.items()}

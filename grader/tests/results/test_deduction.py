@@ -8,15 +8,13 @@ from dataclasses import replace
 
 import pytest
 
-from grader.migrations import editions
 from grader.results.reader import results_in
 from grader.results.score import Deduction, Outcome, Scheme, breakdown
 from grader.tests.support.course import HIDDEN, Course, call
-from labs.course import frozen
 from labs.course.errors import UserError
 from labs.course.lab import Lab
 from labs.course.lab_loader import lab_of, load_lab
-from labs.course.syllabus import Syllabus, lab_toml
+from labs.course.syllabus import lab_toml
 
 LOST = "Ring.Finds harm lost write\n"  # the test is worth 10 of 70 points
 STALE = f"{HIDDEN[0]} harm stale read\n"  # the test is worth 20 points
@@ -98,8 +96,7 @@ def deduction_for(lab: Lab, lost: float) -> Deduction | None:
 
 
 def test_the_share_applies_to_the_selected_parts() -> None:
-    selection = Syllabus("core", ("A", "B", "C"))
-    lab = frozen.apply(lab_of("lab3"), editions.freeze(lab_of("lab3"), selection, 2))
+    lab = lab_of("lab3").with_tests(lab_of("lab3").of(part="A"))
     deduction = deduction_for(lab, 1)
     assert lab.points < lab_of("lab3").points
     assert deduction is not None
@@ -184,15 +181,15 @@ def test_a_resumed_run_remembers_the_harm(course: Course) -> None:
     assert course.result("ada").score == 35
 
 
-@pytest.mark.parametrize("edition, score", [(6, 12), (7, 21)])
-def test_a_half_written_unsafe_part_keeps_its_points(edition: int, score: int) -> None:
+@pytest.mark.parametrize("by_part, score", [(False, 12), (True, 21)])
+def test_a_half_written_unsafe_part_keeps_its_points(by_part: bool, score: int) -> None:
     outcomes = [
         Outcome("voting", "A", 20, True),
         Outcome("replica", "B", 1, True),
         Outcome("get", "B", 1, False, "stale read"),
         Outcome("unwritten", "B", 78, False),
     ]
-    lab = replace(lab_of("lab2"), edition=edition)
+    lab = replace(lab_of("lab2"), harm_by_part=by_part)
     assert breakdown(outcomes, Scheme(lab)).score == score
 
 

@@ -13,7 +13,6 @@ from types import SimpleNamespace
 
 import pytest
 
-from grader.migrations.lab_copies import completed
 from grader.report.pages.class_statistics import costly_errors, review_reasons
 from grader.report.pages.student_page import student_page
 from grader.results.reader import load_lazily
@@ -24,7 +23,6 @@ from grader.scores.class_results import row
 from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.support.html_text import text_of, titles
 from labs.course.lab import Part, Test
-from labs.course.lab_loader import lab_of
 
 POINTS = {"A.1": 4, "A.2": 16, "B.1": 2, "B.2": 18, "B.3": 20}
 POINTS |= {"C.1": 3, "C.2": 17, "C.3": 14, "RealC.1": 6}
@@ -245,11 +243,8 @@ def test_slow_builds_give_a_score_or_no_grade(
     assert (result.score if result.counts else None) == score
 
 
-@pytest.mark.parametrize("edition, b", [(7, ""), (8, "syntax error")])
-def test_some_compile_errors_still_cost_the_lab(course, grade, starters, edition, b):
-    """The edition is older, or none of the files compile."""
-    course.lab = replace(course.lab, edition=edition)
-    result = grade(a="syntax error", c="syntax error", b=b)
+def test_the_lab_scores_zero_if_no_file_compiles(grade, starters):
+    result = grade(a="syntax error", b="syntax error", c="syntax error")
     assert (result.score, result.build.log) == (0, "a.c:1: error")
 
 
@@ -283,13 +278,6 @@ def test_a_search_that_times_out_blames_no_file_and_says_so(grade):
     result = grade(a="B.2 time")
     assert (result.score, replaced(result)) == (82, [])
     assert "The reruns timed out" in result.test("B.2").message and result.out_of_time
-
-
-def test_an_old_copy_of_a_lab_gets_the_files_of_its_parts(tmp_path):
-    kit = lab_of("lab2")
-    parts = tuple(replace(part, files=()) for part in kit.parts)
-    copy = completed(replace(kit, path=tmp_path / "lab.toml", parts=parts))
-    assert copy.parts[1].files == ("register.c",)
 
 
 def test_a_correct_submission_needs_no_rerun(course, grade):
@@ -339,23 +327,3 @@ def test_the_report_and_the_history_have_each_cost(course, grade):
 def test_only_the_first_failure_of_a_cause_is_shrunk(grade):
     result = grade(a="A.1 shrinks; A.2 shrinks", c="C.2 shrinks other")
     assert [t.message for t in result.tests if t.message] == ["short", "long", "short"]
-
-
-def test_an_earlier_edition_only_gets_advice(course, grade):
-    course.lab = replace(course.lab, edition=6)
-    result = grade(old="C.2 fail")
-    why = "the failed tests pass with the reference versions of old.c, older.c"
-    assert (result.score, result.advice) == (83, [why])
-    assert text_of(student_page(row(course.lab, result))).count(why) == 1
-    assert replaced(grade(old="syntax error")) == ["old.c"]
-    assert grade(a=A_BREAKS_B).score == 56
-
-
-@pytest.mark.parametrize("file, text", [("kill", ""), ("old.o", "C.2 slow 1000")])
-@pytest.mark.usefixtures("workers")
-def test_advice_that_crashes_or_times_out_keeps_the_grade(course, grade, file, text):
-    course.lab = replace(course.lab, edition=6)
-    (course.root / file).write_text(text)
-    result = grade({"total_s": 8}, old="C.2 fail")
-    assert (course.root / "relinked").exists()
-    assert (result.status, result.score, result.needs[0].why) == (Status.GRADED, 83, "")

@@ -6,7 +6,7 @@ from __future__ import annotations
 import os
 import shutil
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
@@ -229,21 +229,3 @@ def test_no_command_exports_a_score(
     assert "at fault: nm failed" in run(PYTHON, *plugin, status=1)
     assert not machine.grades()
     assert not [*work.glob("**/gradebook.csv"), *work.glob("**/results.json")]
-
-
-@pytest.mark.parametrize(
-    "edition, mixed, comment, builds",
-    [(5, None, 6, True), (6, None, 5, False), (6, True, 6, True)],
-)
-def test_the_edition_of_the_class_decides_about_a_missing_return(
-    machine: Machine, edition: int, mixed: bool | None, comment: int, builds: bool
-) -> None:
-    text = b"static int helper(int x) { (void)x; }\n"
-    text += broken("ring.c", "ring_open", "if ((size_t)config == 1) return helper(0);")
-    text = text.partition(b"/* Package edition")[0]
-    text += b"/* Package edition %d. Keep this line. */\n" % comment
-    machine.submit("ada", {"ring.c": text})
-    machine.grade(replace(lab_of("lab1"), edition=edition, earlier_packages=mixed))
-    grade = machine.grades()["ada"]
-    assert grade.score == (grade.max if builds else 0)
-    assert grade.build is not None and "return" in grade.build.log

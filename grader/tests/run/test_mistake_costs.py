@@ -3,7 +3,6 @@
 Only a few of the register's tests run, unless THOROUGH is set.
 """
 
-import json
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import cache
@@ -11,16 +10,13 @@ from itertools import combinations
 
 import pytest
 
-from grader.cli.parser import main
 from grader.common.options import Options
 from grader.intake.find_submissions import find_submissions
-from grader.migrations import editions
 from grader.platforms.registry import PLATFORMS
 from grader.run import scheduler
 from grader.run.plan import Plan
 from grader.tests.support.real_backend import NeverBusyBackend
 from grader.tests.support.real_submissions import files_with
-from labs.course import frozen
 from labs.course.lab_loader import all_labs, lab_of
 from labs.course.starter import to_write
 from labs.course.syllabus import Syllabus, chosen
@@ -122,20 +118,3 @@ def test_a_part_lists_every_file_with_its_code(lab):
     for part in lab.parts:
         written = {name for name in lab.files if part.id in to_write(lab, name)}
         assert written <= set(part.files or lab.files), part.name
-
-
-def test_an_existing_class_keeps_its_grades_until_it_opts_in(tmp_path):
-    course, download = tmp_path / "course", tmp_path / "in"
-    write_files(download / "ada", files_with(lab_of("lab1"), ["old-leak"]))
-
-    def score(*command):
-        assert main([*command, "--lab=lab1", f"--course={course}", "--no-report"]) == 0
-        return json.loads((course / "grades/lab1/results/ada.json").read_text())[
-            "score"
-        ]
-
-    assert main(["init", str(course), "--course=six-weeks"]) == 0
-    record = editions.freeze(lab_of("lab1"), Syllabus("core", ("A", "C")), 6)
-    write_files(course / "grades/lab1", {frozen.NAME: frozen.to_toml(record).encode()})
-    assert score("grade", str(download), "--force") == 21.86
-    assert score("regrade", "--update", "points") == 95

@@ -13,7 +13,7 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.submission import Submission
-from grader.migrations.old_submissions import read_submission
+from grader.intake.read_submission import read_submission
 from grader.platforms.gradescope.download import METADATA
 from grader.results.folders import out_folder
 from grader.results.reader import everything

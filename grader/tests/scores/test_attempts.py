@@ -204,8 +204,8 @@ def test_a_course_of_version_2_2_keeps_its_grades_and_attempts(run, monkeypatch)
     with tarfile.open(GOLDEN / "course-ea7847a8.tar.xz") as tar:
         tar.extractall()
     monkeypatch.chdir("fall")
-    for command in ("report", "regrade"):
-        output = run(command) + run("collect", roster(), "--to=../import.csv")
+    for command in (["report"], ["regrade", "--update=rules"]):
+        output = run(*command) + run("collect", roster(), "--to=../import.csv")
         check_released_import("../import.csv")
         assert not re.search("Lowered|Raised|were updated|secret", output)
     assert re.search("earlier upload 0 .* latest .* 0 .* highest score", listed(run))

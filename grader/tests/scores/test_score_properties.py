@@ -17,13 +17,14 @@ from grader.migrations.old_scoring import alternatives
 from grader.platforms.gradescope.results import results_json
 from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page
-from grader.results.result import Build, Result
+from grader.results.result import Build
 from grader.results.score import Decisions, Outcome, Rerun, Scheme, breakdown, scaled
 from grader.results.statuses import BuildStatus, Status, Waiver
 from grader.scores.entries import Entry, Row
 from grader.tests.support.course import HIDDEN, PUBLIC, call
 from grader.tests.support.sample_results import graded
 from labs.course import course_file
+from labs.course.syllabus import Syllabus
 from tests.thorough import sampled
 
 LABS = [lab for c in course_file.recommended().values() for lab in c.chosen_labs()]
@@ -58,13 +59,10 @@ def test_passing_one_more_test_never_lowers_a_score(seed):
     for lab in LABS:
         lenient, share = rng.random() < 0.5, rng.choice([0, 0.1, 0.333])
         waivers = {t.name: rng.choice(list(Waiver)) for t in rng.sample(lab.tests, 2)}
-        scheme = Scheme(
-            replace(lab, earlier_packages=lenient, harm_share=share), waivers
-        )
+        scheme = Scheme(replace(lab, harm_share=share), waivers)
         decisions = Decisions(bonus=rng.choice([0, -7.5, 3]), marks=[(1.5, 2)])
         outcomes = [random_failure(rng, lab, test) for test in lab.tests]
-        first = Result(lab.id, Student("ada", "ada"), "", "", "", "", 0, edition=1)
-        others, scores = alternatives(scheme.lab, first), []
+        others, scores = alternatives(lab, Syllabus()) if lenient else [], []
         for i in rng.sample(range(len(outcomes)), len(outcomes)):
             outcomes[i] = outcomes[i]._replace(passed=True, harm="")
             scores.append(breakdown(outcomes, scheme, decisions, others).score or 0)
@@ -77,11 +75,11 @@ def random_entry(rng, lab):
     if rng.random() < 0.3:
         lab = lab.with_tests(replace(t, points=rng.uniform(0.1, 3)) for t in lab.tests)
     lenient, share = rng.random() < 0.3, rng.choice([0, 0.1, 0.333])
-    lab = replace(lab, earlier_packages=lenient, harm_share=share)
+    lab = replace(lab, harm_share=share)
     built, rate = rng.random() < 0.9, rng.choice([0.02, 0.1, 0.5])
     failed = [t for t in lab.tests if rng.random() < rate or not (built or t.puzzle)]
     result = graded(lab, {test.name: rng.choice("xyz") for test in failed})
-    result.edition = 1
+    result.alternatives = alternatives(lab, Syllabus()) if lenient else []
     if not built:
         result.build = Build(BuildStatus.COMPILE_ERROR, "error")
     for test in result.tests:

@@ -33,9 +33,7 @@ def made_up_class(lab: Lab) -> list[Document]:
     """Each name starts with the origin of the code, followed by a colon."""
     file, *authors = AUTHORS[lab.id]
     given = documents.starter(lab).files
-    # Lab 2's alternative solution does not use the library, so it is compatible only
-    # with the earlier starter.
-    starter = given[f"edition2-{file}" if lab.id == "lab2" else file].decode()
+    starter = given[file].decode()
     texts = {}
     for author in authors:
         own = alternative(author, file)

@@ -13,7 +13,7 @@ from grader.common.errors import GraderError
 from grader.run.scheduler import Grading
 from grader.tests.support.classes import zipped
 from grader.tests.support.imports import after_import, table
-from labs.course import starter, syllabus
+from labs.course import frozen, starter, syllabus
 from labs.course.lab_loader import lab_of
 from tests.support import write_files
 
@@ -87,6 +87,12 @@ def grade_lab(run, lab, files, *words, status=0):
 
 def result(name="canvas-11", out=OUT):
     return json.loads(Path(out, f"results/{name}.json").read_text())
+
+
+def frozen_in(out=OUT):
+    record = frozen.load(Path(out))
+    assert record is not None
+    return record
 
 
 @contextmanager

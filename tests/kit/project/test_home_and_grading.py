@@ -15,10 +15,8 @@ import pytest
 
 from grader.common.submission import Submission
 from grader.intake.find_submissions import find_submissions
-from grader.migrations import old_starters
-from grader.migrations.old_submissions import read_submission
+from grader.intake.read_submission import read_submission
 from grader.platforms.registry import PLATFORMS
-from labs.course import marked
 from labs.course.lab import ROOT
 from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
@@ -185,12 +183,18 @@ def test_the_limit_on_the_number_of_files_is_the_same(student: Student) -> None:
     assert student.both().messages.startswith(f"More than {limit} files have names")
 
 
-SOLUTION = old_starters.solution()
-LAB3 = marked.starter(
-    marked.pieces(SOLUTION / "coordinator.c"), lambda p: p.part == "lab4", SOLUTION
-)
-WITHOUT_STUBS = LAB3[: LAB3.index("/* ---- Lab 4 extensions")]
+# This coordinator is complete for lab 3, and does not use the library.
+WITHOUT_STUBS = (
+    ROOT / "tests/solutions/alternatives/lab3-lists/coordinator.c"
+).read_text()
 RULES = "const struct version_rules *coordinator_rules(const struct node *n)"
+SURROUND = (
+    "void coordinator_surround(struct node *n, const struct surroundings *around)"
+)
+LAB3 = f"""{WITHOUT_STUBS}
+{SURROUND} {{ (void)n; (void)around; }}
+{RULES} {{ (void)n; return NULL; }}
+"""
 TABLE = "const struct coordinator_protocol coordinator_protocol = {f};\n"
 COORDINATORS = {
     "stubs": (True, {"coordinator.c": LAB3}),
@@ -204,7 +208,7 @@ COORDINATORS = {
     ),
     "started": (
         False,
-        {"coordinator.c": LAB3.replace("(void)around;", "node->around = *around;")},
+        {"coordinator.c": LAB3.replace("(void)around;", "n->around = *around;")},
     ),
     "split": (
         False,

@@ -121,7 +121,7 @@ def test_a_sample_report_can_be_generated(project: Path) -> None:
 
 
 def test_new_starters_need_no_hash(project: Path) -> None:
-    test = "grader/tests/migrations/test_earlier_packages.py"
+    test = "grader/tests/intake/test_released_starters.py"
     run(PYTHON, "-m", "pytest", test, "-k", "is_listed", cwd=project)
 
 

@@ -48,7 +48,7 @@ INVOCATIONS = {
 CLASS = "lab out course track parts"
 TOOLS = "kit judges reference"
 RUN = f"sandbox total-s with-reference confine {TOOLS}"
-WAIVERS = "drop-test pass-test earlier-packages"
+WAIVERS = "drop-test pass-test"
 DECISIONS = f"roster same-class confirm-marks zero-refused restore-test {WAIVERS}"
 FLAGS = {
     "init": "course adopt",

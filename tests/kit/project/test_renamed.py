@@ -1,35 +1,14 @@
 """Checks that the former names of tests keep working."""
 
-from dataclasses import replace
 
 import pytest
 
-from labs.course import history
 from labs.course.lab import ROOT
-from labs.course.lab_loader import (
-    all_labs,
-    former_names,
-    history_files,
-    lab_of,
-    load_lab,
-)
-from labs.course.syllabus import lab_toml
+from labs.course.lab_loader import all_labs, former_names, history_files, lab_of
 from labs.course.toml_reader import read_toml
 from tests.support import make
 
 each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
-
-
-@each_lab
-def test_a_lab_toml_of_an_earlier_release_still_loads(lab, tmp_path):
-    """Also catches a test that was renamed or deleted without an entry."""
-    old = history.tests_of(lab, history.SECOND) or lab.tests
-    path = tmp_path / "lab.toml"
-    path.write_text(lab_toml(lab.with_tests(replace(t, hint="A hint.") for t in old)))
-    loaded = load_lab(path)
-    assert [test.points for test in loaded.tests] == [test.points for test in old]
-    for test in loaded.tests:
-        assert lab.suites.get(test.name) == (None if test.retired else test.suite)
 
 
 @each_lab

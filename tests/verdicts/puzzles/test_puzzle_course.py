@@ -7,7 +7,7 @@ import zipfile
 import pytest
 
 from grader.common.students import Source, Student
-from grader.migrations.old_submissions import read_submission
+from grader.intake.read_submission import read_submission
 from handouts.tests.solved_package import make, unpacked
 from labs.course import puzzles
 from labs.course.lab import ROOT

@@ -1,11 +1,8 @@
-"""Grades work that builds on provided code, from current and earlier packages."""
+"""Grades work that builds on provided code."""
 
 import json
 
-import pytest
-
 from grader.checkoffs.candidates import ranked
-from grader.migrations import old_starters
 from grader.similarity.documents import Document, own_code
 from grader.tests.support.real_commands import run
 from labs.course.lab import ROOT
@@ -17,22 +14,17 @@ CORE = chosen(lab_of("lab3"), Syllabus("core"))
 TESTS = "--", "-k", "GetReturnsLatestPut"
 
 
-def current(name):
-    return (ROOT / "solution" / name).read_text() + "/* Package edition 3. */\n"
-
-
-def submit(place, finished):
+def submit(place):
     """Submits a whole package, in which the provided files have been damaged."""
-    files = {f"starter/{name}": finished(name) for name in CORE.sources}
+    files = {f"starter/{n}": (ROOT / "solution" / n).read_text() for n in CORE.sources}
     files |= {f"{PROVIDED}/{name}": "#error edited\n" for name in provided_files(CORE)}
     for name, text in files.items():
         (place / "in/ada" / name).parent.mkdir(parents=True, exist_ok=True)
         (place / "in/ada" / name).write_text(text)
 
 
-@pytest.mark.parametrize("finished", [current, old_starters.finished])
-def test_a_finished_core_package_passes(finished, tmp_path):
-    submit(tmp_path, finished)
+def test_a_finished_core_package_passes(tmp_path):
+    submit(tmp_path)
     run("grade", "lab3", tmp_path, tmp_path / "in", "--track=core", *TESTS)
     result = json.loads((tmp_path / "out/results/ada.json").read_text())
     assert {test["verdict"] for test in result["tests"]} == {"passed"}
@@ -40,20 +32,13 @@ def test_a_finished_core_package_passes(finished, tmp_path):
 
 
 def test_core_work_is_not_graded_as_the_full_track(tmp_path, capsys):
-    submit(tmp_path, current)
+    submit(tmp_path)
     assert run("grade", "lab3", tmp_path, tmp_path / "in", "--track=full", *TESTS)
     assert "look more like the core track" in capsys.readouterr().err
 
 
-@pytest.mark.parametrize(
-    "files",
-    [
-        provided_files(CORE),
-        {name: old_starters.starter_of(CORE, name).encode() for name in CORE.files},
-    ],
-    ids=["current", "earlier"],
-)
-def test_provided_code_is_not_the_students_own(files):
+def test_provided_code_is_not_the_students_own():
+    files = provided_files(CORE)
     assert ranked(CORE, files, 1) == []
     (lines,) = own_code(CORE, [Document("ada", files)])
     assert len("".join(lines).split()) < 20

@@ -1,0 +1,37 @@
+"""The messages about a class whose build or scoring rules this kit does not have."""
+
+from labs.course.lab import Lab
+
+LAST_VERSION = "2.7.0"  # the last release that has the rules of all earlier ones
+REGRADE_NOTE = (
+    "That switches the class to today's build and scoring rules. To keep its own "
+    f"rules, regrade it with version {LAST_VERSION} instead."
+)
+
+
+def problem(lab: Lab) -> str:
+    return (
+        f"{lab.id} was handed out with build and scoring rules that this kit does not "
+        "have"
+    )
+
+
+def choices(regrade: str) -> str:
+    """`regrade` is the command that switches the class to today's rules."""
+    return (
+        "You can still export its grades. To keep its rules, use version "
+        f"{LAST_VERSION}. To keep its points but switch to today's rules, run: "
+        + regrade
+    )
+
+
+def refusal(lab: Lab, regrade: str) -> str:
+    return f"{problem(lab)}, so nothing was changed. {choices(regrade)}"
+
+
+def refusal_of_file(lab: Lab) -> str:
+    """Like refusal(), for the lab.toml of a package."""
+    return (
+        f"{problem(lab)}, so nothing was run. Use version {LAST_VERSION}, or the kit's "
+        f"own lab.toml instead of {lab.path}"
+    )
