@@ -161,10 +161,6 @@ def parse_lab(path: Path, table: dict[str, Any]) -> Lab:
     ).with_divided_points()
 
 
-def history_files(folder: Path) -> list[Path]:
-    return list(folder.glob(HISTORY))
-
-
 def former_names(path: Path, table: dict[str, Any]) -> dict[str, str | None]:
     """Maps the former names in a history table to their replacements, or to None for
     deleted tests. The table's other keys have no dot."""
@@ -176,16 +172,20 @@ def former_names(path: Path, table: dict[str, Any]) -> dict[str, str | None]:
 def _former_tests(path: Path, slug: str) -> tuple[dict[str, str], dict[str, Any]]:
     """Returns the lab's renamed tests, and the fields to update for tests that were
     deleted or made public. An instructor's copy of a lab.toml uses the kit's table."""
+    candidates = (path.with_name(HISTORY), ROOT / "labs" / slug / HISTORY)
+    file = next(filter(Path.is_file, candidates), None)
+    if file is None:
+        return {}, {}
+    table = read_toml(file)
     renamed: dict[str, str] = {}
-    changes: dict[str, Any] = {}
-    for file in history_files(path.parent) or history_files(ROOT / "labs" / slug):
-        table = read_toml(file)
-        changes |= {name: {"suite": "public"} for name in table.get("published", [])}
-        for old, new in former_names(file, table).items():
-            if new is None:
-                changes[old] = {"retired": True}
-            else:
-                renamed[old] = new
+    changes: dict[str, Any] = {
+        name: {"suite": "public"} for name in table.get("published", [])
+    }
+    for old, new in former_names(file, table).items():
+        if new is None:
+            changes[old] = {"retired": True}
+        else:
+            renamed[old] = new
     return renamed, changes
 
 

@@ -4,7 +4,7 @@
 import pytest
 
 from labs.course.lab import ROOT
-from labs.course.lab_loader import all_labs, former_names, history_files, lab_of
+from labs.course.lab_loader import HISTORY, all_labs, former_names, lab_of
 from labs.course.toml_reader import read_toml
 from tests.support import make
 
@@ -13,13 +13,13 @@ each_lab = pytest.mark.parametrize("lab", all_labs(), ids=lambda lab: lab.id)
 
 @each_lab
 def test_no_former_name_is_reused(lab):
-    for path in history_files(lab.home):
+    for path in lab.home.glob(HISTORY):
         assert not former_names(path, read_toml(path)).keys() & lab.by_name.keys()
 
 
 @each_lab
 def test_the_parser_of_older_pythons_reads_the_same_tables(lab, monkeypatch):
-    paths = [lab.path, *history_files(lab.home)]
+    paths = [lab.path, *lab.home.glob(HISTORY)]
     expected = list(map(read_toml, paths))
     monkeypatch.setattr("labs.course.toml_reader.tomllib", pytest.importorskip("toml"))
     assert list(map(read_toml, paths)) == expected
