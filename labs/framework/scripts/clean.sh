@@ -11,8 +11,10 @@ set -u
 cd -- "$1" || exit
 shift
 
-for product in "$@" *.[ao] *.stamp compile_commands.json confine cross deb deps-* diagrams dynamo-load \
-    dynamo-node examples export export-* failures former-includes fuzz handin handouts install-failed-* \
+# An update can leave behind products that only the previous release builds.
+outdated='former-includes labs.mk'
+for product in "$@" $outdated *.[ao] *.stamp compile_commands.json confine cross deb deps-* diagrams \
+    dynamo-load dynamo-node examples export export-* failures fuzz handin handouts install-failed-* \
     judge judge-compiled kit lab-facts linked package packaged-files plain practice progress-*.log* \
     progress-failures puzzles pycache reference starter unfinished; do
     [ ! -e "$product" ] || [ -e "$product/cluster.json" ] || rm -rf "./$product" || exit
