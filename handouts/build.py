@@ -57,9 +57,8 @@ from handouts.tools.errors import HandoutError
 from labs.course import course_file, frozen, short_path, site_files, syllabus
 from labs.course.course_file import Course
 from labs.course.errors import UserError
-from labs.course.lab import EDITION, Lab
+from labs.course.lab import Lab
 from labs.course.lab_loader import all_labs, find_lab, load_lab
-from labs.course.merged_source import EDITION_COMMENT
 from labs.course.site_draft import Draft, drafting
 
 HANDOUTS = Path(__file__).resolve().parent
@@ -117,12 +116,7 @@ def reference_of(lab: Lab | None) -> reference.Reference:
 def build_website(built: Sequence[Lab], draft: Draft, course: Course | None) -> None:
     """Updates the pages that the released labs share."""
     released = website.released_labs(draft)
-    editions = {lab.id: lab.edition for lab in built}
-    for lab in released:
-        if lab.id not in editions:
-            editions[lab.id] = website.as_assigned(lab, draft.site, course).edition
-    labs = [replace(lab, edition=editions[lab.id]) for lab in released]
-    guide = to_html(expand_common_guide(ROOT, labs), draft.new / GUIDE)
+    guide = to_html(expand_common_guide(ROOT, released), draft.new / GUIDE)
     for lab in built:
         check_links(lab, draft.new / f"{lab.id}.html", guide)
     website.write(draft, released, built, course)
@@ -135,16 +129,16 @@ def self_study_labs() -> list[Lab]:
 
 
 @cache
-def common_guide(self_study: bool, edition: int) -> str:
+def common_guide(self_study: bool) -> str:
     """Returns the HTML of the guide for a folder with several labs."""
     labs = self_study_labs() if self_study else all_labs()
-    text = expand_common_guide(ROOT, [replace(lab, edition=edition) for lab in labs])
+    text = expand_common_guide(ROOT, labs)
     with tempfile.TemporaryDirectory() as folder:
         page = to_html(text, Path(folder, GUIDE)).read_text("utf-8")
     return navigation.with_links(page, home_page.NAME) if self_study else page
 
 
-def documents_for_all_labs(self_study: bool, edition: int) -> dict[str, bytes]:
+def documents_for_all_labs(self_study: bool) -> dict[str, bytes]:
     """Returns the course-wide documents, which replace the lab-specific versions when
     several labs share a folder."""
     labs = self_study_labs() if self_study else all_labs()
@@ -152,7 +146,7 @@ def documents_for_all_labs(self_study: bool, edition: int) -> dict[str, bytes]:
     texts = {
         "README.md": directives.fill_common(labs, HANDOUTS / "student-README.md"),
         scenarios: directives.fill_common(labs, ROOT / scenarios),
-        f"handouts/{GUIDE}": common_guide(self_study, edition),
+        f"handouts/{GUIDE}": common_guide(self_study),
     }
     return {f"labs/all-labs/{name}.in": text.encode() for name, text in texts.items()}
 
@@ -175,7 +169,7 @@ def tour_page() -> str:
 def self_study_pages(lab: Lab, handout: Path) -> dict[str, str]:
     """Returns a lab's pages for a self-study folder, which always has all labs."""
     next_lab = navigation.lab_after(lab, self_study_labs())
-    pages = {home_page.NAME: self_study_home(), GUIDE: common_guide(True, EDITION)}
+    pages = {home_page.NAME: self_study_home(), GUIDE: common_guide(True)}
     pages[tour.PAGE] = tour_page()
     pages |= home_page.examples(self_study_home())
     with tempfile.TemporaryDirectory() as folder:
@@ -202,9 +196,7 @@ def package_documents(lab: Lab, page: Path) -> dict[str, bytes]:
     packaged = {f"handouts/{name}": data for name, data in pages.items()}
     if lab.self_study and lab.id in short_path.PATH:
         packaged |= checkpoints.whole_files(lab, directives.steps_of(lab))
-    return packaged | documents_for_all_labs(
-        self_study=lab.self_study, edition=lab.edition
-    )
+    return packaged | documents_for_all_labs(lab.self_study)
 
 
 def to_html(
@@ -413,9 +405,7 @@ def build(
         generated = package_documents(lab, page)
         generated[f"handouts/{pdf.name}"] = pdf.read_bytes()
         generated |= package.reference_objects(lab, options.reference)
-        if options.course:  # the course itself records the edition
-            for name, data in package.starters(lab).items():
-                generated[name] = data.replace(EDITION_COMMENT.encode(), b"")
+        if options.course:
             course = course_file.load(options.course / course_file.NAME)
             if (agents := course.agents_file()) is not None:
                 generated[package.AGENTS] = agents

@@ -18,7 +18,7 @@ from labs.course import questions
 from labs.course.attack_source import compose
 from labs.course.attacks import Attack, load_attacks
 from labs.course.lab import ROOT, Lab, with_split
-from labs.course.merged_source import EDITION_COMMENT, whole
+from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edit, apply_edits
 from labs.course.mutants import Mutant, load_mutants
 from labs.course.starter import starter_of
@@ -77,7 +77,7 @@ def assemble_class(lab: Lab, out: Path, with_attack: bool = True) -> None:
         text = (solutions / student["source"]).read_text("utf-8")
         if "find" in student:
             text = apply_edit(f"{listing}: [{name}]", student, text, student["source"])
-        _write(out / name, {"ring.c": EDITION_COMMENT + text} | _answers(lab, index))
+        _write(out / name, {"ring.c": text} | _answers(lab, index))
     _write(out / "starter", {"ring.c": starter_of(lab, "ring.c")})
     if with_attack:
         attack = _attacks(lab, ROOT, every=False)[0]

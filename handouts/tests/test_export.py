@@ -76,7 +76,7 @@ def test_a_finished_course_becomes_a_working_store(home: Path, tmp_path: Path) -
     shutil.copy(home / "labs/starter/shop", starter / "shop.c")
     ring = (starter / "ring.c").read_text()
     ring, count = re.subn(r"(void ring_close.*\n{\n) +if .*\n +return;", r"\1", ring)
-    (starter / "ring.c").write_text(ring)
+    (starter / "ring.c").write_text("/* Package edition 8. Keep this line. */\n" + ring)
     assert count == 1
     shutil.copy(home / "handouts/checkpoints/lab3-forwarding/coordinator.c", starter)
 

@@ -142,9 +142,3 @@ def test_anchors_linked_from_tests_exist(lab: Lab) -> None:
     if '"rules-of-the-house"' in report:
         named.add("rules-of-the-house")
     assert named <= anchors
-
-
-@pytest.mark.parametrize("edition, is_capped", [(6, False), (7, True)])
-def test_the_guide_has_the_scoring_rules_of_the_class(edition, is_capped):
-    page = " ".join(build.common_guide(False, edition).split())
-    assert ("count only if they raise your score" in page) == is_capped

@@ -142,8 +142,7 @@ def packaged_path(lab: Lab, checkpoint: Checkpoint) -> str:
 def whole_files(lab: Lab, found: Sequence[Step]) -> dict[str, bytes]:
     """Returns each step's file, by its path in a self-study folder."""
     return {
-        packaged_path(lab, each): starter.with_edition_comment(each.after).encode()
-        for each in of_steps(lab, found)
+        packaged_path(lab, each): each.after.encode() for each in of_steps(lab, found)
     }
 
 

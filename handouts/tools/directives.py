@@ -60,10 +60,6 @@ in decreasing order of precedence:
     nodes          the lab runs on simulated clusters
     written        the lab has written questions
     shop           students write the shop
-    disks          the class's sales day loses disks
-    averaged       the shop's tests average several seeds
-    carried        grading carries errors forward
-    fallback       a file that does not build is graded as its starter
     self           the text is for a self-study folder
     common         the text is the guide that all labs share, outside any package
 
@@ -95,7 +91,6 @@ from handouts.tools import (
 )
 from handouts.tools.errors import HandoutError
 from labs.course import puzzles, questions, short_path
-from labs.course.history import shop_rules
 from labs.course.lab import Lab
 from labs.course.lab_loader import all_labs, load_lab
 from labs.course.starter import effort, has_provided_code, to_write
@@ -296,7 +291,7 @@ def needs(lab: Lab, _: str) -> str:
             "have worked on it. Otherwise they use the reference solution's."
         )
     optional = (part for part in load_lab(lab.path).parts if part.optional)
-    unused = {name for part in optional for name in part.added_files}
+    unused = {name for part in optional for name in part.files}
     if given := [name for name in lab.given if name not in unused]:
         text = f"This course provides {listed(given)}."
         if not lab.self_study:
@@ -415,9 +410,7 @@ INLINE = re.compile(
 )
 CONDITIONAL = re.compile(f"{BLOCK.pattern}|{INLINE.pattern}", re.DOTALL | re.M)
 CONDITION_NAME = re.compile(
-    r"[A-Z]\w*|lab\d+|puzzle_\w+"
-    r"|core|full|provided|nodes|written|shop|disks|averaged|carried|self|common"
-    r"|fallback"
+    r"[A-Z]\w*|lab\d+|puzzle_\w+|core|full|provided|nodes|written|shop|self|common"
 )
 
 
@@ -430,11 +423,7 @@ def true_names(lab: Lab) -> set[str]:
     if questions.assigned(lab):
         names.add("written")
     if "shop.c" in lab.files:
-        names |= {"shop", *shop_rules(lab.edition)}
-    if lab.has_rule("carry_forward"):
-        names.add("carried")
-    if lab.has_rule("starter_fallback"):
-        names.add("fallback")
+        names.add("shop")
     if lab.self_study:
         names.add("self")
     if lab.origin is not None and has_provided_code(lab):
@@ -537,10 +526,6 @@ def fill_common(labs: Sequence[Lab], path: Path) -> str:
     placeholder, and its examples come from the first lab."""
     names = {"common", "nodes", "written", "full", *ascii_uppercase}
     names |= {lab.id for lab in labs}
-    if all(lab.has_rule("carry_forward") for lab in labs):
-        names.add("carried")
-    if all(lab.has_rule("starter_fallback") for lab in labs):
-        names.add("fallback")
     if labs[0].self_study:
         names.add("self")
     text = select(read(path), names).replace("<!-- lab -->", "labN")

@@ -14,7 +14,6 @@ from pathlib import Path
 from labs.course.attacks import FOLDER, Attack
 from labs.course.lab import ROOT
 from labs.course.lab_loader import lab_of
-from labs.course.merged_source import EDITION_COMMENT
 
 PARTS = {"attacks": ROOT / FOLDER, "starter": ROOT / "starter"}
 INCLUDE = re.compile(r'^#include "(attacks|starter)/([\w.-]+)"$', re.MULTILINE)
@@ -40,7 +39,7 @@ def compose(attack: Attack, out: Path) -> None:
     replaced = replaced_files(attack)
     for name in lab_of(attack.lab).files:
         if name in replaced:
-            text = composed(replaced[name].read_text("utf-8")) + EDITION_COMMENT
+            text = composed(replaced[name].read_text("utf-8"))
         else:
             text = (PARTS["starter"] / name).read_text("utf-8")
         (out / name).write_text(text, "utf-8")

@@ -1,8 +1,8 @@
-"""Generates starters from solutions with marks, the format of editions 1 and 2.
+"""Generates starters from solutions with marks.
 
   python3 -m labs.course.marked solution/leases.c > starter/leases.c
 
-Instructors' own labs may still use this format. Each mark is on its own line:
+Instructors' own labs may use this format. Each mark is on its own line:
 
   /* @solution B */   Starts code that students write. B is the part of the lab, and
                       applies until another marker names a different part.

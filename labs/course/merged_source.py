@@ -14,12 +14,11 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Union
 
-from labs.course.lab import EDITION, ROOT, with_split
+from labs.course.lab import ROOT, with_split
 
 AnyPath = Union[Path, zipfile.Path]
 
 SELF_STUDY_FOLDER = "labs/solution"  # where `make start` puts the reference solution
-EDITION_COMMENT = f"/* Package edition {EDITION}. Keep this line. */\n"
 _INCLUDE = re.compile(r'^#include ["<](.*?)[">].*\n', re.MULTILINE)
 _PROTOTYPE = re.compile(r"^(?=[a-z][^(){};]*\()", re.MULTILINE)
 
@@ -52,7 +51,7 @@ def whole(file: str, root: Path = ROOT) -> str:
     text = "\n".join(path.read_text("utf-8") for path in paths if path.suffix == ".c")
     for home in (folder, folder / "provided"):
         text = inline_headers(text, home, lambda each: _PROTOTYPE.sub("static ", each))
-    return text + EDITION_COMMENT
+    return text
 
 
 if __name__ == "__main__":

@@ -24,15 +24,11 @@ from labs.course import marked
 from labs.course.c_comments import COMMENTS
 from labs.course.lab import ROOT, Lab, with_split
 from labs.course.lab_loader import find_lab, load_lab, store_of
-from labs.course.merged_source import EDITION_COMMENT
 
 PROVIDED = "labs/provided"  # the folder of the provided files in a package
 
 _HEADING = re.compile(r"(?m)^(?=/\* ---- Part (\w+)\b)")
 _PART = re.compile(r"\b[Pp]art ([A-Z])\b")
-# Matches the position of the edition comment, which is before the first directive. An
-# instructor's own starter may already have one.
-_EDITION_LINE = re.compile(r"(?m)^/\* Package edition .*\n|^(?=#)|\Z")
 _PREAMBLE = ""  # the key of the text before the first heading
 _END_OF_TASK = """
 
@@ -87,16 +83,8 @@ def _with_part_names(lab: Lab, text: str) -> str:
     return _PART.sub(phrase, text)
 
 
-def with_edition_comment(text: str) -> str:
-    return _EDITION_LINE.sub(EDITION_COMMENT, text, count=1)
-
-
 def starter_of(lab: Lab, name: str) -> str:
-    """Returns the starter for one of the lab's files, with the edition comment."""
-    return with_edition_comment(_starter_text(lab, name))
-
-
-def _starter_text(lab: Lab, name: str) -> str:
+    """Returns the starter for one of the lab's files."""
     solution = lab.root / "solution" / name
     if marked.is_marked(solution):
         return marked.starter_of(lab, solution)
@@ -123,7 +111,7 @@ def partly_solved(lab: Lab, name: str, parts: Collection[str]) -> str:
     sections = _sections(_starter_path(core, name))
     sections |= {part: _sections(solution)[part] for part in _omitted(core, name)}
     text = "\n".join(section.rstrip() + "\n" for section in sections.values())
-    return with_edition_comment(_with_part_names(lab, text))
+    return _with_part_names(lab, text)
 
 
 def _provided_with(lab: Lab, name: str) -> dict[str, Path]:
@@ -161,7 +149,7 @@ def provided_files(lab: Lab) -> dict[str, bytes]:
 def has_provided_code(lab: Lab) -> bool:
     """Whether students get code that they would write in the whole lab."""
     return any(
-        _starter_text(lab, name)
+        starter_of(lab, name)
         != _with_part_names(lab, (lab.root / "starter" / name).read_text("utf-8"))
         for name in lab.files
     )

@@ -125,7 +125,7 @@ def roster(people: list[Student], labs: list[Lab]) -> str:
 
 
 def create_results_folder(out: Path, lab: Lab) -> Path:
-    """Without frozen points, the grader would assume a class of the first edition."""
+    """Creates the results folder of a lab, and freezes its points."""
     (out / "results").mkdir(parents=True)
     record = frozen.freeze(lab_of(lab.id), Syllabus())
     (out / frozen.NAME).write_text(frozen.to_toml(record))

@@ -19,6 +19,7 @@ _INSTRUCTION = re.compile(
         f" {each}".replace(" ", _SPACE) + r"(?=\s)" for each in _SENTENCES
     ).encode()
 )
+# The starters of releases up to 2.7.0 have this comment, and so do students' files.
 _EDITION = re.compile(rb"/\* Package edition \d+\. Keep this line\. \*/\r?\n")
 _PATH = re.compile(rb"\blabs/[\w/-]+(?:\.\w+)?")
 _FOLDERS = {

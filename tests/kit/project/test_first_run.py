@@ -108,7 +108,7 @@ def test_the_example_class_has_a_range_of_scores_and_no_copies(tmp_path):
     options = ["--lab=lab1", f"--out={tmp_path}/out", tmp_path / "class"]
     output = run(PYTHON, "-m", "grader", "grade", *options, status=None)
     assert output.count(" 100/100") == 1 and output.count(" 0/100") == 2, output
-    assert "5 graded" in output and "edition" not in output
+    assert "5 graded" in output
     (page,) = tmp_path.glob("out/**/similar.html")
     assert "No submissions need review" in page.read_text()
 
