@@ -76,9 +76,12 @@ def test_a_finished_course_becomes_a_working_store(home: Path, tmp_path: Path) -
     shutil.copy(home / "labs/starter/shop", starter / "shop.c")
     ring = (starter / "ring.c").read_text()
     ring, count = re.subn(r"(void ring_close.*\n{\n) +if .*\n +return;", r"\1", ring)
-    (starter / "ring.c").write_text("/* Package edition 8. Keep this line. */\n" + ring)
+    (starter / "ring.c").write_text(ring)
     assert count == 1
-    shutil.copy(home / "handouts/checkpoints/lab3-forwarding/coordinator.c", starter)
+    # The checkpoints and starters of 2.7.0 had this comment.
+    checkpoint = home / "handouts/checkpoints/lab3-forwarding/coordinator.c"
+    comment = "/* Package edition 8. Keep this line. */\n"
+    (starter / "coordinator.c").write_text(comment + checkpoint.read_text())
 
     output = cached_make(home, "export", f"DIR={export}")
 

@@ -19,7 +19,6 @@ _INSTRUCTION = re.compile(
         f" {each}".replace(" ", _SPACE) + r"(?=\s)" for each in _SENTENCES
     ).encode()
 )
-# The starters of releases up to 2.7.0 have this comment, and so do students' files.
 _EDITION = re.compile(rb"/\* Package edition \d+\. Keep this line\. \*/\r?\n")
 _PATH = re.compile(rb"\blabs/[\w/-]+(?:\.\w+)?")
 _FOLDERS = {
@@ -34,6 +33,11 @@ _PROVIDED = re.compile(
         " ", _SPACE
     ).encode()
 )
+
+
+def without_edition_comment(data: bytes) -> bytes:
+    """Students' files have this comment if their starter is from 2.7.0 or earlier."""
+    return _EDITION.sub(b"", data)
 
 
 def for_visitors(files: dict[str, bytes]) -> dict[str, bytes]:
@@ -51,7 +55,7 @@ def for_visitors(files: dict[str, bytes]) -> dict[str, bytes]:
         return _PROVIDED.sub(b"", _PATH.sub(new_path, _INSTRUCTION.sub(b"", found[0])))
 
     return files | {
-        name: COMMENTS.sub(adapt, _EDITION.sub(b"", data))
+        name: COMMENTS.sub(adapt, without_edition_comment(data))
         for name, data in files.items()
         if name.endswith((".c", ".h"))
     }

@@ -14,7 +14,13 @@ from urllib.parse import quote
 
 from labs.framework.export.modules import Modules, module_of
 from labs.framework.export.quorums import Quorums
-from labs.framework.export.stores import Choice, Store, Workspace, same_contents
+from labs.framework.export.stores import (
+    Choice,
+    Store,
+    Workspace,
+    contents,
+    same_contents,
+)
 
 CONFLICTS = """## Conflicts
 
@@ -84,7 +90,7 @@ def _own_lines(work: Workspace, path: Path) -> int | None:
     if work.is_repository or _is_self_study(work) or not starter.is_file():
         return None
     own, given = (
-        Counter(map(bytes.strip, each.read_bytes().splitlines()))
+        Counter(map(bytes.strip, contents(each).splitlines()))
         for each in (work.source / path.name, starter)
     )
     return sum((own - given).values())

@@ -12,6 +12,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from labs.course.errors import UserError
+from labs.framework.export.course_text import without_edition_comment
 
 FRAMEWORK = Path("labs/framework")
 # Functions from optional parts, which the store references but never calls with its
@@ -180,8 +181,12 @@ def _is_starter(path: Path, starter: Path) -> bool:
     return subprocess.run(["sh", "-c", script, "sh", path, starter]).returncode == 0
 
 
+def contents(path: Path) -> bytes:
+    return without_edition_comment(path.read_bytes())
+
+
 def same_contents(path: Path, other: Path) -> bool:
-    return other.is_file() and path.read_bytes() == other.read_bytes()
+    return other.is_file() and contents(path) == contents(other)
 
 
 def _problem(work: Workspace, store: Store, module: str) -> str:
