@@ -82,7 +82,7 @@ labs/framework/load/plot.py labs/framework/runtime/cluster.py""".split()
 def idle_targets(names: list[str]) -> list[str]:
     """Returns the targets that have no recipe and no prerequisites, among `names` and
     all phony targets. make silently succeeds on such a phony target."""
-    command = ["make", "-pqrR", "help"]
+    command = ["make", "-pqrR", "kit"]  # make help does not load the labs' settings
     database = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
     rules = re.findall(r"(?m)^([\w./-]+):([^=\n]*)\n((?:#.*\n)*)", database)
     busy = {name for name, needs, notes in rules if needs or "recipe to" in notes}
