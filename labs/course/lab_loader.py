@@ -17,7 +17,6 @@ from typing import Any
 from labs.course.errors import UserError
 from labs.course.lab import (
     DEFAULT_HARM_SHARE,
-    EDITION,
     ROOT,
     SUITES,
     TRACKS,
@@ -39,8 +38,8 @@ _TOP_KEYS = """id slug title handout files needs store harm_share limits proof p
 _PART_KEYS = "id name title anchor points files core after optional".split()
 _TEST_KEYS = "name part suite weight points hint core robustness real".split()
 # Further keys in the files that the kit generates for packages and the autograder.
-_GENERATED_TOP_KEYS = "track given self_study side_trips step edition".split()
-_GENERATED_PART_KEYS = ("hidden_points", "added", "added_files")
+_GENERATED_TOP_KEYS = "track given self_study side_trips step".split()
+_GENERATED_PART_KEYS = ("hidden_points",)
 _GENERATED_TEST_KEYS = ("retired", "step")
 
 # The values that a [[program]] can use, and the names that it cannot. They correspond
@@ -151,7 +150,6 @@ def parse_lab(path: Path, table: dict[str, Any]) -> Lab:
         tests=tuple(tests),
         by_name={test.name: test for test in tests},
         renamed=renamed,
-        edition=top.count("edition", EDITION),
         track=top.choice("track", TRACKS, "full"),
         given=top.names("given", needs),
         store=_word(top, "store") if table.get("store", "") != "" else "",
@@ -265,8 +263,6 @@ def _parts(top: Reader, files: tuple[str, ...]) -> list[Part]:
             reader.text("anchor", ""),
             core,
             tuple(after),
-            reader.names("added", TRACKS),
-            reader.names("added_files", files),
             reader.points() if "points" in readers[0].table | reader.table else None,
             reader.flag("optional", False),
             reader.text("name", ""),

@@ -1,7 +1,6 @@
 """Tests failures that are caused by a faulty test."""
 
 import shutil
-from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
@@ -47,7 +46,7 @@ def test_there_is_no_grade_if_the_reference_cannot_be_checked(course):
 @pytest.mark.parametrize("shared_bug", [False, True])
 def test_real_judges_replay_a_failed_case_on_the_reference(tmp_path, shared_bug):
     """A wrong solution still fails if its test is rerun with the standard seed."""
-    lab = replace(lab_of("lab1"), edition=3)
+    lab = lab_of("lab1")
     lab = lab.with_tests([lab.by_name["Metadata.CountsTokensOrPartitions"]])
     ring = broken("ring.c", "ring_open", "if (config) return DYN_EINVAL;")
     source = write_files(tmp_path / "in/ada", {"ring.c": ring})
