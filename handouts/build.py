@@ -365,7 +365,8 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
     record = frozen.load(course.results(lab.id))
     if record is None:
         raise HandoutError(f"{lab.id} is not frozen yet; run dynamo-labs handout")
-    if record.edition != frozen.EDITION:
+    lab = frozen.apply(lab, record)
+    if not lab.has_current_rules:
         raise HandoutError(f"{lab.id} has other rules; run dynamo-labs handout")
     metadata = [f"course={escape(course.title)}"]
     if due := course.due.get(lab.id):
@@ -373,7 +374,7 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
     if points := course.checkoff_points.get(lab.id):
         metadata.append(f"checkoff={points:g}")
     metadata.append(f"policy={policy.to_html(course.policy)}")
-    return frozen.apply(lab, record), metadata
+    return lab, metadata
 
 
 def without_course(lab: Lab, options: argparse.Namespace) -> Lab:

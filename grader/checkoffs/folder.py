@@ -5,7 +5,6 @@ from __future__ import annotations
 import hmac
 import json
 import secrets
-from hashlib import sha256
 from pathlib import Path
 
 from grader.results import course_secret
@@ -14,7 +13,6 @@ from grader.results.result import write_shared
 FOLDER = "checkoffs"
 # Stored outside FOLDER, so that deleting the sheets does not change the questions.
 SECRET = course_secret.NAME
-LEGACY_INDEX = ".fingerprints.json"  # written by releases that stored only the pages
 
 
 def _existing_secret(out: Path, lab: str) -> bytes | None:
@@ -40,8 +38,8 @@ def sheet_seed(key: bytes, lab: str, student: str, seed: int, redraws: int) -> i
     return int.from_bytes(hmac.digest(key, message, "sha256")[:8], "big")
 
 
-def _copy_missing(source: Path, target: Path, *patterns: str) -> None:
-    for path in (path for pattern in patterns for path in source.glob(pattern)):
+def _copy_missing(source: Path, target: Path) -> None:
+    for path in source.rglob("*"):
         copy = target / path.relative_to(source)
         if path.is_file() and not copy.exists():
             write_shared(copy, path.read_bytes())
@@ -61,21 +59,9 @@ def merge(out: Path, other: Path, lab: str) -> list[str]:
                 "with the key from the folder from which it was printed."
             ]
         write_shared(out / SECRET, theirs + b"\n", course_secret.MODE)
-    _copy_missing(other / FOLDER, out / FOLDER, "**/*")
+    _copy_missing(other / FOLDER, out / FOLDER)
     return []
 
 
 def _is_used(out: Path) -> bool:
     return (out / SECRET).exists() or (out / FOLDER).exists()
-
-
-def back_up_legacy_pages(out: Path) -> Path | None:
-    """Copies the pages of an earlier release, which have no records, before they are
-    overwritten. Returns the folder of the copies, or None if there are none."""
-    index = out / FOLDER / LEGACY_INDEX
-    if not index.exists():
-        return None
-    target = out / FOLDER / f"earlier-{sha256(index.read_bytes()).hexdigest()[:6]}"
-    _copy_missing(out / FOLDER, target, "*.html", "sheets/*", "keys/*")
-    index.unlink()
-    return target

@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 from itertools import cycle
 
+from grader import migrations
 from grader.cli import arguments, class_setup, installed, rules_guard
 from grader.cli.constants import FAILED
 from grader.common.errors import GraderError
@@ -19,7 +20,7 @@ from labs.course.file_url import page_link
 
 def checkoffs(args: argparse.Namespace) -> int:
     # The autograder does not contain this package.
-    from grader.checkoffs import class_sheets, folder, printouts
+    from grader.checkoffs import class_sheets, printouts
     from grader.checkoffs.records import Records
     from grader.report.pages.marks_file import prepare_marks
     from labs.framework.checkoff_questions.sheet import DEFAULT_POINTS
@@ -42,7 +43,7 @@ def checkoffs(args: argparse.Namespace) -> int:
         lab, out, options, seed, args.jobs, args.backend, points, roster
     )
     with out_folder(out):
-        if backup := folder.back_up_legacy_pages(out):
+        if backup := migrations.back_up_checkoff_pages(out):
             print(
                 "Warning: the existing sheets are from an earlier release, and new "
                 f"ones may differ. If you have printed them, use the keys in {backup}."

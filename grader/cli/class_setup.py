@@ -199,8 +199,7 @@ def _lost_edits(kit: Lab, old: Frozen, new: Frozen) -> list[str]:
         points = {kit.current_name(test.name): test.points for test in record.tests}
         return {"harm_share": record.harm_share, **dict(sorted(points.items()))}
 
-    # The kit can tell an edit from an original value only if it has the same rules.
-    if not old.edited or new.edited or old.edition != new.edition:
+    if not old.edited or new.edited:
         return []
     original, now = values(frozen.freeze(kit, old.syllabus)), values(new)
     return [
@@ -287,7 +286,9 @@ def resolve(kit: Lab, out: Path, args: argparse.Namespace) -> Setup:
         rules_guard.check(args.course, migrations.class_lab(kit, record, stored), out)
         record = _reselected(kit, out, old, frozen.freeze(kit, selection), args)
     record = replace(record, puzzles=_graded_puzzles(kit, old, args))
-    notices += _changes(old, record) + _lost_edits(kit, old, record) if old else []
+    notices += _changes(old, record) if old else []
+    if old and before.has_current_rules:  # otherwise, the original values are unknown
+        notices += _lost_edits(kit, old, record)
     lab = migrations.class_lab(kit, record, stored)
     return Setup(lab, before if old else lab, args.course, out, record, stored, notices)
 
@@ -322,7 +323,8 @@ def _unapplied_changes(
             f"the class's points were frozen without {format_names(sorted(added))}. To "
             f"count {'them' if len(added) > 1 else 'that test'}, run: {command}"
         ]
-    if args.course.is_implicit and current.tests != record.tests:
+    differs = (current.tests, current.harm_share) != (record.tests, record.harm_share)
+    if args.course.is_implicit and differs:
         return [
             "this class keeps the points that it was handed, although the kit's "
             f"differ. To switch to the kit's points, run: {command}"

@@ -101,8 +101,6 @@ def _copy_course(old: Course, new: Course) -> None:
 
 def _adopt(lab: Lab, source: Path, target: Path) -> frozen.Frozen | None:
     """Copies a lab's results folder into a course, and returns its frozen record."""
-    from grader.checkoffs.folder import back_up_legacy_pages  # not in the autograder
-
     record, stored = migrations.open_class(lab, source)
     if source != target:
         # An interrupted copy must not be mistaken for the class's results.
@@ -110,7 +108,7 @@ def _adopt(lab: Lab, source: Path, target: Path) -> frozen.Frozen | None:
         ignore = shutil.ignore_patterns(".git")
         shutil.copytree(source, partial, ignore=ignore, dirs_exist_ok=True)
         partial.rename(target)
-    back_up_legacy_pages(target)  # git ignores the originals
+    migrations.back_up_checkoff_pages(target)  # git ignores the originals
     _save_settings(stored, source, target)
     if record is not None:
         write_shared(target / frozen.NAME, frozen.to_toml(record).encode())

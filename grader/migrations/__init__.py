@@ -8,9 +8,11 @@ migrate_options  recovers the options of a class that has not stored them
 migrate_names    finds results that were stored under other names
 old_scoring      the former scoring rules, which stored grades still need
 old_reports      recovers the fields of a failure report that was stored as text
+checkoff_pages   backs up check-off pages that cannot be generated again
 lab_copies       loads an instructor's copy of a lab.toml
 """
 
+from grader.migrations.checkoff_pages import back_up_checkoff_pages
 from grader.migrations.lab_copies import load_lab
 from grader.migrations.migrate_names import rename_results, with_stored_names
 from grader.migrations.migrate_options import reference_exceptions
@@ -23,6 +25,7 @@ from grader.migrations.stored_class import (
 )
 
 __all__ = [
+    "back_up_checkoff_pages",
     "class_lab",
     "load_lab",
     "open_class",

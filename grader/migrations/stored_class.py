@@ -15,6 +15,13 @@ from labs.course import frozen
 from labs.course.frozen import Frozen
 from labs.course.lab import Lab
 
+# Results without the field "untouched" identify the starter by this remark. Never
+# reword it: it must match the text that earlier releases stored.
+_STARTER_REMARK = (
+    "This is the starter as it was handed out. If that was a mistake, hand in the file "
+    "that you have worked on."
+)
+
 
 def open_class(kit: Lab, out: Path) -> tuple[Frozen | None, Settings]:
     """Returns a class's frozen record and its settings. There is no record if the lab
@@ -54,6 +61,8 @@ def open_results(lab: Lab, out: Path) -> list[tuple[Result, Result | None]]:
     pairs = everything(out, old_reports.completed)
     obsolete = superseded([result for result, _ in pairs])
     pairs = [pair for pair in pairs if pair[0].student.file not in obsolete]
+    for result, _ in pairs:
+        result.untouched |= _STARTER_REMARK in result.remarks
     if from_first_edition := [result for result, _ in pairs if result.earlier_package]:
         record, stored = open_class(lab, out)
         if record and stored.earlier_packages:

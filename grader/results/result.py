@@ -48,12 +48,6 @@ STARTER = (
     "You submitted the unmodified starter code. If this was a mistake, submit the "
     "file that contains your work."
 )
-# Results without the field "untouched" identify the starter by this remark. Never
-# reword it: it must match the text that earlier releases stored.
-_LEGACY_STARTER_REMARK = (
-    "This is the starter as it was handed out. If that was a mistake, hand in the file "
-    "that you have worked on."
-)
 # Matches the kit's report of a rule violation, which starts with "FILE:" or
 # "FILE:LINE:". Does not match the context lines that the compiler prints for a warning.
 RULE = re.compile(
@@ -472,7 +466,6 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
                 f"{where} has schema version {table['schema']!r}, but this grader "
                 f"expects {SCHEMA}; grade into another folder"
             )
-        remarks = list(map(str, table.get("remarks", [])))
         deduction = table.get("deduction")
         return (kind or Result)(
             lab=table["lab"],
@@ -493,8 +486,8 @@ def parse(table: Any, where: Path, kind: type[Result] | None = None) -> Result:
             build=_parse_build(table["build"]) if table["build"] else None,
             needs=[Need(**need) for need in table.get("needs", [])],
             files=list(map(str, table.get("files", []))),
-            remarks=remarks,
-            untouched=bool(table.get("untouched")) or _LEGACY_STARTER_REMARK in remarks,
+            remarks=list(map(str, table.get("remarks", []))),
+            untouched=bool(table.get("untouched")),
             folder=str(table.get("folder", "")),
             receipt=_parse_receipt(table.get("receipt", {})),
             attempts=list(map(str, table.get("attempts", []))),

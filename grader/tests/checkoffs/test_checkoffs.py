@@ -349,7 +349,7 @@ def test_pages_of_an_earlier_release_are_backed_up(place: Path) -> None:
     keep_only(place, "broken")
     root = place / "out/checkoffs"
     old = {"keys.html": b"first attempt", "keys/broken.html": b"second attempt"}
-    write_files(root, {**old, folder.LEGACY_INDEX: b"{}"})
+    write_files(root, {**old, ".fingerprints.json": b"{}"})
     for _ in range(2):
         assert run("checkoffs", "lab1", place) == 0
         assert list(map(contents, root.glob("earlier-*"))) == [old]

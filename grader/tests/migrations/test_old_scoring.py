@@ -4,6 +4,7 @@ golden/lab5-4b852b8.tar.xz has a folder TRACK-PARTS-EDITION for each of several 
 with its frozen.toml, and a text file `files`, whose first line lists the lab's files.
 """
 
+import json
 from pathlib import Path
 
 import pytest
@@ -12,10 +13,11 @@ from grader import migrations
 from grader.migrations import old_scoring
 from grader.results.score import Outcome, Scheme, breakdown
 from grader.tests.support.course_folder import frozen_in
-from grader.tests.support.golden import unpack
+from grader.tests.support.golden import GOLDEN, unpack
 from labs.course import frozen, syllabus
 from labs.course.lab import TRACKS
 from labs.course.lab_loader import all_labs, lab_of
+from tests.support import write_files
 
 
 def test_lab_5_keeps_the_files_and_points_that_it_had(tmp_path):
@@ -77,3 +79,16 @@ def test_a_folder_without_frozen_points_keeps_its_selection(tmp_path):
     ungraded, _ = migrations.open_class(lab_of("lab1"), out)
     assert graded and (graded.edition, graded.syllabus.track) == (2, "core")
     assert ungraded == graded
+
+
+def test_the_starter_is_recognized_by_its_former_remark(tmp_path):
+    table = json.loads((GOLDEN / "result.json").read_text())
+    remark = (
+        "This is the starter as it was handed out. If that was a mistake, hand in the "
+        "file that you have worked on."
+    )
+    for remarks in ([], [remark]):
+        data = json.dumps(table | {"remarks": remarks}).encode()
+        write_files(tmp_path, {"results/ada.json": data})
+        ((result, _),) = migrations.open_results(lab_of("lab1"), tmp_path)
+        assert result.untouched == bool(remarks)

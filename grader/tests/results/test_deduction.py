@@ -10,7 +10,7 @@ import pytest
 
 from grader.results.reader import results_in
 from grader.results.score import Deduction, Outcome, Scheme, breakdown
-from grader.tests.support.course import HIDDEN, Course, call
+from grader.tests.support.course import HIDDEN, Course, call, grade
 from labs.course.errors import UserError
 from labs.course.lab import Lab
 from labs.course.lab_loader import lab_of, load_lab
@@ -160,10 +160,12 @@ def test_a_regrade_applies_a_new_share(
     course: Course, capsys: pytest.CaptureFixture[str]
 ) -> None:
     course.add_submission("ada", LOST + STALE)
-    course.grade()
+    grade(course)
     assert course.result("ada").score == 40
     course = with_share(course, 0.5)
     assert call(course, "regrade") == 0
+    assert "--update points" in capsys.readouterr().err
+    assert call(course, "regrade", "--update=points") == 0
     capsys.readouterr()
     assert call(course, "diff", tools=False) == 0
     assert capsys.readouterr().out.splitlines()[:2] == [

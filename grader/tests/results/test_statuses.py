@@ -67,14 +67,3 @@ def test_a_result_with_unknown_values_is_preserved(course: Course) -> None:
     (course.out / "results/ada.json").write_text(json.dumps(table))
     assert call(course, "report") == 0
     assert "<td>withdrawn" in (course.out / "overview.html").read_text()
-
-
-def test_the_starter_is_recognized_in_older_results() -> None:
-    table = json.loads(RESULT.read_text())
-    assert not results.parse(table, RESULT).untouched
-    old_remark = (
-        "This is the starter as it was handed out. If that was a mistake, hand in the "
-        "file that you have worked on."
-    )
-    assert results.parse(table | {"remarks": [old_remark]}, RESULT).untouched
-    assert results.parse(table | {"untouched": True}, RESULT).untouched
