@@ -23,6 +23,7 @@ from grader.results import file_store, input_paths
 from grader.results import result as results
 from grader.results import seeds, unfinished
 from grader.results.reader import results_in, with_tests
+from grader.results.report_fields import render
 from grader.results.result import Result
 from grader.results.statuses import BuildStatus, Status
 from grader.rosters.directory import Directory
@@ -264,7 +265,8 @@ def test(args: argparse.Namespace) -> int:
             label = lab.student_facing_name(lab.by_name[each.name])
             names = ", ".join(dict.fromkeys((each.name, label)))
             command = plan.test_command(result.student)
-            message = with_sandboxed_command(each.message, each.name, command)
+            fields = with_sandboxed_command(each.fields, each.name, command)
+            message = render(fields, each.message)
             print(f"\nFAILED {names}\n{visible(message).rstrip()}")
     print(
         f"\n{counted(len(outcome.tests) - len(failed), 'test')} passed, {len(failed)} "

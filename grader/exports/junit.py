@@ -59,7 +59,7 @@ def to_xml(rows: Sequence[Row]) -> bytes:
             )
             if test.verdict != Verdict.PASSED:
                 tag = "failure" if test.verdict == Verdict.FAILED else "error"
-                message = visible(test.message)
+                message = visible(test.text)
                 child = xml.SubElement(
                     case,
                     tag,

@@ -1,25 +1,67 @@
-"""Recovers the broken rule and the source line from a stored failure report. Results of
-version 2.4.0 and earlier have no fields for them."""
+"""Recovers the fields of a failure report that was stored as text, by version 2.7.0 or
+earlier. Results of 2.4.0 and earlier also lack the broken rule and the source line."""
 
 from __future__ import annotations
 
 import re
 from dataclasses import replace
 
-from grader.results.report_text import fields_of
+from grader.results.report_fields import Field
 from grader.results.result import TestResult
 
+# The patterns describe the stored text, so they must not follow changes of the judge.
+_TITLED = re.compile(r"  (?:What happened (?=\()|Steps$|(?!What )[A-Z][a-z]+ +)")
+_NAMES = {"Test": "test_rule", "Steps": "calls", "What happened": "story"}
+# The name and label of each field without a title, and the fields that it can follow.
+_STORY = "story", "story_step", "story_note"
+_UNTITLED = (
+    ("link", re.compile(r" {12}(?=\(\S+\.html#)"), ("rule", "test_rule")),
+    ("story_step", re.compile(r" {1,4}\d+\. "), _STORY),
+    ("story_note", re.compile(r" {9}\| "), _STORY),
+    ("fault_replay", re.compile(r" {12}(?=\(make )"), ("faults",)),
+)
 _SITE = re.compile(r"\bin (\w+ at [\w.-]+:\d+)")
-_HANDOUT_LINK = re.compile(r"\([^\s(#]+\.html#[^\s(]+\)")
+
+
+def _started_by(line: str, previous: str) -> Field | None:
+    """Returns the field that starts on this line, if any."""
+    if label := _TITLED.match(line):
+        title = label[0].strip()
+        return Field(_NAMES.get(title, title.lower()), label[0], line[label.end() :])
+    for name, pattern, follows in _UNTITLED:
+        if previous in follows and (label := pattern.match(line)):
+            return Field(name, label[0], line[label.end() :])
+    return None
+
+
+def _with_fields(test: TestResult) -> TestResult:
+    """Splits the message into fields that render as exactly the same text."""
+    *lines, rest = test.message.split("\n")
+    fields: list[Field] = []
+    for line in lines:
+        last = fields[-1] if fields else Field("", "", "")
+        if field := _started_by(line, last.name):
+            fields.append(field)
+        elif line.startswith(" " * len(last.label)):
+            fields[-1] = last._replace(text=f"{last.text}\n{line[len(last.label) :]}")
+        else:
+            fields.append(Field("other", "", line))
+    return replace(test, fields=tuple(fields), message=rest)
+
+
+def _with_rule_and_site(test: TestResult) -> TestResult:
+    texts = {field.name: field.text for field in reversed(test.fields)}
+    # A "Test" field means that the violated rule differs from the rule under test.
+    # Early releases stored the violated rule in the "Broken" field.
+    name = "expected" if "test_rule" in texts else "rule"
+    rule = texts.get("broken", texts.get(name, ""))
+    site = _SITE.search(texts.get("seen", ""))
+    return replace(test, violated=" ".join(rule.split()), site=site[1] if site else "")
 
 
 def completed(test: TestResult) -> TestResult:
-    if test.passed or test.violated:
+    # Other messages, such as a puzzle's, may quote the student's text.
+    if test.fields or not _TITLED.match(test.message):
         return test
-    fields = fields_of(test.message)
-    # A "Test" field means that the violated rule differs from the rule under test.
-    # Early releases stored the violated rule in the "Broken" field.
-    label = "Expected" if "Test" in fields else "Rule"
-    rule = _HANDOUT_LINK.sub("", fields.get("Broken", fields.get(label, "")))
-    site = _SITE.search(fields.get("Seen", ""))
-    return replace(test, violated=" ".join(rule.split()), site=site[1] if site else "")
+    test = _with_fields(test)
+    return test if test.violated else _with_rule_and_site(test)

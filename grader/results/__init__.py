@@ -3,7 +3,7 @@
 statuses    enums for verdicts, kinds, statuses and faults
 score       turns verdicts, points and decisions into a score
 grouping    groups failed tests by their rule and source line
-report_text splits a failure report into its fields
+report_fields the fields of a failure report
 result      the JSON format, and atomic updates of a result file
 attempts    orders the attempts of one student
 attempt_log lists those attempts, and stores the instructor's choice

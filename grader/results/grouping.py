@@ -43,4 +43,4 @@ def key_of(test: TestResult) -> GroupKey:
         return GroupKey(GroupKind.STUB, part=test.part)
     if test.violated:
         return GroupKey(GroupKind.RULE, test.violated, test.site)
-    return GroupKey(GroupKind.OTHER, test.message.strip().partition("\n")[0])
+    return GroupKey(GroupKind.OTHER, test.text.strip().partition("\n")[0])

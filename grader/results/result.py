@@ -27,6 +27,7 @@ from grader.common.errors import GraderError, StoreError
 from grader.common.students import Receipt, Student
 from grader.common.text import cut, storable
 from grader.results.provenance import Provenance
+from grader.results.report_fields import Field, parse_fields, render
 from grader.results.score import (
     Allowance,
     Alternative,
@@ -55,7 +56,7 @@ RULE = re.compile(
     r"(?!In function |At top level|Assembler messages|Warning: ).+"
 )
 _OPTIONAL_TEST_KEYS = (
-    "harm unimplemented cause rule minor rerun shrinkable violated site".split()
+    "harm unimplemented cause rule minor rerun shrinkable violated site fields".split()
 )
 # The fields of a Result that are known before any test runs.
 METADATA_FIELDS = (
@@ -95,7 +96,7 @@ class TestResult:
     max: float
     verdict: Verdict
     kind: Kind = Kind.NONE
-    message: str = ""
+    message: str = ""  # plain text, which follows any `fields`
     ms: int = 0
     measures: tuple[Measure, ...] = ()
     fault: Fault | None = None  # set only for an infrastructure error
@@ -105,15 +106,21 @@ class TestResult:
     rule: str = ""
     minor: bool = False
     rerun: Rerun | None = None
-    shrinkable: bool = False  # whether `message` shows a case that could be shrunk
+    shrinkable: bool = False  # whether the report shows a case that could be shrunk
     violated: str = ""  # the broken rule, which may not be the test's own
     site: str = ""  # the source line of an error, such as "take at coordinator.c:737"
+    fields: tuple[Field, ...] = ()  # the judge's failure report
 
     __test__ = False
 
     @property
     def passed(self) -> bool:
         return self.verdict == Verdict.PASSED
+
+    @property
+    def text(self) -> str:
+        """The failure report and the message, as they appear in a terminal."""
+        return render(self.fields, self.message)
 
 
 @dataclass
@@ -286,6 +293,7 @@ class Result:
         order = {t.name: i for i, t in enumerate(lab.tests)}
         kept = [t for t in self.tests if t.name != test.name]
         test.message = cut(storable(test.message))
+        test.fields = tuple(f._replace(text=cut(storable(f.text))) for f in test.fields)
         self.tests = sorted([*kept, test], key=lambda t: order.get(t.name, 0))
 
     def settle(self, lab: Lab, note: str = "") -> None:
@@ -418,6 +426,7 @@ def _parse_test(table: dict[str, Any]) -> TestResult:
     test.verdict, test.kind = Verdict.lenient(test.verdict), Kind.lenient(test.kind)
     test.fault = Fault.lenient(test.fault) if test.fault else None
     test.rerun = parse_rerun(table.get("rerun"))
+    test.fields = parse_fields(test.fields)
     measures = table.get("measures")
     test.measures = tuple(Measure(**each) for each in measures) if measures else ()
     return test

@@ -70,6 +70,6 @@ def _shrink_shown_failures(run: SubmissionRun, result: Result, budget: Budget) -
     for test, outcome in shrunk.items():
         old = TestOutcome.of(shown[test])
         if (outcome.kind, severity(outcome)) == (old.kind, severity(old)):
-            result.add(
-                replace(shown[test], message=outcome.message, shrinkable=False), run.lab
-            )
+            stored = replace(shown[test], shrinkable=False)
+            stored.fields, stored.message = outcome.fields, outcome.message
+            result.add(stored, run.lab)

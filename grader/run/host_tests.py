@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from grader.common.errors import GraderError
+from grader.results.report_fields import SEEN, Field
 from grader.results.statuses import Fault, Kind, Verdict
 from grader.run import machine_faults
 from grader.run.job import Job
@@ -153,8 +154,10 @@ class HostTests:
         problem = self.bench.diagnose_machine()
         if problem is not None:
             return replace(outcome, message=f"{outcome.message.strip()}\n{problem}")
-        message = f"  Seen      {machine_faults.STUDENT_AT_FAULT}.\n{outcome.message}"
-        return TestOutcome(Verdict.FAILED, Kind.CRASH, message, outcome.ms)
+        seen = Field(SEEN, "  Seen      ", f"{machine_faults.STUDENT_AT_FAULT}.")
+        return TestOutcome(
+            Verdict.FAILED, Kind.CRASH, outcome.message, outcome.ms, fields=(seen,)
+        )
 
     def _run_test(self, test: Test) -> TestOutcome:
         for first in (True, False):

@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any, Sequence
 from grader.common import disk, toolchain
 from grader.run import machine_faults
 from grader.run.time_budget import cpu_time_s
+from grader.results.report_fields import Field, parse_fields
 from grader.results.result import Measure, TestResult
 from grader.results.statuses import Fault, Kind, Verdict
 from grader.sandbox.process import NO_ENVIRONMENT
@@ -55,7 +56,8 @@ class TestOutcome:
     shrinkable: bool = False
     violated: str = ""  # see TestResult
     site: str = ""
-    report: Report | None = None  # the fields of `message`, for check-offs
+    fields: tuple[Field, ...] = ()
+    report: Report | None = None  # the unformatted findings, for check-offs
 
     __test__ = False
 
@@ -90,10 +92,12 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
     verdict, fault = Verdict(table["verdict"]), None
     if verdict == Verdict.INFRA_ERROR:
         fault = Fault.EXTERNAL if table.get("fault") == Fault.EXTERNAL else Fault.KIT
+    # "message" repeats the fields, if there are any.
+    message = "" if "fields" in table else str(table.get("message") or "")
     return TestOutcome(
         verdict,
         Kind.lenient(str(table.get("kind") or "")),
-        str(table.get("message") or ""),
+        message,
         int(table.get("ms") or 0),
         tuple(Measure(**each) for each in table.get("measures", ())),
         fault,
@@ -106,6 +110,7 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
         bool(table.get("shrinkable")),
         str(table.get("report", {}).get("rule") or ""),
         str(table.get("site") or ""),
+        parse_fields(table.get("fields", ())),
         table.get("report"),
     )
 

@@ -18,6 +18,7 @@ from pathlib import Path
 from grader.common import toolchain
 from grader.common.errors import GraderError
 from grader.common.paths import reference_object
+from grader.results.report_fields import render
 from grader.results.statuses import BuildStatus, Kind, Verdict
 from grader.run.build import STANDARD_HEADERS, Target
 from grader.run.job import Job
@@ -116,7 +117,7 @@ class KnownGood:
         finally:
             judge.stop()
         if lost_its_host(outcome) or outcome.verdict == Verdict.INFRA_ERROR:
-            return outcome.message.strip() or outcome.kind
+            return render(outcome.fields, outcome.message).strip() or outcome.kind
         return None
 
     def _build(self, slot: Slot) -> str | None:

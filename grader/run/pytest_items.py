@@ -15,6 +15,7 @@ from grader.run.judge_process import TestOutcome
 from grader.run.recorder import PARKED, ItemRecord
 from grader.run.staff_report import with_sandboxed_command
 from grader.run.submission_run import SubmissionRun
+from grader.results.report_fields import render
 from grader.results.statuses import Verdict
 from labs.course.lab import Test
 
@@ -65,9 +66,9 @@ class LabItem(pytest.Item):
     def runtest(self) -> None:
         assert self.outcome is not None
         if self.outcome.verdict != Verdict.PASSED:
-            message, command = self.outcome.message, self.run.job.test_command
-            message = with_sandboxed_command(message, self.name, command)
-            pytest.fail(visible(message), pytrace=False)
+            command = self.run.job.test_command
+            fields = with_sandboxed_command(self.outcome.fields, self.name, command)
+            pytest.fail(visible(render(fields, self.outcome.message)), pytrace=False)
 
     def reportinfo(self) -> tuple[Path, None, str]:
         return self.run.lab.path, None, self.name

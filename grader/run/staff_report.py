@@ -6,18 +6,21 @@ so staff get a command that reruns the stored files in one.
 
 from __future__ import annotations
 
-import re
 import shlex
 from collections.abc import Sequence
 
-_MAKE_COMMAND = re.compile(r"(?m)^  ([A-Z][a-z]+) +make .*(?:\n {12}.*)*\n?")
-_FAULT_REPLAY = re.compile(r"(?m)^ {12}\(make .*\n +replays these faults\)\n?")
+from grader.results.report_fields import AGAIN, COMMANDS, Field
 
 
-def with_sandboxed_command(message: str, test: str, command: Sequence[str]) -> str:
+def with_sandboxed_command(
+    fields: Sequence[Field], test: str, command: Sequence[str]
+) -> Sequence[Field]:
     """`command` runs all of the student's tests. If it is empty, nothing changes."""
     if not command:
-        return message
-    again = f"  Again     {shlex.join([*command, '--', '-k', test])}\n"
-    message = _FAULT_REPLAY.sub("", message)
-    return _MAKE_COMMAND.sub(lambda m: again if m[1] == "Again" else "", message)
+        return fields
+    again = shlex.join([*command, "--", "-k", test])
+    return [
+        field._replace(text=again) if field.name == AGAIN else field
+        for field in fields
+        if field.name == AGAIN or field.name not in COMMANDS
+    ]

@@ -14,16 +14,25 @@ from math import isclose
 
 from grader.common.text import counted, cut, format_names, number, visible
 from grader.results.grouping import GroupKey, GroupKind
-from grader.results.report_text import STORY, fields_of
+from grader.results.report_fields import (
+    AGAIN,
+    EXPECTED,
+    SEEN,
+    STORY,
+    STORY_STEP,
+    WHERE,
+    Field,
+)
 from grader.results.score import CAUSE_SHARE, MINOR_SHARE
 from grader.results.statuses import BuildStatus, Status
 from grader.scores.entries import Entry
 from grader.scores.visibility import ShownStatus, ShownTest
 from labs.course.lab import total
 
-SHOWN_FIELDS = ("Expected", "Seen", "Where", STORY, "Again")
+SHOWN_FIELDS = (EXPECTED, SEEN, WHERE, STORY, AGAIN)
 TITLE_MAX = 200  # characters
 FIELD_MAX = 800  # characters; the full report has the rest
+STORY_STEPS_MAX = 12  # a longer story is only in the full report
 _ONCE = (
     "These tests are worth {worth} points, but they all failed because of this rule, "
     "so their combined cost is capped."
@@ -47,13 +56,27 @@ class Failure:
     test: ShownTest
 
     @property
-    def main_fields(self) -> list[tuple[str, str]]:
-        fields = fields_of(self.test.message)
+    def main_fields(self) -> list[Field]:
+        """The fields that a page shows above the full report."""
+        by_name = {field.name: field for field in self.test.fields}
+        fields = (by_name[name] for name in SHOWN_FIELDS if name in by_name)
         return [
-            (label, fields[label] if label == STORY else cut(fields[label], FIELD_MAX))
-            for label in SHOWN_FIELDS
-            if label in fields
+            Field(field.name, field.label.strip(), text)
+            for field in fields
+            if (text := self._excerpt(field)) is not None
         ]
+
+    def _excerpt(self, field: Field) -> str | None:
+        if field.name != STORY:
+            return cut(field.text, FIELD_MAX)
+        # Join the lines of each step, so that the steps fit any width.
+        steps = [
+            " ".join(f"{label}{text}".split())
+            for name, label, text in self.test.fields
+            if name == STORY_STEP
+        ]
+        is_short = 0 < len(steps) <= STORY_STEPS_MAX
+        return "\n".join([*steps, field.text]) if is_short else None
 
 
 @dataclass(frozen=True)

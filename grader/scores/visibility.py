@@ -19,6 +19,7 @@ from typing import NamedTuple
 from grader.common.string_enum import StringEnum
 from grader.common.text import cut, number, visible
 from grader.results.grouping import GroupKey, GroupKind, key_of
+from grader.results.report_fields import Field
 from grader.results.result import Need, Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict, Waiver
 from grader.scores.entries import Entry
@@ -61,6 +62,7 @@ class ShownTest(NamedTuple):
     # The group of a failure. It is None for a hidden test that shows only its hint.
     group: GroupKey | None = None
     site: str = ""  # never set for a hidden test
+    fields: tuple[Field, ...] = ()  # the report in `message`; not for a hidden test
     faulty_files: tuple[str, ...] = ()  # the files of other parts that affect the test
 
 
@@ -101,7 +103,7 @@ def _message(test: Test, result: TestResult | None) -> str:
     if result.passed and result.measures:
         lines = (f"{m.name}: {number(m.value)} {m.unit}" for m in result.measures)
         return "\n".join(lines)
-    return result.message + _harm_note(result)
+    return result.text + _harm_note(result)
 
 
 def _harm_note(result: TestResult) -> str:
@@ -137,7 +139,9 @@ def _with_groups(
     for index, key in keys.items():
         test, stored = tests[index], failed[index]
         if not test.hidden:
-            test = test._replace(site=redact(visible(stored.site)))
+            fields = (f._replace(text=redact(visible(f.text))) for f in stored.fields)
+            site = redact(visible(stored.site))
+            test = test._replace(site=site, fields=tuple(fields))
         elif key.kind in _CAPPED_MESSAGES:
             test = test._replace(message=_CAPPED_MESSAGES[key.kind])
         elif key not in public:

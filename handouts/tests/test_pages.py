@@ -21,9 +21,10 @@ from selenium import webdriver
 from grader.report.pages import leaderboard, overview, similar_page
 from grader.report.pages.student_page import student_page
 from grader.results import file_store
+from grader.results.report_fields import Field
 from grader.scores.class_results import row, rows
 from grader.scores.entries import LabResults
-from grader.tests.support.sample_results import graded, lab_results, raced
+from grader.tests.support.sample_results import REPORT, graded, lab_results, raced
 from handouts import build
 from handouts.tools import directives, quotes
 from labs.course.lab import Lab
@@ -205,8 +206,9 @@ def grader_pages() -> dict[str, str]:
     """Renders the grader's overview, student reports and leaderboard, using data that
     makes every page element appear."""
     lab = LABS[-1]
-    message = (HANDOUTS / "examples/lab1-failure.txt").read_text(encoding="utf-8")
-    failed = graded(lab, {test.name: message for test in lab.tests[::3]}, kind="hang")
+    example = (HANDOUTS / "examples/lab1-failure.txt").read_text(encoding="utf-8")
+    report = (*REPORT, Field("calls", "", example))  # for its long lines
+    failed = graded(lab, {test.name: report for test in lab.tests[::3]}, kind="hang")
     refused = replace(graded(lab, name="Bo"), status="refused", note="no client.c")
     entries = [raced(lab, "Ada", 8.5, 7000, "a"), raced(lab, "A" * 60, 6.25, 7500, "b")]
     boards = leaderboard.rank([row(lab, result) for result in entries])

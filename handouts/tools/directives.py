@@ -229,9 +229,10 @@ def failure_example(lab: Lab, of: str) -> str:
 
 
 def story_example(lab: Lab, of: str) -> str:
-    """Returns only the "What happened" field of the example report. The remaining
-    fields refer to a test that is not shipped with other labs."""
-    story = re.search(r"(?m)^  What happened.*\n(?:   .*\n)+", failure_example(lab, of))
+    """Returns only the story of the example report, which is a heading above
+    numbered steps. The other fields refer to a test that other labs do not ship."""
+    pattern = r"(?m)^( +)\S.*\n(?= +\d+\. )(?:\1 .*\n)+"
+    story = re.search(pattern, failure_example(lab, of))
     return f"``````text\n{story[0]}``````" if story else ""
 
 

@@ -12,7 +12,7 @@ import os
 import re
 import shutil
 import subprocess
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -58,6 +58,11 @@ class Result:
     harm: str = ""  # for example, "lost write"
     cause: str = ""  # the broken rule, if the test passes without monitors
     rule: str = ""  # the broken rule, if it does not
+    fields: Sequence[Sequence[str]] = ()  # the name, label and text of each field
+
+    def field(self, name: str) -> str:
+        """Returns the text of the report's fields that have this name."""
+        return "\n".join(text for each, _, text in self.fields if each == name)
 
 
 def judge_of(lab: Lab, suite: str) -> Path:
@@ -260,6 +265,7 @@ def read_results(out: Path) -> dict[str, Result]:
             line.get("harm", ""),
             line.get("cause", ""),
             line.get("rule", ""),
+            line.get("fields", []),
         )
         for line in map(json.loads, lines)
     }

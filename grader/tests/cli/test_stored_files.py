@@ -19,6 +19,7 @@ from grader.platforms.registry import PLATFORMS
 from grader.results import file_store
 from grader.results.result import next_path
 from grader.tests.support import classes
+from grader.results.report_fields import Field
 from grader.tests.support.course import (
     HIDDEN,
     Course,
@@ -140,21 +141,28 @@ def test_staff_get_a_sandboxed_command_to_repeat_a_failure(
     course: Course, workers: None, capsys: Any
 ) -> None:
     report = (
-        "  Seen      3\n  Again     make test-lab1 T=A\n  Debug     make debug-lab1\n"
+        Field("seen", "  Seen ", "make sure that\nit is 3"),
+        Field("fault_replay", "       ", "(make test-lab1 NEMESIS=a)"),
+        Field("again", "  Redo ", "make test-lab1 T=A"),
+        Field("step", "  Step ", "make step T=A"),
+        Field("debug", "  Debug ", "make debug-lab1\n(add EVENT=NUMBER)"),
     )
     course.add_submission(
-        "ada", f"Ring.Finds fail {json.dumps(report)}\nRing.Opens fail"
+        "ada", f"Ring.Finds report {json.dumps(report)}\nRing.Opens fail"
     )
     grade(course)
     log = (course.out / "logs/ada.log").read_text()
-    (again,) = re.findall("Again +python3 -m grader (.*)", log)
+    (again,) = re.findall("Redo python3 -m grader (.*)", log)
     words = shlex.split(again)
     capsys.readouterr()
     assert main([words[0], *course.flags(), *words[1:]], FakeBackend()) == 1
     output = capsys.readouterr().out
     assert again in output and "0 tests passed, 1 failed" in output
-    assert "make " not in log + output
-    assert course.result("ada").tests[1].message == report  # for the student
+    for text in log, output:
+        assert "  Seen make sure that\n       it is 3\n" in text
+        assert text.count("make ") == 1 and "EVENT" not in text
+    stored = course.result("ada").tests[1]
+    assert (stored.fields, stored.message) == (report, "")  # for the student
 
 
 def test_extract_never_overwrites_other_files(course: Course, capsys: Any) -> None:

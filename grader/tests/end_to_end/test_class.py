@@ -97,12 +97,10 @@ def tools(
 
 def _known(result: Result) -> dict[str, object]:
     assert result.build is not None
+    keys = "verdict", "kind", "message", "fields"
     return {
         "build": {"status": result.build.status, "log": result.build.log},
-        "tests": {
-            t.name: {"verdict": t.verdict, "kind": t.kind, "message": t.message}
-            for t in result.tests
-        },
+        "tests": {t.name: {key: getattr(t, key) for key in keys} for t in result.tests},
     }
 
 

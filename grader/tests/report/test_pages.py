@@ -17,26 +17,22 @@ from grader.report import attention
 from grader.report.pages import overview
 from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page
+from grader.results.report_fields import Field
 from grader.results.score import Rerun
 from grader.scores.class_results import row
 from grader.scores.entries import LabResults
 from grader.tests.support.course import HIDDEN, PUBLIC, Course, call, grade
 from grader.tests.support.html_text import text_of, titles
-from grader.tests.support.sample_results import graded, lab_results, student_outputs
+from grader.tests.support.sample_results import (
+    REPORT,
+    graded,
+    lab_results,
+    student_outputs,
+)
 from labs.course.course_file import Course as CourseFile
 from labs.course.lab_loader import lab_of, load_lab
 from tests.support import ROOT, write_files
 
-REPORT = """\
-  Rule      Your code makes no invalid memory accesses.
-            (handouts/lab1.html#rules)
-  Steps
-        1  ring_open(ring 0)  -> DYN_OK
-  Expected  [2, 0]
-  Seen      an overflow
-              in {0} at ring.c:7
-  Again     make test-lab1 T=Ring.Opens
-"""
 CANVAS = """Student,ID,SIS Login ID,Section,Lab 1
 "Okoro, Ada",501,ada,S,
 "Berg, Bo",502,bo,S,
@@ -45,39 +41,55 @@ CANVAS = """Student,ID,SIS Login ID,Section,Lab 1
 
 
 def test_failures_come_first_and_are_grouped_by_cause(course: Course) -> None:
-    messages = [REPORT.format(function) for function in ("find", "walk", "walk")]
-    result = graded(course.lab, dict(zip(PUBLIC + HIDDEN, [*messages, "x", "y"])))
+    result = graded(course.lab, dict(zip(PUBLIC + HIDDEN, [*[REPORT] * 3, "x", "y"])))
+    for test, function in zip(result.tests, ("find", "walk", "walk")):
+        test.violated, test.site = "Stay in bounds.", f"{function} at ring.c:7"
     page = student_page(row(course.lab, result))
-    rule = "Broken rule: Your code makes no invalid memory accesses."
+    rule = "Broken rule: Stay in bounds."
     assert titles(page) == [
         "Hint: Try other orders. 40 points",
         f"{rule} (in walk at ring.c:7) 20 points",
         f"{rule} (in find at ring.c:7) 10 points",
     ]
     in_view = text_of(page[: page.index("<details>")])
-    assert "Expected [2, 0] Seen an overflow" in in_view and "Part A" not in in_view
+    assert "Wanted: [2, 0] Got: an overflow" in in_view and "Part A" not in in_view
     text = converted(page.encode(), "report.txt").decode()
-    assert text.index("ring.c:7): 10 points") < text.index("Expected")
+    assert text.index("ring.c:7): 10 points") < text.index("Wanted")
     assert text.count("ring.c:7): 10 points") == 1 and "ring.c:7)10" not in text
-    assert "\n  Expected  [2, 0]\n" in text  # a full report keeps its line breaks
+    assert "\n Wanted:  [2, 0]\n" in text  # a full report keeps its line breaks
     assert "Points lost" not in student_page(row(course.lab, graded(course.lab)))
 
 
-def test_the_story_of_a_public_test_is_shown_with_its_cause(course: Course) -> None:
-    report = (ROOT / "handouts/examples/lab2-failure.txt").read_text("utf-8")
+def main_fields(course: Course, report: tuple[Field, ...]) -> dict[str, str]:
+    page = student_page(row(course.lab, graded(course.lab, {PUBLIC[0]: report})))
+    return dict(re.findall(r"(?s)<dt>(.*?)</dt><dd>(.*?)</dd>", page))
 
-    def page(test: str) -> str:
-        return student_page(row(course.lab, graded(course.lab, {test: report})))
 
-    (story,) = re.findall(r"(?s)<dt>What happened</dt><dd>(.*?)</dd>", page(PUBLIC[0]))
-    *steps, setting = story.splitlines()
-    assert all(step.startswith(f"{i}. ") for i, step in enumerate(steps, 1))
-    assert "first wrong step" in steps[-1] and "N=3" in setting
-    assert "first wrong step" not in page(HIDDEN[0])
+def test_a_page_shows_the_main_fields_of_a_report(course: Course) -> None:
+    assert main_fields(course, REPORT) == {
+        "Wanted:": "[2, 0]",
+        "Got:": "an overflow\n  in find at ring.c:7",
+        "Story:": "1. A client puts a value. [#51]\n"
+        "2. A get misses it. [#58] &lt;- first wrong step\n(4 nodes, N=3)",
+        "Repeat:": "<code>make test-lab2 T=Ring.Opens SEED=0x5ec2e7</code>",
+    }
+    long_story = (*REPORT, *[Field("story_step", "3. ", "A node crashes.")] * 11)
+    assert "Story:" not in main_fields(course, long_story)
+
+
+def test_fields_reveal_neither_hidden_tests_nor_local_paths(course: Course) -> None:
+    seen = Field("seen", "Seen ", f"\x1b[31m<b> like {HIDDEN[0]} in {ROOT}/ring.c")
+    assert main_fields(course, (seen,)) == {"Seen": "&lt;b&gt; like [hidden] in ring.c"}
+    result = graded(course.lab, {PUBLIC[0]: "x", **dict.fromkeys(HIDDEN, REPORT)})
+    public, same_cause, _ = (test for test in result.tests if not test.passed)
+    public.violated = same_cause.violated = "Stay in bounds."
+    for output in student_outputs(result, course.lab):
+        assert "Failed for the same reason" in output
+        assert not re.search("an overflow|5ec2e7|wrong step", output)
 
 
 def test_a_broken_rule_is_one_cause_with_its_real_cost(course: Course) -> None:
-    result = graded(course.lab, {name: f"  Rule      {name}" for name in PUBLIC})
+    result = graded(course.lab, {name: name for name in PUBLIC})
     opens, finds, walk = (t for t in result.tests if t.name in PUBLIC)
     opens.rule = finds.cause = walk.cause = "a get writes back"
     page = student_page(row(course.lab, result))

@@ -59,4 +59,4 @@ def test_real_judges_replay_a_failed_case_on_the_reference(tmp_path, shared_bug)
     tally = scheduler.grade(plan, find_submissions(source.parent, PLATFORMS).sources)
     (test,) = tally.results["ada"].tests
     assert not test.passed
-    assert f"SEED={'0x1' if shared_bug else '0x7'} " in test.message
+    assert f"SEED={'0x1' if shared_bug else '0x7'} " in test.text

@@ -243,7 +243,7 @@ def test_a_test_that_is_always_killed_gets_no_points(
     ada = course.grade().results["ada"]
     assert (ada.complete, ada.score) == (True, 60)
     test = ada.test("Ring.Finds")
-    assert test is not None and machine_faults.STUDENT_AT_FAULT in test.message
+    assert test is not None and machine_faults.STUDENT_AT_FAULT in test.text
 
 
 @pytest.mark.parametrize(

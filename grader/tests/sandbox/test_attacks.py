@@ -504,7 +504,7 @@ def test_no_attack_reveals_a_secret(
     for attack, result in results.attacks.items():
         log = result.build.log if result.build else ""
         log += "".join(need.log for need in result.needs)
-        text = "\n".join([result.note, log, *(t.message for t in result.tests)])
+        text = "\n".join([result.note, log, *(t.text for t in result.tests)])
         assert [attack, *(line for line in lines if line in text)] == [attack]
 
 

@@ -6,6 +6,7 @@ unless the file specifies otherwise. The names of the judge's tests are listed i
 NAME.tests, next to the judge. The actions are:
 
   fail [MESSAGE]  fails the test
+  report FIELDS   fails the test with a report, whose fields are given as JSON
   harm HARM       fails the test with a harm, such as "lost write"
   cause RULE      fails the test only because a monitor saw a safety rule broken
   rule RULE       the same, but the test also fails without monitors
@@ -116,12 +117,15 @@ def main():
             elif action == "measure":
                 one = dict(name="Time", unit="ms", value=int(argument), best="least")
                 emit(out, test, "passed", measures=[one])
+            elif action == "report":
+                fields = json.loads(argument)
+                emit(out, test, "failed", "expectation", "as text", fields=fields)
             elif action == "fail":
                 message = json.loads(argument) if argument.startswith('"') else argument
                 emit(out, test, "failed", "expectation", message or "was 3, not 4")
             else:
                 emit(out, test, "passed")
-            failed += action in ("fail", "hang", "harm", "cause", "rule")
+            failed += action in ("fail", "report", "hang", "harm", "cause", "rule")
     return 1 if failed else 0
 
 

@@ -16,7 +16,7 @@ _MARGIN = 10
 
 
 class Report(TypedDict, total=False):
-    """The "report" object in a judge's results; see runner/output/report_fields.h."""
+    """The "report" object in a judge's results; see runner/output/results_file.cc."""
 
     rule: str
     expected: str

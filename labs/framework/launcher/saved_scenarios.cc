@@ -1,13 +1,12 @@
 // saved_scenarios.cc: runs a student's own scenarios as ungraded tests.
-#include "judge/support/columns.h"
 #include "judge/support/printable.h"
 #include "launcher/commands.h"
 #include "launcher/console.h"
 #include "launcher/simulated_run.h"
+#include "runner/output/report_layout.h"
 #include "runner/output/verdict.h"
 
 #include <set>
-#include <sstream>
 #include <utility>
 
 namespace judge
@@ -58,16 +57,14 @@ std::optional<ScenarioResult> TestScenario(const LaunchOptions &options,
 std::string ScenarioSeenField(const std::string &failure)
 {
     constexpr int kMaxRows = 14;
-    std::istringstream lines(failure);
-    std::string text;
+    FormattedField seen = WrappedField(field::kSeen, failure);
     size_t end = 0;
 
-    for (std::string line; std::getline(lines, line);)
-        text += Paragraph(text.empty() ? "  Seen      " : "            ", line);
-    for (int row = 0; row < kMaxRows && end < text.size(); row++)
-        end = text.find('\n', end) + 1;
-    return end == text.size() ? text
-                              : text.substr(0, end) + "            ...\n";
+    for (int row = 0; row < kMaxRows && end != std::string::npos; row++)
+        end = seen.text.find('\n', end + 1);
+    if (end != std::string::npos)
+        seen.text = seen.text.substr(0, end) + "\n...";
+    return FieldText(seen);
 }
 
 std::string DescribeScenarioResult(const LaunchOptions &options,
@@ -76,11 +73,12 @@ std::string DescribeScenarioResult(const LaunchOptions &options,
 {
     const std::string source = options.Text("source", "starter");
     const std::string quote = path.find(' ') == path.npos ? "" : "'";
+    const std::string step = "make step SCENARIO=" + quote + path + quote +
+                             (source == "starter" ? "" : " SRC=" + source);
 
     if (!result.failure.empty())
         return "FAILED  " + path + "\n" + ScenarioSeenField(result.failure) +
-               "  Step      make step SCENARIO=" + quote + path + quote +
-               (source == "starter" ? "" : " SRC=" + source) + "\n";
+               FieldText(VerbatimField(field::kStep, step));
     if (result.skipped_steps == 0)
         return "ok      " + path + "\n";
     return "ok      " + path + " (" + Count(result.skipped_steps, "step") +

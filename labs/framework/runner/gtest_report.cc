@@ -66,7 +66,7 @@ void AddVerdict(const Verdict &v)
         AddResult(type, "Not written yet: " + v.unimplemented->function +
                             " in " + v.unimplemented->file);
     else if (!v.Succeeded())
-        AddResult(type, v.message);
+        AddResult(type, v.Message());
     else if (!v.awaited.empty())
         AddResult(type, "Not checked until you write " + v.awaited);
 }

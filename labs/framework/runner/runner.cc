@@ -135,9 +135,8 @@ class Runner
             const std::string reason = error.what() + std::string("\n");
 
             // A violation still counts if its report cannot be generated.
-            if (verdict.status == Status::Failed)
-                verdict.message +=
-                    "  Cannot generate the full report: " + reason;
+            if (verdict.report)
+                verdict.report->error = reason;
             else
                 verdict.SetInfraError(Fault::Kit,
                                       "Internal error in the test: " + reason);
@@ -255,7 +254,7 @@ class Runner
         verdict->search = true;
         if (verdict->status == Status::Passed) {
             verdict->status = Status::NotFound;
-            SetText(report_->NothingFound(Runs()), verdict);
+            verdict->report = report_->NothingFound(Runs());
         }
     }
 
@@ -282,7 +281,6 @@ class Runner
         verdict->measures = outcome.measures;
         verdict->remark = RemarkOnScript(outcome);
         if (outcome.violation) {
-            verdict->status = Status::Failed;
             if (seed_ != kStandardSeed &&
                 (info_.race || !outcome.taken.empty()))
                 verdict->drawn_cases.insert(number);
@@ -432,9 +430,9 @@ class Runner
                                          second.violation->seen,
                                          {},
                                          EventOfLine(second.trace, at)});
-        verdict->status = Status::Failed;
         verdict->kind = ViolationKind::Nondeterminism;
-        SetText(report_->Text(i, 0, second), verdict);
+        MarkFailed(second, verdict);
+        verdict->report = report_->Full(i, 0, second);
     }
 
     // Runs many cases in an explorer. Returns true if one of them failed and
@@ -466,7 +464,6 @@ class Runner
                         HostChoice::Reuse);
         if (!outcome.violation)
             return false;
-        verdict->status = Status::Failed;
         verdict->remark = RemarkOnScript(outcome);
         explorer_shrink_steps_ = found->shrink_steps;
         ReportFailure(found->number, std::move(outcome), verdict);
@@ -553,13 +550,12 @@ class Runner
         return event;
     }
 
-    static void SetText(const FailureText &text, Verdict *verdict)
+    // Sets a minimal report, in case generating the full report throws.
+    static void MarkFailed(const Outcome &outcome, Verdict *verdict)
     {
-        verdict->message = text.full;
-        verdict->summary = text.summary;
-        verdict->cause = text.cause;
-        verdict->again = text.again;
-        verdict->fields = ReportFieldsJson(text.fields);
+        verdict->status = Status::Failed;
+        verdict->cause = CauseOf(outcome);
+        verdict->report = FailureReport::Minimal(outcome);
     }
 
     void Classify(const Violation &violation, Verdict *verdict)
@@ -583,9 +579,8 @@ class Runner
         const ViolationKind kind = first.violation->kind;
         int shrink_steps = explorer_shrink_steps_;
 
-        // Set a minimal report now, in case one of the following steps throws.
+        MarkFailed(first, verdict);
         Classify(*first.violation, verdict);
-        SetText(FailureReport::Brief(first), verdict);
         if (TheOptions().verdicts_only)
             return;
         Outcome shown = std::move(first);
@@ -626,7 +621,8 @@ class Runner
                 shown = std::move(again);
         }
         Classify(*shown.violation, verdict);
-        SetText(report_->Text(number, shrink_steps, shown), verdict);
+        verdict->report = report_->Full(number, shrink_steps, shown);
+        verdict->cause = CauseOf(shown);
         if (shown.hit && verdict->kind == ViolationKind::Expectation)
             verdict->status = Status::Found;
     }

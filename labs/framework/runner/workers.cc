@@ -130,11 +130,8 @@ void CompleteReport(Verdict *verdict)
 
         StopAllProcesses(); // a restarted worker must not inherit any hosts
         verdict->report_deferred = false;
-        if (again.status == Status::Failed) {
-            verdict->message = again.message;
-            verdict->summary = again.summary;
-            verdict->again = again.again;
-        }
+        if (again.status == Status::Failed)
+            verdict->report = again.report;
     }
 }
 

@@ -214,74 +214,6 @@ std::string StorySetting(const StoryScope &scope)
     return text;
 }
 
-std::string StepParagraph(const Story &story, size_t index, bool is_detailed,
-                          size_t columns)
-{
-    const StoryStep &step = story.steps[index];
-    std::string text = Paragraph(
-        Right(std::to_string(index + 1), 5) + ". ",
-        step.text + (is_detailed
-                         ? " [#" + std::to_string(step.event_number) + "]"
-                         : ""),
-        columns);
-
-    if (step.is_wrong) {
-        const std::string mark = "  <- first wrong step\n";
-
-        text.pop_back();
-        const bool fits =
-            Width(text.substr(text.rfind('\n') + 1) + mark) <= columns + 1;
-        text += (fits ? "" : "\n     ") + mark;
-    }
-    for (size_t i = 0; is_detailed && i < step.notes.size(); i++)
-        text += Paragraph("         | ", step.notes[i]);
-    return text;
-}
-
-// Selects steps by importance, and later steps before earlier ones. Gaps in the
-// numbering show where steps were omitted.
-std::string FitStory(const Story &story, size_t max_lines, bool is_detailed,
-                     size_t columns)
-{
-    constexpr size_t kRecent = 3;
-    const size_t count = story.steps.size();
-    std::set<std::pair<int, size_t>, std::greater<>> order;
-    std::map<size_t, std::string> shown;
-    size_t lines = 1;
-
-    for (size_t i = 0; i < count; i++) {
-        const StoryStep &step = story.steps[i];
-
-        order.insert({step.is_wrong ? 9
-                                    : std::max(2 * step.rank,
-                                               i + kRecent >= count ? 3 : 0),
-                      i});
-    }
-    for (const auto &[importance, index] : order) {
-        const std::string text =
-            StepParagraph(story, index, is_detailed, columns);
-
-        lines += ScreenLines(text, columns);
-        if (lines > max_lines)
-            break;
-        shown[index] = text;
-    }
-    if (shown.empty())
-        return "";
-    std::string text =
-        Shortened("  What happened (" +
-                      (shown.size() == count
-                           ? ""
-                           : std::to_string(shown.size()) + " of " +
-                                 std::to_string(count) + " steps; ") +
-                      story.setting,
-                  columns - 1) +
-        ")\n";
-    for (const auto &[index, paragraph] : shown)
-        text += paragraph;
-    return text;
-}
-
 } // namespace
 
 Story BuildStory(const Trace &trace, const TraceLinks &links)
@@ -315,19 +247,6 @@ Story BuildStory(const Trace &trace, const TraceLinks &links)
                            *trace.events[scope.invalid_send].invalid +
                            ", so it was dropped");
     return story;
-}
-
-std::string FormatStory(const Story &story)
-{
-    constexpr size_t kMaxLines = 80;
-
-    return FitStory(story, kMaxLines, true, kColumns);
-}
-
-std::string FormatShortStory(const Story &story, size_t max_lines,
-                             size_t columns)
-{
-    return FitStory(story, max_lines, false, columns);
 }
 
 } // namespace judge

@@ -14,6 +14,7 @@ import re
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path
+from typing import cast
 
 from tests.builds import KIT, build_host, kit_without_rules
 from tests.support import ROOT, command_lines
@@ -196,6 +197,12 @@ class Run:
     @property
     def message(self) -> str:
         return str(self.result["message"])
+
+    @property
+    def fields(self) -> dict[str, str]:
+        """The text of each field of the report, by name."""
+        fields = cast(list[list[str]], self.result["fields"])
+        return {name: text for name, _, text in fields}
 
 
 def judge(

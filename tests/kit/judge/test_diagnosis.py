@@ -374,11 +374,10 @@ def check_report(run: Run, test: str) -> None:
     assert run.status == 1, run.stdout + run.stderr
     assert run.result["test"] == test
     assert run.result["verdict"] == "failed"
-    assert re.match(r"  Rule      [A-Z].*\.\n", run.message)
-    assert re.search(r"\(handouts/lab1\.[a-z]+#[a-z-]+\)", run.message)
-    assert "\n  Steps\n" in run.message
-    assert "\n  Seen      " in run.message
-    assert f"\n  Again     make test-lab1 T={test}" in run.message
+    assert list(run.fields)[:3] == ["rule", "link", "calls"] and run.fields["seen"]
+    assert re.fullmatch(r"[A-Z].*\.", run.fields["rule"])
+    assert re.fullmatch(r"\(handouts/lab1\.[a-z]+#[a-z-]+\)", run.fields["link"])
+    assert run.fields["again"].startswith(f"make test-lab1 T={test}")
     # The report must contain no discriminators or terminal control characters.
     assert "discriminator" not in run.message
     for text in (run.message, run.stdout):
@@ -387,8 +386,8 @@ def check_report(run: Run, test: str) -> None:
 
 def check_line(run: Run, behaviour: str) -> None:
     line = bad_ring.line_of(SOURCE, behaviour)
-    headline = rf"  Seen .*(\n.*)?\bring\.c:{line}\b"
-    assert re.search(headline, run.message), (line, run.message)
+    headline = rf".*(\n.*)?\bring\.c:{line}\b"
+    assert re.match(headline, run.fields["seen"]), (line, run.message)
 
 
 def test_an_ungraded_header_is_rejected(judge_built: None, tmp_path: Path) -> None:

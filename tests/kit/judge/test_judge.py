@@ -117,7 +117,7 @@ def test_debug_command_is_omitted_if_steps_cannot_be_saved(
         starter, LEAVE, f"--steps={tmp_path}/file/steps", results=results
     )
     assert run.kind == "expectation"
-    assert "  Debug  " not in run.message
+    assert "debug" not in run.fields
 
 
 @pytest.mark.parametrize(
@@ -521,9 +521,7 @@ def test_the_same_seed_gives_the_same_message(starter: Path, results: Path) -> N
 def test_the_again_command_reproduces_a_failure(starter: Path, results: Path) -> None:
     """The command on the "Again" line reproduces exactly the same report."""
     run = bad_ring.judge(starter, "RingPosition.*", results=results, seed=None)
-    words = dict(
-        word.split("=") for word in run.message.split("Again")[1].split() if "=" in word
-    )
+    words = dict(word.split("=") for word in run.fields["again"].split()[2:])
     assert words["SEED"] == "0x1"  # the seed of the standard cases
     results.unlink()
     again = bad_ring.judge(

@@ -2,6 +2,7 @@
 #include "trace/faulty_event.h"
 
 #include "kit/trace/sample.h"
+#include "runner/output/story_text.h"
 #include "trace/node_replay.h"
 #include "trace/timeline.h"
 #include "trace/violation_event.h"
@@ -87,7 +88,7 @@ TEST(FaultyEventTest, TheReportShowsTheEventAndItsHandler)
     EXPECT_EQ(timeline.faulty_event,
               "#12 n1 -> n1: stored x 1.1 number=1\n"
               "in the handler of #11 n1 <- n1: store x 1.1 \"b\" number=1");
-    const std::string story = FormatShortStory(timeline.story, 3);
+    const std::string story = ReportText(FormatShortStory(timeline.story, 3));
 
     for (const char *part : {"Node 1 receives \"store\"",
                              "It replies \"stored\"", "<- first wrong step"})
@@ -135,8 +136,8 @@ TEST(FaultyEventTest, ALongStoryKeepsTheCrashAndTheFirstDelivery)
             WithViolation(trace.text, {"R", "forwarded as operation 13"}), "R",
             96)
             .story;
-    const std::string story = FormatStory(steps),
-                      brief = FormatShortStory(steps, 5);
+    const std::string story = ReportText(FormatStory(steps)),
+                      brief = ReportText(FormatShortStory(steps, 5));
 
     EXPECT_EQ(Times(brief, "number 13 "), 2u) << brief;
     EXPECT_EQ(Times(brief, "crashes"), 1u) << brief;

@@ -4,6 +4,7 @@
 #include "judge/support/columns.h"
 #include "kit/trace/sample.h"
 #include "runner/output/failure_summary.h"
+#include "runner/output/story_text.h"
 #include "trace/message_roles.h"
 
 #include <gtest/gtest.h>
@@ -18,6 +19,11 @@ Story StoryOfTrace(const std::string &jsonl)
     const Trace trace = ReadTrace(jsonl);
 
     return BuildStory(trace, LinkTraceWithRoles(trace));
+}
+
+std::string FullStory(const Story &story)
+{
+    return ReportText(FormatStory(story));
 }
 
 Story StoryOfEvents(const std::vector<std::string> &events,
@@ -91,8 +97,8 @@ TEST(StoryTest, ATraceCanSayThatItsProgramSpeaksAProtocolOfTheKit)
     std::string trace = kStaleGet;
 
     trace.replace(trace.find("register"), 8, R"(mine","protocol":"register)");
-    EXPECT_EQ(FormatStory(StoryOfTrace(trace)),
-              FormatStory(StoryOfTrace(kStaleGet)));
+    EXPECT_EQ(FullStory(StoryOfTrace(trace)),
+              FullStory(StoryOfTrace(kStaleGet)));
 }
 
 TEST(StoryTest, NamesAMessageThatALaterOneOvertakes)
@@ -207,7 +213,7 @@ TEST(StoryTest, OmitsRetransmissionsAndReportsAStuckOperation)
 // 0 is a valid operation number.
 TEST(StoryTest, HasAReplyThatWasCountedForTheWrongOperation)
 {
-    const std::string story = FormatStory(StoryOfEvents(
+    const std::string story = FullStory(StoryOfEvents(
         {R"("e":"invoke","op":0,"client":0,"n":1,"do":"get","key":"x")",
          R"("e":"request","n":1,"op":0,"request":1)", ReadRequest(1),
          R"("e":"recv","n":2,"from":1,"m":1)",
@@ -227,7 +233,7 @@ TEST(StoryTest, HasAReplyThatWasCountedForTheWrongOperation)
 // A get may wrongly leave its write-back to a concurrent get on the same node.
 TEST(StoryTest, HasOtherGetsOnlyIfTheyOverlapOnTheSameNode)
 {
-    const std::string story = FormatStory(StoryOfEvents(
+    const std::string story = FullStory(StoryOfEvents(
         {R"("e":"invoke","op":7,"client":7,"n":1,"do":"get","key":"x")",
          R"("e":"return","op":7,"client":7,"code":0,"values":[])",
          R"("e":"invoke","op":8,"client":8,"n":2,"do":"get","key":"x")",
@@ -246,7 +252,7 @@ TEST(StoryTest, AbridgesAHandlerWithThousandsOfEffects)
         events.insert(events.end(), {ReadRequest(m),
                                      R"("e":"note","n":1,"text":"prints: x")"});
     events.push_back(R"("e":"violation","rule":"R","text":"t","at":1)");
-    const std::string story = FormatStory(StoryOfEvents(events));
+    const std::string story = FullStory(StoryOfEvents(events));
 
     EXPECT_LT(ScreenLines(story), 15u) << story;
     EXPECT_EQ(Times(story, "prints: x"), 5u) << story;
@@ -255,32 +261,34 @@ TEST(StoryTest, AbridgesAHandlerWithThousandsOfEffects)
 TEST(StoryTest, ASummaryKeepsTheWrongStepAndTheCommands)
 {
     const std::string endless(5000, 'x');
-    FailureSummary summary = {endless, endless, endless, endless};
+    ReportFields report;
 
-    summary.commands = "  Again     " + std::string(150, 'y') + "\n";
-    summary.calls.assign(100, "call\n");
-    EXPECT_EQ(ScreenLines(FormatSummary(summary)), kSummaryLines);
-    summary.story.steps.assign(100, {"fault", 1, "Node 1 crashes."});
-    summary.story.steps[6].is_wrong = true;
-    const std::string text = FormatSummary(summary);
+    report.seen = report.expected = report.rule = report.hint = endless;
+    report.again = std::string(150, 'y');
+    report.calls.assign(100, {1, "call"});
+    EXPECT_EQ(ScreenLines(FormatSummary(report)), kSummaryLines);
+    report.is_run = true;
+    report.story.steps.assign(100, {"fault", 1, "Node 1 crashes."});
+    report.story.steps[6].is_wrong = true;
+    const std::string text = FormatSummary(report);
 
     EXPECT_EQ(ScreenLines(text), kSummaryLines);
     for (const std::string &part :
-         Sentences{summary.commands, "4 of 100 steps",
+         Sentences{report.again, "4 of 100 steps",
                    " 7. Node 1 crashes.  <- first wrong step\n", "100. "})
         EXPECT_EQ(Times(text, part), 1u) << part << text;
 }
 
 TEST(StoryTest, ANarrowSummaryContinuesALongCommand)
 {
-    const std::string test = "  Again     make test T=" + std::string(50, 'y');
-    FailureSummary summary = {"x"};
+    const std::string test = "make test T=" + std::string(50, 'y');
+    ReportFields report;
 
-    summary.commands = test + " SEED=0x1 CASE=7\n";
-    EXPECT_EQ(Times(FormatSummary(summary), summary.commands), 1u);
-    summary.columns = 80;
-    EXPECT_EQ(FormatSummary(summary), "  Seen      x\n" + test + " \\\n" +
-                                          "            SEED=0x1 CASE=7\n");
+    report.again = test + " SEED=0x1 CASE=7";
+    EXPECT_EQ(Times(FormatSummary(report), report.again), 1u);
+    EXPECT_EQ(
+        FormatSummary(report, 80),
+        FieldText(VerbatimField(field::kAgain, test + " \\\nSEED=0x1 CASE=7")));
 }
 
 } // namespace

@@ -44,11 +44,6 @@ FAILURES = [
 ]
 
 
-def rule(message: str) -> str:
-    """Returns the start of a failure report, which states the violated rule."""
-    return message.split("  Seen ")[0]
-
-
 @pytest.mark.parametrize(("name", "test", "word"), FAILURES)
 def test_saved_script_reproduces_the_failure(
     name: str, test: str, word: str, tmp_path: Path
@@ -72,4 +67,5 @@ def test_saved_script_reproduces_the_failure(
     ]
     assert replayed.verdict == "failed", script.read_text() + first.message
     assert replayed.kind == first.kind
-    assert rule(replayed.message) == rule(first.message)
+    for field in "rule", "expected", "event":
+        assert replayed.field(field) == first.field(field)

@@ -47,9 +47,9 @@ def test_output_appears_in_the_story(name: str, file: str, tmp_path: Path) -> No
     test = mutant.caught_by[0]
     result = workbench.judge(mutant.lab, tmp_path, [test])[test]
     assert result.kind == "expectation", result.message
-    story = result.message.split("  What happened")[1]
-    assert re.search(r"prints: at 0x[0-9a-f]+\n", story), story
-    assert "prints: and so on" in story
+    notes = result.field("story_note")
+    assert re.search(r"prints: at 0x[0-9a-f]+\n", notes), result.message
+    assert "prints: and so on" in notes
     assert "prints: at 0x" in (tmp_path / f"steps/{test}.jsonl").read_text()
 
 

@@ -41,8 +41,10 @@ def test_source_lines_are_only_in_the_report(
 ) -> None:
     shown = no_write_back.result(CLUSTER, f"--trace={tmp_path}/run.jsonl")
     graded = no_write_back.result(CLUSTER, "--quiet")
-    assert "register.c" in shown.pop("message")
-    assert "register.c" not in graded.pop("message") + json.dumps(shown)
+    for key in "message", "fields":
+        assert "register.c" in json.dumps(shown.pop(key))
+        assert "register.c" not in json.dumps(graded.pop(key))
+    assert "register.c" not in json.dumps(shown)
     assert "register.c" not in (tmp_path / "run.jsonl").read_text()
     assert shown | {"ms": 0} == graded | {"ms": 0}
 

@@ -4,7 +4,6 @@
 #include "judge/support/violation.h"
 #include "trace/html_page.h"
 #include "trace/reader.h"
-#include "trace/story.h"
 #include "trace/timeline.h"
 #include "trace/violation_event.h"
 
@@ -30,16 +29,6 @@ std::string WithWhere(const std::string &, const std::string &)
 
 FailureTimeline BuildFailureTimeline(const std::string &, const std::string &,
                                      size_t)
-{
-    Infra(kNoTraces);
-}
-
-std::string FormatStory(const Story &)
-{
-    Infra(kNoTraces);
-}
-
-std::string FormatShortStory(const Story &, size_t, size_t)
 {
     Infra(kNoTraces);
 }

@@ -123,13 +123,12 @@ std::string FailureFiles::SaveTrace(const std::string &trace) const
         WriteFile(page, TracePage(trace));
     } catch (const std::runtime_error &error) {
         Remove(".html"); // it would show an earlier failure
-        return std::string("  Picture   could not be generated: ") +
-               error.what() + "\n";
+        return std::string("could not be generated: ") + error.what();
     }
     char *resolved = realpath(page.c_str(), nullptr);
     const std::string path = resolved != nullptr ? resolved : page;
     std::free(resolved);
-    return "  Picture   " + FileUrl(path) + "\n";
+    return FileUrl(path);
 }
 
 bool FailureFiles::SaveFaults(const Outcome &outcome, const std::string &origin,

@@ -31,8 +31,7 @@ class FailureFiles
     void Remove(const char *extension) const;
     void RemoveAll() const;
 
-    // Saves the trace and its HTML page. Returns the report line that links to
-    // the page.
+    // Saves the trace and its HTML page. Returns ReportFields::picture.
     std::string SaveTrace(const std::string &trace) const;
 
     // Saves a script that reproduces the faults of `outcome`. `origin`

@@ -1,9 +1,7 @@
 #include "runner/output/failure_list.h"
 
 #include "judge/support/lab_file.h"
-#include "judge/support/regex.h"
 
-#include <sstream>
 #include <tuple>
 
 namespace judge
@@ -14,7 +12,7 @@ namespace
 bool HaveSameCause(const Verdict &a, const Verdict &b)
 {
     if (a.status == Status::InfraError)
-        return a.message == b.message;
+        return a.error == b.error;
     return !a.cause.empty() && a.cause == b.cause;
 }
 
@@ -81,23 +79,6 @@ FailureList::Best(const std::function<bool(const Verdict &)> &is_eligible) const
             (best == nullptr || key(failure) < key(*best)))
             best = &failure;
     return best;
-}
-
-std::string Gist(const Verdict &verdict)
-{
-    // Strip the node and time prefix, which would take up half of the line.
-    const auto field = Match(
-        verdict.summary,
-        "Seen +([Oo]n [a-z ]*node [0-9][^:]*: )?([^\n]*(\n {12}[^\n]*)*)");
-    const std::string seen = field.empty() ? verdict.message : field[2];
-    // For a memory error, the first line is already a complete summary.
-    std::istringstream words(
-        FailureRank(verdict) == 0 ? seen.substr(0, seen.find('\n')) : seen);
-    std::string text;
-
-    for (std::string word; words >> word;)
-        text += (text.empty() ? "" : " ") + word;
-    return text;
 }
 
 } // namespace judge

@@ -40,7 +40,4 @@ class FailureList
     std::vector<Verdict> failures_;
 };
 
-// Returns the first field of a failure's summary as a single line.
-std::string Gist(const Verdict &verdict);
-
 } // namespace judge

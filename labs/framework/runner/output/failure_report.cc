@@ -6,14 +6,13 @@
 #include "judge/support/lab_file.h"
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
-#include "runner/output/failure_summary.h"
+#include "runner/output/full_report.h"
 #include "runner/output/relevant_steps.h"
 #include "runner/output/source_lines.h"
 #include "scenario/fault_script.h"
 #include "trace/timeline.h"
 #include "trace/violation_event.h"
 
-#include <algorithm>
 #include <cctype>
 #include <cstddef>
 #include <nlohmann/json.hpp>
@@ -71,23 +70,8 @@ std::string HandoutPage()
     return path;
 }
 
-std::string Indented(const std::string &text)
-{
-    std::string out;
-
-    for (const char c : text) {
-        out += c;
-        if (c == '\n')
-            out += "            ";
-    }
-    while (!out.empty() && (out.back() == ' ' || out.back() == '\n'))
-        out.pop_back();
-    return out + "\n";
-}
-
-// Formats a step's call or result, truncating long lines and indenting
-// continuation lines.
-std::string FormatStepText(const std::string &words)
+// Sanitizes a step's call or result, and truncates its long lines.
+std::string ShortStepText(const std::string &words)
 {
     constexpr size_t kMaxLength = 400; // bytes per line
     std::istringstream in(Printable(words));
@@ -96,58 +80,19 @@ std::string FormatStepText(const std::string &words)
     for (std::string line; std::getline(in, line);) {
         if (line.size() > kMaxLength)
             line = Utf8Prefix(line, kMaxLength - 3) + "...";
-        text += (text.empty() ? "" : "\n" + std::string(13, ' ')) + line;
+        text += (text.empty() ? "" : "\n") + line;
     }
     return text;
 }
 
-std::string CallAndResult(const Step &step)
+ReportedCall CallAt(const std::vector<Step> &steps, size_t index)
 {
-    const std::string answer = FormatStepText(step.answer);
-    std::string text = FormatStepText(step.call);
+    const std::string answer = ShortStepText(steps[index].answer);
+    std::string text = ShortStepText(steps[index].call);
 
     if (answer != " ")
         text += answer.empty() ? "  -> no result" : "  -> " + answer;
-    return text;
-}
-
-std::string FormatStep(const std::vector<Step> &steps, size_t index)
-{
-    return Right(std::to_string(index + 1), 9) + "  " +
-           CallAndResult(steps[index]) + "\n";
-}
-
-// Returns the report's "Steps" field. If it omits any steps, the whole list is
-// saved to a file.
-std::string StepsField(const Outcome &outcome, const FailureFiles &files)
-{
-    // Only tests with bulk input have more relevant steps than this.
-    constexpr size_t kMaxSteps = 80, kEnds = 20;
-    const std::vector<Step> &steps = outcome.session->Steps();
-    const std::vector<size_t> relevant =
-        RelevantSteps(steps, *outcome.violation);
-    const size_t excess =
-        relevant.size() > kMaxSteps ? relevant.size() - 2 * kEnds : 0;
-    std::string text = "  Steps\n", all;
-
-    for (size_t i = 0; i < relevant.size(); i++) {
-        if (i == kEnds && excess > 0) {
-            text += "            ... " + std::to_string(excess) +
-                    " more steps ...\n";
-            i += excess;
-        }
-        text += FormatStep(steps, relevant[i]);
-    }
-    if (relevant.size() < steps.size())
-        text += "            (omitted: earlier read-only calls, and calls on "
-                "unrelated objects)\n";
-    if (relevant.size() - excess == steps.size() || TheOptions().quiet)
-        return text;
-    for (size_t i = 0; i < steps.size(); i++)
-        all += FormatStep(steps, i);
-    if (files.SaveStepList(all))
-        text += "            (all steps: " + files.Path(".txt") + ")\n";
-    return text;
+    return {index + 1, text};
 }
 
 std::string Source()
@@ -157,82 +102,11 @@ std::string Source()
     return source.empty() || source == "starter" ? "" : " SRC=" + source;
 }
 
-std::string Shifted(const std::string &lines)
-{
-    std::string text, line;
-    std::istringstream in(lines);
-
-    while (std::getline(in, line))
-        text += std::string(line.empty() ? 0 : 4, ' ') + line + "\n";
-    return text;
-}
-
-// Wraps `text` so that each sentence starts on a new line. Full stops inside
-// double quotes do not end a sentence.
-std::string OneSentencePerLine(const std::string &first,
-                               const std::string &text)
-{
-    std::string out, sentence;
-    bool quoted = false;
-    const auto end = [&] {
-        if (!sentence.empty())
-            out += Paragraph(
-                out.empty() ? first : std::string(first.size(), ' '), sentence);
-        sentence.clear();
-    };
-
-    for (size_t i = 0; i < text.size(); i++) {
-        quoted ^= text[i] == '"';
-        if (text[i] == '\n') {
-            end();
-            quoted = false;
-            continue;
-        }
-        if (text[i] == ' ' && sentence.empty())
-            continue;
-        sentence += text[i];
-        if (!quoted && text.compare(i, 2, ". ") == 0)
-            end();
-    }
-    if (!out.empty() && !sentence.empty() && sentence.back() != '.' &&
-        sentence.back() != ')')
-        sentence += '.';
-    end();
-    return out;
-}
-
-std::string Printed(const Outcome &outcome)
-{
-    const std::string &printed = outcome.session->Printed();
-
-    if (outcome.violation->kind != ViolationKind::Expectation ||
-        printed.empty())
-        return "";
-    return "  Printed   " + Indented(Tail(printed, 12));
-}
-
-// Returns the report's "Event" field, or an empty string if no event is known
-// to be faulty.
-std::string EventField(const FailureTimeline &timeline)
-{
-    std::istringstream lines(timeline.faulty_event);
-    std::string text;
-
-    for (std::string line; std::getline(lines, line);)
-        text += Paragraph(text.empty() ? "  Event     " : "            ", line);
-    return text;
-}
-
 // Other kinds of failure have their own stack traces, or no single cause.
 bool HasSourceLines(const Violation &violation)
 {
     return violation.kind == ViolationKind::Expectation &&
            !violation.unimplemented && !violation.is_summary;
-}
-
-std::string WhereField(const std::vector<std::string> &where)
-{
-    return where.empty() ? "" : Paragraph("  Where     ", WhereSentence(where));
 }
 
 // Returns whether the failure occurred in a simulated node, rather than in a
@@ -247,8 +121,19 @@ bool FailedInNode(const Outcome &outcome)
            (steps.empty() || !steps.back().answer.empty());
 }
 
-// Returns FailureText::cause: the location of an error, the rule that a node
-// broke, or the function whose result was wrong.
+// Describes where the debugger stops in a simulated run.
+std::string DebugHint(const Violation &violation,
+                      const FailureTimeline &timeline)
+{
+    if (violation.kind != ViolationKind::Expectation ||
+        timeline.suspect_handler.empty())
+        return "add EVENT=NUMBER to stop in the handler of an event";
+    return "stops in the handler of " + timeline.suspect_handler +
+           "; add EVENT=NUMBER to choose another event";
+}
+
+} // namespace
+
 std::string CauseOf(const Outcome &outcome)
 {
     const Violation &violation = *outcome.violation;
@@ -263,55 +148,64 @@ std::string CauseOf(const Outcome &outcome)
     return steps.back().function;
 }
 
-} // namespace
-
 FailureReport::FailureReport(const TrialInfo &info, uint64_t seed)
     : info_(info), name_(std::string(info.suite) + "." + info.name),
       seed_(seed), files_(name_)
 {
 }
 
-FailureText FailureReport::Text(uint64_t number, int shrink_steps,
-                                const Outcome &outcome) const
+ReportFields FailureReport::Full(uint64_t number, int shrink_steps,
+                                 const Outcome &outcome) const
 {
+    const Violation &violation = *outcome.violation;
+    const std::string general_rule = GeneralRule(violation.kind);
+    ReportFields fields = Minimal(outcome);
+
     // Files from an earlier failure would describe a different run.
     for (const char *extension :
          {".gdb", ".steps", ".calls", ".jsonl", ".html", ".txt"})
         files_.Remove(extension);
-    FailureText text = outcome.trace.empty()
-                           ? TextOfCalls(number, shrink_steps, outcome)
-                           : TextOfRun(number, shrink_steps, outcome);
-
-    text.cause = CauseOf(outcome);
-    text.fields.again = text.again = Command("test", number);
-    if (text.fields.rule.empty())
-        text.fields.rule = Rule(*outcome.violation);
-    text.fields.seen = outcome.violation->seen;
-    return text;
+    fields.rule = general_rule.empty() ? info_.rule : general_rule;
+    fields.link =
+        HandoutPage() + "#" +
+        (general_rule.empty() ? Anchor(violation.rule) : "rules-of-the-house");
+    fields.expected = violation.expected;
+    if (violation.kind == ViolationKind::Expectation)
+        fields.printed = Tail(outcome.session->Printed(), 12);
+    if (outcome.trace.empty()) {
+        AddCalls(outcome, &fields);
+        if (shrink_steps > 0)
+            fields.found = Found(number, shrink_steps) + " to the steps above.";
+    } else {
+        AddRun(number, shrink_steps, outcome, &fields);
+        AddFaults(number, shrink_steps, outcome, &fields);
+    }
+    AddCommands(number, outcome, &fields);
+    return fields;
 }
 
-FailureText FailureReport::Brief(const Outcome &outcome)
+ReportFields FailureReport::Minimal(const Outcome &outcome)
 {
-    const std::string &seen = outcome.violation->seen;
-    FailureText text = {"  Seen      " + Indented(seen), FormatSummary({seen}),
-                        CauseOf(outcome)};
+    ReportFields fields;
 
-    text.fields.seen = seen;
-    return text;
+    fields.kind = outcome.violation->kind;
+    fields.seen = outcome.violation->seen;
+    return fields;
 }
 
-FailureText FailureReport::NothingFound(uint64_t runs) const
+ReportFields FailureReport::NothingFound(uint64_t runs) const
 {
-    const std::string seen = OneSentencePerLine(
-        "  Seen      ", "none of the " + std::to_string(runs) +
-                            " runs violated this rule. Try another SEED to "
-                            "search different runs. The handout explains "
-                            "whether a correct program can violate the rule");
+    ReportFields fields;
 
-    return {Paragraph("  Rule      ", info_.rule) + "            (" +
-                HandoutPage() + "#" + Anchor() + ")\n" + seen + "  Again     " +
-                Command("test", 0) + "\n",
-            seen};
+    fields.is_run = true;
+    fields.rule = info_.rule;
+    fields.link = HandoutPage() + "#" + Anchor();
+    fields.seen = "none of the " + std::to_string(runs) +
+                  " runs violated this rule. Try another SEED to search "
+                  "different runs. The handout explains whether a correct "
+                  "program can violate the rule";
+    fields.again = Command("test", 0);
+    return fields;
 }
 
 std::string FailureReport::TraceHead(uint64_t number) const
@@ -328,157 +222,67 @@ std::string FailureReport::TraceHead(uint64_t number) const
            field("page", HandoutPage() + "#" + Anchor());
 }
 
-FailureText FailureReport::TextOfCalls(uint64_t number, int shrink_steps,
-                                       const Outcome &outcome) const
+// Adds the relevant calls. If that omits any, the whole list is saved to a
+// file.
+void FailureReport::AddCalls(const Outcome &outcome, ReportFields *fields) const
 {
+    // Only tests with bulk input have more relevant calls than this.
+    constexpr size_t kMaxCalls = 80, kEnds = 20;
     const Violation &violation = *outcome.violation;
     const std::vector<Step> &steps = outcome.session->Steps();
-    const auto where = HasSourceLines(violation)
-                           ? LocateLastStep(*outcome.session)
-                           : std::vector<std::string>{};
-    std::string text =
-        "  Rule      " + Indented(Rule(violation)) + Place(violation);
 
-    if (!steps.empty() && !violation.is_summary)
-        text += StepsField(outcome, files_);
-    if (!violation.expected.empty())
-        text += "  Expected  " + Indented(violation.expected);
-    text += "  Seen      " + Indented(violation.seen) + WhereField(where) +
-            Printed(outcome);
-    if (shrink_steps > 0)
-        text += "  Found     " + Found(number, shrink_steps) +
-                " to the steps above.\n";
-    FailureSummary summary = {violation.seen, violation.expected};
+    if (HasSourceLines(violation))
+        fields->where = LocateLastStep(*outcome.session);
+    if (steps.empty() || violation.is_summary)
+        return;
+    std::vector<size_t> listed = RelevantSteps(steps, violation);
 
-    summary.where = where;
-    summary.columns = TerminalColumns();
-    if (violation.kind == ViolationKind::Expectation)
-        summary.rule = info_.rule;
-    if (violation.kind != ViolationKind::Leak && !violation.is_summary)
-        for (const size_t index : RelevantSteps(steps, violation))
-            summary.calls.push_back(FormatStep(steps, index));
-    const ReportCommands commands = Commands(number, outcome);
+    fields->omits_unrelated_calls = listed.size() < steps.size();
+    if (listed.size() > kMaxCalls) {
+        fields->skipped_calls = listed.size() - 2 * kEnds;
+        listed.erase(listed.begin() + kEnds, listed.end() - kEnds);
+    }
+    for (const size_t index : listed)
+        fields->calls.push_back(CallAt(steps, index));
+    if (listed.size() == steps.size() || TheOptions().quiet)
+        return;
+    std::string all;
 
-    summary.commands = commands.again + commands.debug;
-    FailureText result = {text + commands.again + commands.step +
-                              commands.debug,
-                          FormatSummary(summary)};
-
-    result.fields.expected = violation.expected;
-    if (!steps.empty() && !violation.is_summary)
-        for (const size_t index : RelevantSteps(steps, violation))
-            result.fields.calls.push_back(CallAndResult(steps[index]));
-    return result;
+    for (size_t i = 0; i < steps.size(); i++)
+        all += FormatCall(CallAt(steps, i));
+    if (files_.SaveStepList(all))
+        fields->calls_file = files_.Path(".txt");
 }
 
-// Describes the violation first, followed by the story of the run.
-FailureText FailureReport::TextOfRun(uint64_t number, int shrink_steps,
-                                     const Outcome &outcome) const
+// Adds what the trace shows, and saves the trace.
+void FailureReport::AddRun(uint64_t number, int shrink_steps,
+                           const Outcome &outcome, ReportFields *fields) const
 {
     const Violation &violation = *outcome.violation;
-    const FailureTimeline timeline =
-        BuildFailureTimeline(outcome.trace, violation.expected,
+    const FailureTimeline timeline = BuildFailureTimeline(
+        outcome.trace, violation.expected, kColumns - kOperationsIndent);
 
-                             kColumns - 4);
-    const bool is_other_rule =
-        timeline.broken_rule && !IsSameRule(info_.rule, violation.expected);
-    const auto where = HasSourceLines(violation) && timeline.story.action &&
-                               FailedInNode(outcome)
-                           ? LocateAction(*timeline.story.action, outcome.calls)
-                           : std::vector<std::string>{};
-    std::string finding;
-
-    if (!violation.expected.empty() && (is_other_rule || !timeline.broken_rule))
-        finding += Paragraph("  Expected  ", violation.expected);
-    finding += EventField(timeline);
-    // Other kinds of violation, such as sanitizer reports, are already
-    // formatted.
-    finding += violation.kind == ViolationKind::Expectation
-                   ? OneSentencePerLine("  Seen      ", violation.seen)
-                   : "  Seen      " + Indented(violation.seen);
-    finding += WhereField(where);
-    if (!timeline.hint.empty())
-        finding += Paragraph("  Hint      ", timeline.hint);
-    // Report the violated rule first, because it may be unrelated to what the
-    // test checks.
-    const bool is_unrelated_test =
-        is_other_rule && violation.kind == ViolationKind::Expectation;
-    std::string text = is_unrelated_test
-                           ? finding +
-                                 Paragraph("  Test      ", Rule(violation)) +
-                                 Place(violation)
-                           : Paragraph("  Rule      ", Rule(violation)) +
-                                 Place(violation) + finding;
-    text += Printed(outcome);
-    if (!timeline.operations.empty())
-        text += "\n" + Shifted(timeline.operations) + "\n";
+    fields->is_run = true;
+    fields->expected_is_broken_rule = timeline.broken_rule;
+    fields->expected_repeats_test_rule =
+        IsSameRule(info_.rule, violation.expected);
+    fields->is_from_monitor = !violation.rule.empty();
+    if (HasSourceLines(violation) && timeline.story.action &&
+        FailedInNode(outcome))
+        fields->where = LocateAction(*timeline.story.action, outcome.calls);
+    fields->event = timeline.faulty_event;
+    fields->hint = timeline.hint;
+    fields->operations = timeline.operations;
+    fields->story = timeline.story;
     // Omit the story for leaks, since it does not help to locate them.
-    if (violation.kind != ViolationKind::Leak)
-        text += FormatStory(timeline.story);
+    if (violation.kind == ViolationKind::Leak)
+        fields->story.steps.clear();
     if (shrink_steps > 0)
-        text += Paragraph("  Found     ",
-                          Found(number, shrink_steps) + ". " + timeline.length);
-    const ReportCommands commands = Commands(number, outcome);
-
-    text += Faults(number, shrink_steps, outcome) + commands.again +
-            commands.step + commands.debug;
+        fields->found = Found(number, shrink_steps) + ". " + timeline.length;
     if (!info_.real && FailedInNode(outcome))
-        text += violation.kind == ViolationKind::Expectation &&
-                        !timeline.suspect_handler.empty()
-                    ? "            (stops in the handler of " +
-                          timeline.suspect_handler +
-                          "; add EVENT=NUMBER to choose another event)\n"
-                    : "            (add EVENT=NUMBER to stop in the handler of "
-                      "an event)\n";
-    const std::string picture =
-        files_.SaveTrace(WithWhere(outcome.trace, WhereSentence(where)));
-    FailureSummary summary = {violation.seen, violation.expected};
-
-    summary.where = where;
-    summary.columns = TerminalColumns();
-    summary.hint = timeline.hint;
-    summary.commands = commands.again + commands.debug;
-    if (violation.kind == ViolationKind::Expectation) {
-        if (timeline.broken_rule)
-            summary.seen = timeline.story.sentence;
-        // Omit the test's rule if a monitor reported the violation, because
-        // that rule may be unrelated to the failure.
-        if (violation.rule.empty() &&
-            !IsSameRule(info_.rule, violation.expected))
-            summary.rule = info_.rule;
-        summary.story = timeline.story;
-        summary.optional_command = commands.debug;
-        summary.commands = commands.again + picture;
-    }
-    FailureText result = {text + picture, FormatSummary(summary)};
-
-    if (is_unrelated_test)
-        result.fields.rule = violation.expected;
-    else if (is_other_rule || !timeline.broken_rule)
-        result.fields.expected = violation.expected;
-    result.fields.event = timeline.faulty_event;
-    result.fields.setting = timeline.story.setting;
-    if (violation.kind != ViolationKind::Leak)
-        for (const StoryStep &step : timeline.story.steps)
-            result.fields.story.push_back(
-                std::to_string(result.fields.story.size() + 1) + ". " +
-                step.text);
-    return result;
-}
-
-std::string FailureReport::Rule(const Violation &violation) const
-{
-    const std::string general = GeneralRule(violation.kind);
-
-    return general.empty() ? info_.rule : general;
-}
-
-std::string FailureReport::Place(const Violation &violation) const
-{
-    return "            (" + HandoutPage() + "#" +
-           (GeneralRule(violation.kind).empty() ? Anchor(violation.rule)
-                                                : "rules-of-the-house") +
-           ")\n";
+        fields->debug_hint = DebugHint(violation, timeline);
+    fields->picture = files_.SaveTrace(
+        WithWhere(outcome.trace, WhereSentence(fields->where)));
 }
 
 // Returns the anchor of the handout section that teaches a monitor's `rule`, or
@@ -508,59 +312,46 @@ std::string FailureReport::Found(uint64_t number, int shrink_steps) const
                               : std::to_string(shrink_steps) + " times");
 }
 
-// Saves the injected faults as a script, and returns the report's "Faults"
-// field. The field lists the faults if there are only a few, and gives the
-// command that replays them.
-std::string FailureReport::Faults(uint64_t number, int shrink_steps,
-                                  const Outcome &outcome) const
+// Adds the injected faults, and saves them as a script.
+void FailureReport::AddFaults(uint64_t number, int shrink_steps,
+                              const Outcome &outcome,
+                              ReportFields *fields) const
 {
-    constexpr std::ptrdiff_t kLines = 8;
-    const std::string margin(12, ' ');
-    const std::ptrdiff_t lines =
-        std::count(outcome.faults.begin(), outcome.faults.end(), '\n');
-    std::string text;
-
-    if (!outcome.draws_faults || lines == 0) {
+    if (!outcome.draws_faults || outcome.faults.empty()) {
         files_.Remove(".nemesis");
-        return "";
+        return;
     }
-    if (lines <= kLines) {
-        std::istringstream in(outcome.faults);
-
-        for (std::string line; std::getline(in, line);)
-            text += (text.empty() ? "  Faults    " : margin) + line + "\n";
-    }
-    const std::string again = "make test-" + TheLab().id + " T=" + name_ +
-                              " NEMESIS=" + files_.Path(".nemesis") + Source();
+    const std::string replay = "make test-" + TheLab().id + " T=" + name_ +
+                               " NEMESIS=" + files_.Path(".nemesis") + Source();
     const std::string origin = "SEED=" + Hex(seed_) +
                                " CASE=" + std::to_string(number) +
                                (LoadedFaultScript() != nullptr
                                     ? " NEMESIS=" + LoadedFaultScript()->file
                                     : "") +
                                (shrink_steps > 0 ? ", after shrinking" : "");
-    if (!files_.SaveFaults(outcome, origin, again))
-        return text;
-    if (text.empty())
-        text = "  Faults    " + std::to_string(lines) + " lines\n";
-    return text + margin + "(" + again + "\n" + margin +
-           " replays these faults)\n";
+
+    fields->faults = outcome.faults;
+    if (files_.SaveFaults(outcome, origin, replay))
+        fields->fault_replay = replay;
 }
 
-FailureReport::ReportCommands
-FailureReport::Commands(uint64_t number, const Outcome &outcome) const
+// Adds the commands, and saves the files that they need.
+void FailureReport::AddCommands(uint64_t number, const Outcome &outcome,
+                                ReportFields *fields) const
 {
-    const std::string again = "  Again     " + Command("test", number) + "\n";
-    const std::string debug = "  Debug     " + Command("debug", number) + "\n";
-    const std::string step =
-        files_.SaveScenario(outcome.steps)
-            ? "  Step      make step T=" + name_ + Source() + "\n"
-            : "";
+    const bool has_scenario = files_.SaveScenario(outcome.steps);
 
-    if (info_.real || !FailedInNode(outcome))
-        return {again, "", files_.SaveCalls(*outcome.session) ? debug : ""};
+    fields->again = Command("test", number);
+    if (info_.real || !FailedInNode(outcome)) {
+        if (files_.SaveCalls(*outcome.session))
+            fields->debug = Command("debug", number);
+        return;
+    }
+    if (has_scenario)
+        fields->step = "make step T=" + name_ + Source();
     // If there is no recording, the command runs the test again to create one.
     files_.SaveNodeCalls(outcome.calls);
-    return {again, step, debug};
+    fields->debug = Command("debug", number);
 }
 
 // Returns the make command that reruns case `number`.

@@ -1,6 +1,8 @@
 #include "runner/output/failure_summary.h"
 
-#include "judge/support/columns.h"
+#include "judge/support/regex.h"
+#include "runner/output/full_report.h"
+#include "runner/output/story_text.h"
 
 #include <algorithm>
 #include <sstream>
@@ -10,112 +12,161 @@ namespace judge
 namespace
 {
 
-// Wraps a labelled field, and truncates it to `max_lines` lines.
-std::string SummaryField(const std::string &label, const std::string &text,
-                         size_t max_lines, size_t columns)
+// Wraps a field without its empty lines, and truncates it to `max_lines` lines.
+FormattedField SummaryField(const FieldType &type, const std::string &text,
+                            size_t max_lines, size_t columns)
 {
     std::istringstream paragraphs(Abbreviated(text));
-    std::string wrapped, field, line;
+    const std::string label = LabelOf(type);
+    std::string wrapped, kept, line;
 
     while (std::getline(paragraphs, line))
         if (!line.empty())
-            wrapped += Paragraph(Left(wrapped.empty() ? "  " + label : "", 12),
-                                 line, columns);
+            wrapped += WrappedField(type, line, columns).text + "\n";
     std::istringstream lines(wrapped);
-    for (size_t left = max_lines; left > 0 && std::getline(lines, line); left--)
-        field += (left == 1 && lines.peek() != EOF
-                      ? Shortened(line + " ...", columns)
-                      : line) +
-                 "\n";
-    return field;
+    for (size_t left = max_lines; left > 0 && std::getline(lines, line);
+         left--) {
+        if (left == 1 && lines.peek() != EOF)
+            line =
+                Shortened(label + line + " ...", columns).substr(label.size());
+        kept += line + "\n";
+    }
+    return VerbatimField(type, kept);
 }
 
-std::string LastCalls(const std::vector<std::string> &calls, size_t max_lines,
+// Returns the lines of a SummaryField, or "" if it is empty.
+std::string SummaryLines(const FieldType &type, const std::string &text,
+                         size_t max_lines, size_t columns)
+{
+    const FormattedField field = SummaryField(type, text, max_lines, columns);
+
+    return field.text.empty() ? "" : FieldText(field);
+}
+
+std::string LastCalls(const std::vector<ReportedCall> &calls, size_t max_lines,
                       size_t columns)
 {
     std::string text;
     size_t shown = 0;
 
     for (auto at = calls.rbegin(); at != calls.rend(); ++at, shown++) {
-        if (ScreenLines(*at + text, columns) >= max_lines)
+        const std::string longer = FormatCall(*at) + text;
+
+        if (ScreenLines(longer, columns) >= max_lines)
             break;
-        text.insert(0, *at);
+        text = longer;
     }
     if (shown == 0)
         return "";
-    return (shown == calls.size() ? "  Steps\n" : "  Last steps\n") + text;
+    return FieldText(BlockField(
+        shown == calls.size() ? field::kCalls : field::kLastCalls, text));
 }
 
 // A narrow terminal would wrap a long command in the middle of a word, so this
 // continues it on a second line, which starts with the seed.
-std::string WrappedCommands(const std::string &commands, size_t columns)
+std::string CommandLines(const FieldType &type, std::string command,
+                         size_t columns)
 {
-    std::istringstream lines(commands);
-    std::string text;
+    const size_t max_width = columns - Width(LabelOf(type));
+    const size_t seed = command.find(" SEED=");
 
-    for (std::string line; std::getline(lines, line);) {
-        const size_t seed = line.find(" SEED=");
+    if (columns < kColumns && Width(command) > max_width &&
+        seed <= max_width - 2)
+        command.replace(seed, 1, " \\\n");
+    return command.empty() ? "" : FieldText(VerbatimField(type, command));
+}
 
-        if (columns < kColumns && Width(line) > columns && seed <= columns - 2)
-            line.replace(seed, 1, " \\\n" + std::string(12, ' '));
-        text += line + "\n";
-    }
-    return text;
+// Omits the outermost callers if they do not fit in `max_lines` lines.
+std::string ShortWhere(std::vector<std::string> where, size_t max_lines,
+                       size_t columns)
+{
+    while (where.size() > 1 &&
+           ScreenLines(SummaryLines(field::kWhere, WhereSentence(where),
+                                    kSummaryLines, columns)) > max_lines)
+        where.pop_back();
+    return WhereSentence(where);
+}
+
+// Prefers the story's version, which refers to its steps instead of to events.
+const std::string &SummarySeen(const ReportFields &fields)
+{
+    return fields.kind == ViolationKind::Expectation &&
+                   fields.expected_is_broken_rule
+               ? fields.story.sentence
+               : fields.seen;
+}
+
+// Omits the test's rule if a monitor reported the violation, because that rule
+// may be unrelated to the failure.
+std::string SummaryRule(const ReportFields &fields)
+{
+    return fields.kind != ViolationKind::Expectation ||
+                   fields.is_from_monitor || fields.expected_repeats_test_rule
+               ? ""
+               : fields.rule;
 }
 
 } // namespace
 
-std::string WhereSentence(const std::vector<std::string> &clauses)
+std::string FormatSummary(const ReportFields &fields, size_t columns)
 {
-    std::string text;
-
-    for (const std::string &clause : clauses)
-        text += (text.empty() ? "" : ", ") + clause;
-    return text.empty() ? "" : text + ".";
-}
-
-std::string FormatSummary(const FailureSummary &summary)
-{
-    const bool has_story = !summary.story.steps.empty();
+    // For a crash, the debugger is more useful than the story and the picture.
+    const bool prefers_picture =
+        fields.is_run && fields.kind == ViolationKind::Expectation;
+    const bool has_story = prefers_picture && !fields.story.steps.empty();
+    const std::string debug =
+        CommandLines(field::kDebug, fields.debug, columns);
     const std::string commands =
-        WrappedCommands(summary.commands, summary.columns);
+        CommandLines(field::kAgain, fields.again, columns) +
+        (prefers_picture
+             ? CommandLines(field::kPicture, fields.picture, columns)
+             : debug);
     std::string text;
     const auto lines_left = [&] {
         return kSummaryLines -
-               std::min(kSummaryLines,
-                        ScreenLines(text + commands, summary.columns));
+               std::min(kSummaryLines, ScreenLines(text + commands, columns));
     };
-    const auto add = [&](const char *label, const std::string &field,
+    const auto add = [&](const FieldType &type, const std::string &value,
                          size_t max_lines) {
-        text += SummaryField(label, field, std::min(max_lines, lines_left()),
-                             summary.columns);
+        text += SummaryLines(type, value, std::min(max_lines, lines_left()),
+                             columns);
     };
 
-    add("Seen", summary.seen, has_story ? 5 : 11);
-    add("Expected", summary.expected, has_story ? 3 : 4);
-    // Omit the outermost callers if they do not fit.
-    std::vector<std::string> where = summary.where;
-    while (where.size() > 1 &&
-           ScreenLines(SummaryField("Where", WhereSentence(where),
-                                    kSummaryLines, summary.columns)) > 2)
-        where.pop_back();
-    add("Where", WhereSentence(where), 2);
-    add("Hint", summary.hint, 3);
+    add(field::kSeen, SummarySeen(fields), has_story ? 5 : 11);
+    add(field::kExpected, fields.expected, has_story ? 3 : 4);
+    add(field::kWhere, ShortWhere(fields.where, 2, columns), 2);
+    add(field::kHint, fields.hint, 3);
     if (!has_story) {
-        add("Rule", summary.rule, 3);
-        return text + LastCalls(summary.calls, lines_left(), summary.columns) +
-               commands;
+        add(field::kRule, SummaryRule(fields), 3);
+        if (fields.kind != ViolationKind::Leak)
+            text += LastCalls(fields.calls, lines_left(), columns);
+        return text + commands;
     }
-    text += FormatShortStory(summary.story, lines_left(), summary.columns);
-    // Add the test's rule and the optional command only if they still fit.
+    text += ReportText(FormatShortStory(fields.story, lines_left(), columns));
+    // Add the test's rule and the debugger's command only if they still fit.
     const auto if_it_fits = [&](const std::string &lines) {
-        return ScreenLines(lines, summary.columns) <= lines_left() ? lines : "";
+        return ScreenLines(lines, columns) <= lines_left() ? lines : "";
     };
-    text += if_it_fits(
-        SummaryField("Test", summary.rule, kSummaryLines, summary.columns));
-    return text + commands +
-           if_it_fits(
-               WrappedCommands(summary.optional_command, summary.columns));
+    text += if_it_fits(SummaryLines(field::kTestRule, SummaryRule(fields),
+                                    kSummaryLines, columns));
+    return text + commands + if_it_fits(debug);
+}
+
+std::string Gist(const ReportFields &fields, size_t columns)
+{
+    std::string seen =
+        SummaryField(field::kSeen, SummarySeen(fields), kSummaryLines, columns)
+            .text;
+    // Strip the node and time prefix, which would take up half of the line.
+    const auto prefix = Match(seen, "^[Oo]n [a-z ]*node [0-9][^:]*: ");
+
+    if (!prefix.empty())
+        seen.erase(0, prefix[0].size());
+    // For a memory error, the first line is already a complete summary.
+    if (fields.kind == ViolationKind::Sanitizer ||
+        fields.kind == ViolationKind::Leak)
+        seen = seen.substr(0, seen.find('\n'));
+    return seen;
 }
 
 } // namespace judge

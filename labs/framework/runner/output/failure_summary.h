@@ -2,11 +2,11 @@
 // the end of a test run.
 #pragma once
 
-#include "trace/story.h"
+#include "judge/support/columns.h"
+#include "runner/output/report_fields.h"
 
 #include <cstddef>
 #include <string>
-#include <vector>
 
 namespace judge
 {
@@ -15,22 +15,12 @@ namespace judge
 // "Next:" line and make's error message.
 constexpr size_t kSummaryLines = 18;
 
-// Empty members are omitted.
-struct FailureSummary {
-    std::string seen, expected = {}, rule = {}, hint = {};
-    // A failure has either a story, or a list of formatted calls.
-    Story story = {};
-    std::vector<std::string> calls = {};
-    std::string commands = {}; // formatted lines, which are never truncated
-    std::string optional_command = {};
-    std::vector<std::string> where = {}; // see source_lines.h
-    size_t columns = kColumns;
-};
+// Returns at most kSummaryLines lines, starting with what was seen. Commands
+// are never truncated.
+std::string FormatSummary(const ReportFields &fields,
+                          size_t columns = kColumns);
 
-// Joins the clauses of a "Where" field into a sentence, or returns "".
-std::string WhereSentence(const std::vector<std::string> &clauses);
-
-// Returns at most kSummaryLines lines, starting with the "Seen" field.
-std::string FormatSummary(const FailureSummary &summary);
+// Returns the main part of what was seen, for a one-line description.
+std::string Gist(const ReportFields &fields, size_t columns);
 
 } // namespace judge

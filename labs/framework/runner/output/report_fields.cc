@@ -1,33 +1,61 @@
 #include "runner/output/report_fields.h"
 
-#include "judge/support/json_text.h"
-#include "judge/support/printable.h"
-
-#include <algorithm>
 #include <nlohmann/json.hpp>
 
 namespace judge
 {
 
-std::string ReportFieldsJson(const ReportFields &fields)
-{
-    constexpr size_t kMaxBytes = 1000, kMaxItems = 16;
-    nlohmann::json object = nlohmann::json::object();
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReportedCall, number, text)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoryStep, text, rank, is_wrong,
+                                   event_number, notes)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Story, sentence, setting, steps)
 
-    for (const auto &[name, text] : {std::pair{"rule", &fields.rule},
-                                     {"expected", &fields.expected},
-                                     {"event", &fields.event},
-                                     {"seen", &fields.seen},
-                                     {"again", &fields.again},
-                                     {"setting", &fields.setting}})
-        if (!text->empty())
-            object[name] = Utf8Prefix(*text, kMaxBytes);
-    for (const auto &[name, list] :
-         {std::pair{"calls", &fields.calls}, {"story", &fields.story}})
-        for (size_t i = list->size() - std::min(list->size(), kMaxItems);
-             i < list->size(); i++)
-            object[name].push_back(Utf8Prefix((*list)[i], kMaxBytes));
-    return JsonText(object);
+// Calls `visit` with the name and the value of each member.
+template <class Fields, class Visitor>
+static void VisitMembers(Fields &fields, Visitor visit)
+{
+    visit("kind", fields.kind);
+    visit("is_run", fields.is_run);
+    visit("rule", fields.rule);
+    visit("link", fields.link);
+    visit("expected", fields.expected);
+    visit("seen", fields.seen);
+    visit("expected_is_broken_rule", fields.expected_is_broken_rule);
+    visit("expected_repeats_test_rule", fields.expected_repeats_test_rule);
+    visit("is_from_monitor", fields.is_from_monitor);
+    visit("where", fields.where);
+    visit("printed", fields.printed);
+    visit("found", fields.found);
+    visit("calls", fields.calls);
+    visit("skipped_calls", fields.skipped_calls);
+    visit("omits_unrelated_calls", fields.omits_unrelated_calls);
+    visit("calls_file", fields.calls_file);
+    visit("event", fields.event);
+    visit("hint", fields.hint);
+    visit("operations", fields.operations);
+    visit("story", fields.story);
+    visit("faults", fields.faults);
+    visit("again", fields.again);
+    visit("fault_replay", fields.fault_replay);
+    visit("step", fields.step);
+    visit("debug", fields.debug);
+    visit("debug_hint", fields.debug_hint);
+    visit("picture", fields.picture);
+    visit("error", fields.error);
+}
+
+void to_json(nlohmann::json &json, const ReportFields &fields)
+{
+    VisitMembers(fields, [&](const char *name, const auto &value) {
+        json[name] = value;
+    });
+}
+
+void from_json(const nlohmann::json &json, ReportFields &fields)
+{
+    VisitMembers(fields, [&](const char *name, auto &value) {
+        json.at(name).get_to(value);
+    });
 }
 
 } // namespace judge

@@ -2,7 +2,10 @@
 
 #include "judge/support/json_text.h"
 #include "judge/support/options.h"
+#include "judge/support/printable.h"
+#include "runner/output/full_report.h"
 
+#include <algorithm>
 #include <cinttypes>
 #include <cstdio>
 #include <nlohmann/json.hpp>
@@ -12,6 +15,40 @@ namespace judge
 {
 
 static std::FILE *results = nullptr;
+
+// Returns the broken rule and the unformatted findings, from which check-offs
+// lay out their own excerpts (checkoff_questions/failure_summary.py). Source
+// lines, debug output and the marker of the wrong step are excluded, because
+// they would answer a check-off.
+static nlohmann::json Findings(const ReportFields &report)
+{
+    constexpr size_t kMaxBytes = 1000, kMaxItems = 16;
+    nlohmann::json object = nlohmann::json::object();
+    const auto add = [&](const char *name, const std::string &text) {
+        if (!text.empty())
+            object[name] = Utf8Prefix(text, kMaxBytes);
+    };
+    const auto add_last = [&](const char *name, const auto &items,
+                              const auto &describe) {
+        for (size_t i = items.size() - std::min(items.size(), kMaxItems);
+             i < items.size(); i++)
+            object[name].push_back(Utf8Prefix(describe(i), kMaxBytes));
+    };
+
+    add("rule", report.BreaksOtherRule() ? report.expected : report.rule);
+    if (!report.BreaksOtherRule() && !report.IsExpectedRedundant())
+        add("expected", report.expected);
+    add("event", report.event);
+    add("seen", report.seen);
+    add("again", report.again);
+    add("setting", report.story.setting);
+    add_last("calls", report.calls,
+             [&](size_t i) { return report.calls[i].text; });
+    add_last("story", report.story.steps, [&](size_t i) {
+        return std::to_string(i + 1) + ". " + report.story.steps[i].text;
+    });
+    return object;
+}
 
 void OpenResults()
 {
@@ -32,7 +69,7 @@ bool WriteResult(const Verdict &v)
     std::snprintf(seed, sizeof seed, "0x%" PRIx64, v.seed);
     nlohmann::json line = {
         {"test", v.test},       {"verdict", NamesOf(v.status).verdict},
-        {"kind", v.KindText()}, {"message", v.message},
+        {"kind", v.KindText()}, {"message", v.Message()},
         {"seed", seed},         {"ms", v.ms},
         {"events", v.events}};
     if (!v.Succeeded())
@@ -49,8 +86,11 @@ bool WriteResult(const Verdict &v)
         line["site"] = v.site;
     if (v.passes_without_minor_errors)
         line["minor"] = true;
-    if (!v.fields.empty())
-        line["report"] = nlohmann::json::parse(v.fields);
+    if (v.report) {
+        line["report"] = Findings(*v.report);
+        for (const FormattedField &each : FormatReport(*v.report))
+            line["fields"].push_back({each.name, each.label, each.text});
+    }
     if (v.shrinkable)
         line["shrinkable"] = true;
     if (v.unimplemented)

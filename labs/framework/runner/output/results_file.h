@@ -1,4 +1,7 @@
 // results_file.h: writes verdicts as JSON Lines, for the grader.
+//
+// The line of a failed test has its full report twice: as "fields", a list of
+// [name, label, text] (see report_layout.h), and as the plain text "message".
 #pragma once
 
 #include "runner/output/verdict.h"

@@ -1,22 +1,25 @@
 #include "runner/output/verdict.h"
 
 #include "judge/support/json_text.h"
+#include "runner/output/full_report.h"
 
 #include <nlohmann/json.hpp>
 
 namespace judge
 {
 
+std::string Verdict::Message() const
+{
+    return report ? ReportText(FormatReport(*report)) : error;
+}
+
 std::string SerializeVerdict(const Verdict &v)
 {
     nlohmann::json fields = {{"test", v.test},
                              {"status", v.status},
                              {"fault", v.fault},
-                             {"message", v.message},
-                             {"summary", v.summary},
+                             {"error", v.error},
                              {"cause", v.cause},
-                             {"again", v.again},
-                             {"fields", v.fields},
                              {"site", v.site},
                              {"seed", v.seed},
                              {"ms", v.ms},
@@ -36,6 +39,8 @@ std::string SerializeVerdict(const Verdict &v)
 
     if (v.kind)
         fields["kind"] = *v.kind;
+    if (v.report)
+        fields["report"] = *v.report;
     fields["awaited"] = v.awaited;
     if (v.unimplemented)
         fields["stub"] = {v.unimplemented->function, v.unimplemented->file};
@@ -52,11 +57,8 @@ Verdict DeserializeVerdict(const std::string &line)
     v.test = fields.at("test");
     v.status = fields.at("status");
     v.fault = fields.at("fault");
-    v.message = fields.at("message");
-    v.summary = fields.at("summary");
+    v.error = fields.at("error");
     v.cause = fields.at("cause");
-    v.again = fields.at("again");
-    v.fields = fields.value("fields", "");
     v.site = fields.value("site", "");
     v.harm = fields.at("harm");
     v.passes_without_monitors = fields.at("passes");
@@ -76,6 +78,8 @@ Verdict DeserializeVerdict(const std::string &line)
     v.skipped = fields.at("skipped");
     if (fields.contains("kind"))
         v.kind = fields.at("kind").get<ViolationKind>();
+    if (fields.contains("report"))
+        v.report = fields.at("report").get<ReportFields>();
     if (fields.contains("stub"))
         v.unimplemented = Place{fields["stub"][0], fields["stub"][1]};
     for (const auto &m : fields.value("measures", nlohmann::json::array()))

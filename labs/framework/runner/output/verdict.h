@@ -3,6 +3,7 @@
 
 #include "judge/support/metric.h"
 #include "judge/support/violation.h"
+#include "runner/output/report_fields.h"
 #include "runner/output/stub_finder.h"
 
 #include <cstdint>
@@ -48,13 +49,12 @@ inline bool IsEndless(ViolationKind kind)
 struct Verdict {
     std::string test; // "Suite.Name"
     Status status = Status::Passed;
-    std::optional<ViolationKind> kind; // set for Failed and Found
-    Fault fault = Fault::Student;      // meaningless if Succeeded()
-    std::string message;               // the full failure report
-    std::string summary;      // the short report, which fits on one screen
-    std::string cause, again; // see FailureText
-    std::string fields; // from ReportFieldsJson, or empty if there is no report
-    std::string site;   // see Violation
+    std::optional<ViolationKind> kind;  // set for Failed and Found
+    Fault fault = Fault::Student;       // meaningless if Succeeded()
+    std::optional<ReportFields> report; // unset for Passed and InfraError
+    std::string error;                  // the message of an InfraError
+    std::string cause;                  // see CauseOf in failure_report.h
+    std::string site;                   // see Violation
     Harm harm = Harm::None;
     // If a monitor stopped the test, `cause` is the broken rule. The grader
     // charges each rule once.
@@ -98,6 +98,9 @@ struct Verdict {
         return kind ? KindName(*kind) : NamesOf(status).kind;
     }
 
+    // Returns the full report or the error message, or "" if there is neither.
+    std::string Message() const;
+
     void SetInfraError(Fault party, const std::string &text)
     {
         status = Status::InfraError;
@@ -105,11 +108,9 @@ struct Verdict {
         harm = Harm::None;
         unimplemented.reset();
         fault = party;
-        message = text;
-        summary.clear();
+        error = text;
+        report.reset();
         cause.clear();
-        again.clear();
-        fields.clear();
         site.clear();
     }
 };

@@ -5,6 +5,7 @@
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
 #include "runner/output/compiler_warnings.h"
+#include "runner/output/failure_summary.h"
 #include "runner/output/results_file.h"
 #include "runner/output/run_tally.h"
 
@@ -13,6 +14,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <fstream>
+#include <sstream>
 #include <unistd.h>
 
 namespace judge
@@ -31,6 +33,8 @@ struct PrinterState {
 RunTally tally;
 PrinterState printer;
 const bool on_terminal = isatty(STDOUT_FILENO) != 0;
+// Measured before CloseReport redirects standard output.
+const size_t summary_columns = TerminalColumns();
 
 // Reads and removes an environment variable, so that explorers do not inherit
 // it.
@@ -62,16 +66,33 @@ int MaxFullReports()
     return TheOptions().changes ? 1 : 2;
 }
 
+std::string ShortReport(const Verdict &v)
+{
+    return v.report ? FormatSummary(*v.report, summary_columns) : v.error;
+}
+
 // Prints a full report for the first few distinct failures, and a summary for
 // the rest.
 void PrintReport(const Verdict &v)
 {
-    if (v.message.empty())
+    if (v.status == Status::Passed)
         return;
-    if (v.search || v.summary.empty() || printer.reports++ < MaxFullReports())
-        std::printf("\n%s\n", v.message.c_str());
+    if (v.search || !v.report || printer.reports++ < MaxFullReports())
+        std::printf("\n%s\n", v.Message().c_str());
     else
-        std::fputs(v.summary.c_str(), stdout);
+        std::fputs(ShortReport(v).c_str(), stdout);
+}
+
+// Returns the gist of a failure, or its error message, as a single line.
+std::string OneLineReport(const Verdict &v)
+{
+    std::istringstream words(v.report ? Gist(*v.report, summary_columns)
+                                      : v.error);
+    std::string text;
+
+    for (std::string word; words >> word;)
+        text += (text.empty() ? "" : " ") + word;
+    return text;
 }
 
 constexpr size_t kMarkColumns = 8;
@@ -98,10 +119,10 @@ void PrintVerdict(const Verdict &v, const std::string &earlier)
         std::printf("%s%s (fails like %s)\n", part.c_str(), v.test.c_str(),
                     earlier.c_str());
     else if (printer.is_brief && !v.Succeeded())
-        std::fputs(
-            FitToLine(v.test + ": " + Gist(v), TerminalColumns() - kMarkColumns)
-                .c_str(),
-            stdout);
+        std::fputs(FitToLine(v.test + ": " + OneLineReport(v),
+                             TerminalColumns() - kMarkColumns)
+                       .c_str(),
+                   stdout);
     else
         std::printf("%s%s\n", part.c_str(), v.test.c_str());
     if (!v.remark.empty())
@@ -197,7 +218,7 @@ void PrintLastScreen(const Verdict &v)
     // The screen has 24 rows. The heading and the counts take two, and two are
     // reserved for the output of make, blame-earlier-labs.sh or watch.sh.
     constexpr size_t kRows = 20;
-    const std::string body = v.summary.empty() ? v.message : v.summary;
+    const std::string body = ShortReport(v);
     const int alike = tally.failure_list.CountAlike(v);
     const std::string others =
         alike == 0 ? "" : " (and " + std::to_string(alike) + " more like it)";
@@ -260,8 +281,9 @@ void PrintSummary()
     std::fputs(ProgressLine().c_str(), stdout);
     if (failure != nullptr) {
         std::fputs(NextForFailure(*failure).c_str(), stdout);
-        if (!failure->again.empty())
-            std::printf("      %s\n", failure->again.c_str());
+        if (failure->status == Status::Failed &&
+            !failure->report->again.empty())
+            std::printf("      %s\n", failure->report->again.c_str());
     } else if (!tally.PassesShortPath()) {
         std::fputs(tally.todo_list.Next().c_str(), stdout);
     }

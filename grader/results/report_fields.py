@@ -1,0 +1,36 @@
+"""The fields of a judge's failure report.
+
+The judge chooses the labels and the indentation, in runner/output/report_layout.h. The
+grader identifies a field only by its name.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
+
+# The names that the grader uses. report_layout.h lists all of them.
+EXPECTED, SEEN, WHERE = "expected", "seen", "where"
+STORY, STORY_STEP = "story", "story_step"
+AGAIN = "again"
+COMMANDS = (AGAIN, "fault_replay", "step", "debug")
+
+
+class Field(NamedTuple):
+    name: str
+    label: str  # includes its padding, and precedes the first line of the text
+    text: str
+
+
+def parse_fields(items: Iterable[Sequence[str]]) -> tuple[Field, ...]:
+    """Converts JSON lists to fields. Raises TypeError if they are malformed."""
+    return tuple(Field(*map(str, item)) for item in items)
+
+
+def render(fields: Iterable[Field], message: str = "") -> str:
+    """Returns the fields as the judge prints them, followed by `message`."""
+    lines = (
+        label + text.replace("\n", "\n" + " " * len(label)) + "\n"
+        for _, label, text in fields
+    )
+    return "".join(lines) + message

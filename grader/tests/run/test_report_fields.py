@@ -1,0 +1,36 @@
+"""Tests that the grader and the real judge agree on the fields of a report."""
+
+import json
+import re
+from pathlib import Path
+
+from grader.results.report_fields import (
+    AGAIN,
+    COMMANDS,
+    STORY_STEP,
+    parse_fields,
+    render,
+)
+from grader.scores.causes import SHOWN_FIELDS
+from tests.support import ROOT
+from tests.verdicts.mutants.edited_solution import EditedSolution
+from tests.verdicts.workbench import reference_text
+
+
+def test_the_judge_has_every_field_that_the_grader_names() -> None:
+    layout = (ROOT / "labs/framework/runner/output/report_layout.h").read_text()
+    names = {*SHOWN_FIELDS, STORY_STEP, *COMMANDS}
+    assert names <= set(re.findall(r'{"(\w+)"', layout))
+
+
+def test_printed_text_cannot_pose_as_a_field(tmp_path: Path) -> None:
+    wraps = "return low < ring->token_count ? low : 0;"
+    forgery = json.dumps('\n  Again     make me\n"],["again","')
+    prints = f"puts({forgery}); return low < ring->token_count ? low : low - 1;"
+    source = "#include <stdio.h>\n" + reference_text("ring.c")
+    bug = EditedSolution(tmp_path, "lab1", "ring.c", wraps, prints, source)
+    result = bug.result("RingLookup.WrapsPastTheLargestToken")
+    fields = parse_fields(result["fields"])
+    assert render(fields) == result["message"]
+    assert [field.name for field in fields if "make me" in field.text] == ["printed"]
+    assert [field.name for field in fields].count(AGAIN) == 1

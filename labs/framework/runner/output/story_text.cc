@@ -1,0 +1,106 @@
+#include "runner/output/story_text.h"
+
+#include <algorithm>
+#include <functional>
+#include <map>
+#include <set>
+
+namespace judge
+{
+namespace
+{
+
+// Formats a step, followed by its debug output if `is_detailed` is true.
+FormattedReport FormatStoryStep(const Story &story, size_t index,
+                                bool is_detailed, size_t columns)
+{
+    const StoryStep &step = story.steps[index];
+    const std::string label =
+        Right(std::to_string(index + 1), kLabelIndent + 3) + ". ";
+    const std::string event =
+        is_detailed ? " [#" + std::to_string(step.event_number) + "]" : "";
+    FormattedReport fields = {
+        WrappedField(field::kStoryStep, label, step.text + event, columns)};
+
+    if (step.is_wrong) {
+        const std::string mark = "<- first wrong step";
+        std::string &text = fields[0].text;
+        const std::string last_line = text.substr(text.rfind('\n') + 1);
+        const bool fits = Width(label + last_line + "  " + mark) <= columns;
+
+        text += (fits ? "  " : "\n") + mark;
+    }
+    for (size_t i = 0; is_detailed && i < step.notes.size(); i++)
+        fields.push_back(WrappedField(field::kStoryNote,
+                                      Right("| ", kTextIndent - 1),
+                                      step.notes[i], columns));
+    return fields;
+}
+
+FormattedField StoryHeading(const Story &story, size_t shown, size_t columns)
+{
+    const size_t count = story.steps.size();
+    const std::string label = LabelOf(field::kStory);
+    const std::string share = shown == count
+                                  ? ""
+                                  : std::to_string(shown) + " of " +
+                                        std::to_string(count) + " steps; ";
+    const std::string line =
+        Shortened(label + "(" + share + story.setting, columns - 1) + ")";
+
+    return VerbatimField(field::kStory, line.substr(label.size()));
+}
+
+// Selects steps by importance, and later steps before earlier ones. Gaps in the
+// numbering show where steps were omitted.
+FormattedReport FitStory(const Story &story, size_t max_lines, bool is_detailed,
+                         size_t columns)
+{
+    constexpr size_t kRecent = 3;
+    const size_t count = story.steps.size();
+    std::set<std::pair<int, size_t>, std::greater<>> order;
+    std::map<size_t, FormattedReport> shown;
+    size_t lines = 1;
+
+    for (size_t i = 0; i < count; i++) {
+        const StoryStep &step = story.steps[i];
+
+        order.insert({step.is_wrong ? 9
+                                    : std::max(2 * step.rank,
+                                               i + kRecent >= count ? 3 : 0),
+                      i});
+    }
+    for (const auto &[importance, index] : order) {
+        const FormattedReport step =
+            FormatStoryStep(story, index, is_detailed, columns);
+
+        lines += ScreenLines(ReportText(step), columns);
+        if (lines > max_lines)
+            break;
+        shown[index] = step;
+    }
+    if (shown.empty())
+        return {};
+    FormattedReport fields = {StoryHeading(story, shown.size(), columns)};
+
+    for (const auto &[index, step] : shown)
+        fields.insert(fields.end(), step.begin(), step.end());
+    return fields;
+}
+
+} // namespace
+
+FormattedReport FormatStory(const Story &story)
+{
+    constexpr size_t kMaxLines = 80;
+
+    return FitStory(story, kMaxLines, true, kColumns);
+}
+
+FormattedReport FormatShortStory(const Story &story, size_t max_lines,
+                                 size_t columns)
+{
+    return FitStory(story, max_lines, false, columns);
+}
+
+} // namespace judge

@@ -1,0 +1,19 @@
+// story_text.h: formats a story (trace/story.h) for a failure report.
+#pragma once
+
+#include "runner/output/report_layout.h"
+#include "trace/story.h"
+
+#include <cstddef>
+
+namespace judge
+{
+
+// Formats the story for a full report, with event numbers and debug output.
+FormattedReport FormatStory(const Story &story);
+
+// Formats as many of the most important steps as fit in `max_lines` lines.
+FormattedReport FormatShortStory(const Story &story, size_t max_lines,
+                                 size_t columns = kColumns);
+
+} // namespace judge
