@@ -169,7 +169,7 @@ def tour_page() -> str:
 def self_study_pages(lab: Lab, handout: Path) -> dict[str, str]:
     """Returns a lab's pages for a self-study folder, which always has all labs."""
     next_lab = navigation.lab_after(lab, self_study_labs())
-    pages = {home_page.NAME: self_study_home(), GUIDE: common_guide(True)}
+    pages = {home_page.NAME: self_study_home(), GUIDE: common_guide(self_study=True)}
     pages[tour.PAGE] = tour_page()
     pages |= home_page.examples(self_study_home())
     with tempfile.TemporaryDirectory() as folder:
@@ -196,7 +196,7 @@ def package_documents(lab: Lab, page: Path) -> dict[str, bytes]:
     packaged = {f"handouts/{name}": data for name, data in pages.items()}
     if lab.self_study and lab.id in short_path.PATH:
         packaged |= checkpoints.whole_files(lab, directives.steps_of(lab))
-    return packaged | documents_for_all_labs(lab.self_study)
+    return packaged | documents_for_all_labs(self_study=lab.self_study)
 
 
 def to_html(
