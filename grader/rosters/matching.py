@@ -109,12 +109,12 @@ class Groups:
         name = member.name.removesuffix(member.participant)
         return not name_key(submitter.name).endswith(name_key(name))
 
-    def named(self, name: str, canvas: str = "") -> set[str]:
-        """Returns the groups that a name may refer to. `canvas` is a member's ID."""
+    def named(self, name: str, user: str = "") -> set[str]:
+        """Returns the groups that a name may refer to. `user` is a member's ID."""
         members = self.members.get(name_key(name), [])
-        if canvas and any(s.canvas for s in members):
+        if user and any(s.canvas for s in members):
             # Anybody can set their display name to the name of a group.
-            members = [s for s in members if s.canvas == canvas]
+            members = [s for s in members if s.canvas == user]
         groups = {s.group for s in members}
         return groups & {name} or groups
 
