@@ -203,6 +203,7 @@ def remember(
         raise GraderError("--new-teams requires --roster, and one lab named with --lab")
     _update_settings(args, setups, export)
     for setup in setups:
+        migrations.convert_records(setup.out)
         checkoff_column.migrate(args.course, setup.out)
         # Record the grades and marks before anything that they depend on changes.
         grades = args.command in ("grade", "regrade")

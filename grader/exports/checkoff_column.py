@@ -134,7 +134,7 @@ def migrate(course: Course, out: Path) -> None:
     Earlier versions recorded this only with each exported cell."""
     if (out / CHECKOFF_COLUMN).exists() or not os.access(out, os.W_OK):
         return
-    if not any((out / name).exists() for name in written_cells.NAMES):
+    if not (out / written_cells.NAME).exists():
         return
     typed = adjustments.load(course, out)
     if not typed.has_checkoff:

@@ -7,18 +7,16 @@ import zipfile
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.exports import freshness
 from grader.exports.freshness import FEEDBACK_ZIP
 from grader.results import json_lines
 
 NAME = ".offered-reports.jsonl"
-LEGACY_KEY = "announced reports"  # version 2.7.0 kept the list in freshness.NAME
 
 
 def load(out: Path) -> dict[str, int]:
     """Returns the CRC-32 of the latest report for each path in the zip file."""
     try:
-        lines = json_lines.read(out / NAME) or freshness.load(out).get(LEGACY_KEY, [])
+        lines = json_lines.read(out / NAME)
         return {path: int(crc) for crc, path in (line.split(" ", 1) for line in lines)}
     except (AttributeError, ValueError):
         raise GraderError(f"cannot read {out / NAME}; delete it") from None

@@ -4,9 +4,8 @@ A cell may be overwritten only if the grader wrote its current value. An import 
 never be imported, so a value is remembered until an export shows a later one. It is
 then forgotten, because the instructor may restore it by hand.
 
-The basis of each value is in the same file, so that the two are committed together. Its
-lines have the same shape as the others, so earlier releases preserve them. The same
-holds for the lines about cells that the instructor has changed on the platform.
+The basis of each value is in the same file, so that the two are committed together. So
+are the cells that the instructor has changed on the platform.
 """
 
 from __future__ import annotations
@@ -20,13 +19,10 @@ from grader.common.errors import GraderError
 from grader.exports import cell_basis
 from grader.exports.cell_basis import Basis
 from grader.results import json_lines
-from grader.results.result import read_json
 
 NAME = "written.jsonl"
-LEGACY_NAME = "written.json"
 BASIS = "basis of "  # key prefix for the lines that hold a Basis
 KEPT = "kept for "  # key prefix for the lines that hold a KeptCell
-NAMES = NAME, LEGACY_NAME
 
 
 class KeptCell(NamedTuple):
@@ -77,12 +73,8 @@ class WrittenCells:
 
 
 def load(out: Path) -> WrittenCells:
-    path = out / LEGACY_NAME
+    path, written = out / NAME, WrittenCells()
     try:
-        legacy = read_json(path) or {}
-        cells = {key: list(cell["written"]) for key, cell in legacy.items()}
-        path = out / NAME
-        written = WrittenCells(cells)
         for key, values in json_lines.read(path):  # a merge may repeat a key
             if key.startswith(BASIS):
                 bases = {each.value: each for each in map(cell_basis.parse, values)}
@@ -90,9 +82,9 @@ def load(out: Path) -> WrittenCells:
             elif key.startswith(KEPT):
                 written.kept[key.removeprefix(KEPT)] = KeptCell(*map(str, values))
             else:
-                cells.setdefault(key, []).extend(map(str, values))
+                written.values.setdefault(key, []).extend(map(str, values))
         return written
-    except (GraderError, AttributeError, KeyError, TypeError, ValueError):
+    except (AttributeError, TypeError, ValueError):
         raise GraderError(
             f"cannot read {path}; delete it, and use --overwrite to replace "
             "grades that you have already imported"
@@ -109,4 +101,3 @@ def save(out: Path, written: WrittenCells) -> None:
         lines[BASIS + key] = [json.dumps(each) for each in bases]
     lines |= {KEPT + key: list(cell) for key, cell in written.kept.items()}
     json_lines.write(out / NAME, lines.items())
-    (out / LEGACY_NAME).unlink(missing_ok=True)

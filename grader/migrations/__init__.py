@@ -6,6 +6,7 @@ stored_class     opens a results folder: the class's points, settings and result
 migrate_points   recovers the points of a class that has no frozen.toml
 migrate_options  recovers the options of a class that has not stored them
 migrate_names    finds results that were stored under other names
+migrate_records  converts the records of students, exported cells and offered reports
 old_scoring      the former scoring rules, which stored grades still need
 old_reports      recovers the fields of a failure report that was stored as text
 checkoff_pages   backs up check-off pages that cannot be generated again
@@ -16,6 +17,7 @@ from grader.migrations.checkoff_pages import back_up_checkoff_pages
 from grader.migrations.lab_copies import load_lab
 from grader.migrations.migrate_names import rename_results, with_stored_names
 from grader.migrations.migrate_options import reference_exceptions
+from grader.migrations.migrate_records import convert_records, seen_students
 from grader.migrations.stored_class import (
     class_lab,
     open_class,
@@ -27,11 +29,13 @@ from grader.migrations.stored_class import (
 __all__ = [
     "back_up_checkoff_pages",
     "class_lab",
+    "convert_records",
     "load_lab",
     "open_class",
     "open_results",
     "reference_exceptions",
     "rename_results",
+    "seen_students",
     "stored_lab",
     "with_current_rules",
     "with_stored_names",

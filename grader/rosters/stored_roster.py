@@ -16,11 +16,12 @@ from functools import lru_cache
 from pathlib import Path
 from typing import NamedTuple
 
+from grader import migrations
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.results import json_lines
 from grader.results.reader import results_in
-from grader.results.result import read_json, write_shared
+from grader.results.result import write_shared
 from grader.rosters import identity, participants, roster_file, sections
 from grader.rosters.matching import Groups
 from grader.rosters.participants import numbers_in
@@ -28,7 +29,7 @@ from grader.rosters.roster import GROUP, Formats, Roster
 from labs.course.lab import Lab
 
 NAME = ".roster.csv"  # hidden, so that nobody imports it by mistake
-SEEN, LEGACY_SEEN = ".students.jsonl", ".students.json"
+SEEN = ".students.jsonl"
 SERIAL = ".roster-serial"  # the lab with the highest number has the newest roster
 
 Seen = list[tuple[Student, list[str]]]  # each student with their aliases
@@ -54,12 +55,11 @@ def other_labs(lab: Lab, out: Path) -> list[Path]:
 def seen(out: Path, groups: bool = True) -> Seen:
     """Returns every student seen so far. If `groups` is false, omits the groups and the
     former participant numbers, which are valid only for the folder's own lab."""
-    path = out / (SEEN if (out / SEEN).is_file() else LEGACY_SEEN)
+    path = out / SEEN
     try:
-        if path.name == SEEN:
-            rows = json_lines.read(path)
-        else:
-            rows = (read_json(path) or {}).get("students", [])
+        rows = (
+            json_lines.read(path) if path.is_file() else migrations.seen_students(out)
+        )
         found = [(Student(**student), set(aliases)) for student, aliases in rows]
         return [
             (student, sorted(aliases))
@@ -67,7 +67,7 @@ def seen(out: Path, groups: bool = True) -> Seen:
             else (replace(student, group=""), sorted(aliases - numbers_in(aliases)))
             for student, aliases in found
         ]
-    except (GraderError, AttributeError, TypeError, ValueError):
+    except (AttributeError, TypeError, ValueError):
         raise GraderError(f"cannot read {path}; delete it") from None
 
 
@@ -198,7 +198,6 @@ def _save_students(out: Path, whole: Roster, roster: Roster, new_teams: bool) ->
     earlier = dict(seen(out))
     rows += [(s, sorted(numbers_in(earlier.get(s, ())))) for s in whole.former]
     json_lines.write(out / SEEN, [(vars(s) | {"participant": ""}, a) for s, a in rows])
-    (out / LEGACY_SEEN).unlink(missing_ok=True)
 
 
 def save(
