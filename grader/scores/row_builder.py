@@ -8,7 +8,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.errors import StoreError
-from grader.common.students import Student, safe_name
+from grader.common.students import Student, is_participant_file, safe_name
 from grader.decisions import confirmations
 from grader.decisions.adjustments import Adjustment
 from grader.decisions.marks import WRITTEN, Mark, check_same
@@ -27,11 +27,9 @@ from labs.course import questions
 def has_zip_times(results: Sequence[Result]) -> bool:
     """Returns whether only the timestamps in a platform's zip files order the results.
     A student has several such results if their participant number has changed."""
-    return all(
-        r.receipt.zipped
-        and r.student.participant
-        and r.receipt.platform == results[0].receipt.platform
-        for r in results
+    is_numbered = any(is_participant_file(r.student.file) for r in results)
+    return is_numbered and all(
+        r.receipt.zipped and r.student.participant for r in results
     )
 
 

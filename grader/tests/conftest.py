@@ -4,12 +4,12 @@ import os
 import subprocess
 import tempfile
 from pathlib import Path
-from typing import Iterator
+from typing import Any, Iterator
 
 import pytest
 from hypothesis import HealthCheck, settings
 
-from grader.cli import installed
+from grader.cli import arguments, installed
 from grader.cli.parser import main
 from grader.run import scheduler
 from grader.run.fork_server import ForkServer
@@ -19,6 +19,7 @@ from grader.tests.support.fake_packages import fake_packages
 from grader.tests.support.folders import is_traversable, traversable_folder
 from grader.tests.support.in_process_server import InProcessServer
 from grader.tests.support.scripted_tools import tool_flags, write_tools
+from grader.tests.support.stored_class import Class
 from labs.course.lab import ROOT
 from tests.run_folder import run_folder
 
@@ -102,3 +103,15 @@ def fall(run, monkeypatch):
     run("init", "fall", "--course=six-weeks")
     monkeypatch.chdir("fall")
     return Path.cwd()
+
+
+@pytest.fixture
+def class_(course: Course, capsys: Any, monkeypatch: pytest.MonkeyPatch) -> Class:
+    """A class with two labs, whose results are stored directly."""
+    found = Class(course, capsys)
+
+    def labs(args):
+        return [lab for lab in found.labs if not args.lab or lab.id in args.lab]
+
+    monkeypatch.setattr(arguments, "labs", labs)
+    return found

@@ -15,7 +15,7 @@ from grader.exports import written_cells
 from grader.platforms.registry import PLATFORMS
 from grader.results.statuses import Status
 from grader.rosters import stored_roster
-from grader.tests.exports.stored_class import (
+from grader.tests.support.stored_class import (
     NAMES,
     PRIVATE,
     Class,

@@ -11,9 +11,9 @@ from pathlib import Path
 import pytest
 
 from grader.cli.parser import main
-from grader.tests.exports.stored_class import NAMES, canvas, moodle, worksheet
 from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.support.imports import after_import
+from grader.tests.support.stored_class import NAMES, canvas, moodle, worksheet
 from tests.support import write_files
 
 UPLOADS = [f"{n.replace(' ', '').lower()}_{i}_90{i}_ring.c" for i, n in NAMES.items()]

@@ -286,6 +286,12 @@ def test_github_classroom_repositories(course: Course) -> None:
     assert clones(course.root / "late", "lab2-ada") == {("ada", "ada")}
 
 
+def test_a_roster_among_copied_repositories_is_not_a_student(course: Course) -> None:
+    names = "lab1-ada/ring.c", "lab1-bo/ring.c", "roster.csv", "README.md"
+    place = write_files(course.submissions, dict.fromkeys(names, GOOD))
+    assert [each.student.login for each in found(place).values()] == ["ada", "bo"]
+
+
 def test_loose_files_in_the_class_folder(course: Course) -> None:
     """A file may be named after the student, the lab file, or both."""
     own = b'#include "dynamo/ring.h"\n'

@@ -5,7 +5,6 @@ import zipfile
 
 import pytest
 
-from grader.tests.exports.stored_class import NAMES, PRIVATE, canvas
 from grader.tests.support.course_folder import (
     BROKEN,
     GOOD,
@@ -15,6 +14,7 @@ from grader.tests.support.course_folder import (
     grade,
     roster,
 )
+from grader.tests.support.stored_class import NAMES, PRIVATE, canvas
 
 TEAM = "teamred_1_900_ring.c", "chency_3_903_ring.c", "lunddi_4_904_ring.c"
 REPEATED = "okoroada_1_900_ring.c", "bergbo_2_900_ring.c", *TEAM[1:]

@@ -9,9 +9,9 @@ from pathlib import Path
 
 import pytest
 
-from grader.tests.exports.stored_class import NAMES, PRIVATE, moodle, worksheet
 from grader.tests.support.course_folder import BROKEN, GOOD, OUT, grade, roster
 from grader.tests.support.moodle_site import HEADER
+from grader.tests.support.stored_class import NAMES, PRIVATE, moodle, worksheet
 from tests.support import write_files
 
 FILES = Path(__file__).with_name("moodle_files")

@@ -9,9 +9,9 @@ from pathlib import Path
 import pytest
 
 from grader.platforms.moodle.file_names import selected_group
-from grader.tests.exports.stored_class import PRIVATE, moodle, worksheet
 from grader.tests.support.course_folder import OUT, decide
 from grader.tests.support.moodle_site import Moodle
+from grader.tests.support.stored_class import PRIVATE, moodle, worksheet
 from grader.tests.support.term import PEOPLE, Attempt
 
 CONFIRMED, NEXT_STEP = "lab1 are confirmed", "download the submissions again now"

@@ -5,11 +5,13 @@ import zipfile
 
 import pytest
 
+from grader.cli.autograder import files_of_package
 from grader.platforms import registry
 from grader.results import sources
 from grader.tests.platforms.acme import Acme
 from grader.tests.support.course import Course, call, grade
 from labs.course.lab import ROOT
+from labs.course.lab_loader import all_labs
 from tests.support import write_files
 
 GRADER = ROOT / "grader"
@@ -25,10 +27,17 @@ Acme Row,Login,Name,Quiz,Lab 1
 ALLOWED = (
     # Stored data: the field Student.canvas, the names of files, and column titles.
     r'\.canvas\b|"canvas"|\bcanvas[:,]',
-    r"canvas-|moodle-",
+    r"canvas-|moodle-|gradescope/\*|gradescope-lab",
     r'"canvas( user)? id"|"GitHub"|"github[ _]\w+"',
     # Messages that give an example.
     r"or on Moodle, download|or Moodle's grading worksheet",
+    # The names of commands.
+    r"package-gradescope|gradescope-run",
+)
+# These modules implement or register the commands for Gradescope's autograder.
+GRADESCOPE_COMMANDS = tuple(
+    f"cli/{name}"
+    for name in "gradescope autograder commands.py output parser __init__".split()
 )
 
 
@@ -82,13 +91,13 @@ def test_messages_list_the_platforms_that_import(course: Course, acme, capsys) -
 
 
 def may_name(path: str, word: str) -> bool:
-    """Returns whether a source file may mention a platform anywhere."""
+    """Returns whether a source file may mention a platform anywhere. The parsers may,
+    because they hold the help texts."""
     if path.startswith(("tests/", "migrations/", "platforms/registry.py")):
         return True
-    if path.startswith("cli/"):
-        # The parsers hold the help texts, and some commands are named after Gradescope.
-        return path.endswith("_parser.py") or word == "gradescope"
-    return path.startswith(f"platforms/{word}")
+    if word == "gradescope" and path.startswith(GRADESCOPE_COMMANDS):
+        return True
+    return path.startswith(f"platforms/{word}") or path.endswith("_parser.py")
 
 
 @pytest.mark.parametrize("platform", registry.PLATFORMS, ids=lambda each: each.name)
@@ -109,3 +118,7 @@ def test_the_code_that_reads_downloads_is_hashed(platform) -> None:
     module = download.__module__.removeprefix("grader.").replace(".", "/")
     word = platform.name.split()[0].lower()
     assert {n for n in hashed if n.startswith(f"platforms/{word}")} == {f"{module}.py"}
+
+
+def test_the_autograder_contains_every_platform() -> None:
+    assert set(GRADER.glob("platforms/**/*.py")) <= set(files_of_package(all_labs()))
