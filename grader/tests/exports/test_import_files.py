@@ -6,13 +6,13 @@ import itertools
 import os
 import shutil
 import time
-from pathlib import Path
 
 import pytest
 
 from grader.cli.parser import main
 from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.support.imports import after_import
+from grader.tests.support.moodle_site import FILES
 from grader.tests.support.stored_class import NAMES, canvas, moodle, worksheet
 from tests.support import write_files
 
@@ -67,7 +67,7 @@ def test_a_chosen_name_gets_each_labs_id(class_):
 
 def test_moodles_gradebook_export_gets_only_the_changed_rows_too(class_):
     class_.store("marden/ring.c")
-    export = Path(__file__).with_name("moodle_files") / "gradebook-export.csv"
+    export = FILES / "gradebook-export.csv"
     class_.run("collect", export.read_text())
     (row,) = class_.imported()
     assert all(row.values()) and not any("Course total" in title for title in row)

@@ -1,7 +1,4 @@
-"""Tests collect on files from real Moodle sites.
-
-moodle_files/ has unmodified files from versions 4.5 and 4.2.3, with invented students.
-"""
+"""Tests collect on files from real Moodle sites."""
 
 import re
 import zipfile
@@ -10,11 +7,10 @@ from pathlib import Path
 import pytest
 
 from grader.tests.support.course_folder import BROKEN, GOOD, OUT, grade, roster
-from grader.tests.support.moodle_site import HEADER
+from grader.tests.support.moodle_site import FILES, HEADER
 from grader.tests.support.stored_class import NAMES, PRIVATE, moodle, worksheet
 from tests.support import write_files
 
-FILES = Path(__file__).with_name("moodle_files")
 # The folders of the downloads that belong to these worksheets.
 RESUBMITTED = moodle(
     "Seán OBrien_10", "Alex Kim_1", "Ольга Ветрова_6", "Mary Jo St. Clair, Jr._2"

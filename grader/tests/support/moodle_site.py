@@ -14,6 +14,8 @@ from pathlib import Path
 
 from grader.tests.support.term import DUE, PAIR, PEOPLE, Attempt, Person, Platform
 
+# Unmodified files from versions 4.5 and 4.2.3, with invented students.
+FILES = Path(__file__).with_name("moodle_files")
 HEADER = (
     "Identifier,Full name,Email address,Status,Group,Grade,Maximum Grade,Grade can be "
     "changed,Last modified (submission),Last modified (grade),Feedback comments"
