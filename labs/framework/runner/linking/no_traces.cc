@@ -1,6 +1,6 @@
 // no_traces.cc: stubs out trace/ for judges that only run unit tests, which
 // never record a trace. This speeds up the first build of a self-study lab.
-// If judge/ calls a new function of trace/, add a stub for it here.
+// If runner/ calls a new function of trace/, add a stub for it here.
 #include "judge/support/violation.h"
 #include "trace/html_page.h"
 #include "trace/reader.h"
