@@ -70,11 +70,9 @@ def find_lab(name: str, root: Path = ROOT) -> Path:
         return path.resolve()
     if (path / "lab.toml").is_file():
         return (path / "lab.toml").resolve()
-    exact = [
-        each for each in lab_paths(root) if name in (id_of(each), each.parent.name)
-    ]
-    if len(exact) == 1:
-        return exact[0]
+    found = [p for p in lab_paths(root) if name in (id_of(p), p.parent.name)]
+    if len(found) == 1:
+        return found[0]
     available = ", ".join(each.parent.name for each in lab_paths(root))
     raise UserError(f"there is no lab {name!r}; available labs: {available or 'none'}")
 
@@ -152,7 +150,7 @@ def parse_lab(path: Path, table: dict[str, Any]) -> Lab:
         renamed=renamed,
         track=top.choice("track", TRACKS, "full"),
         given=top.names("given", needs),
-        store=_word(top, "store") if table.get("store", "") != "" else "",
+        store=_word(top, "store") if top.text("store", "") else "",
         harm_share=top.fraction("harm_share", DEFAULT_HARM_SHARE),
         self_study=top.flag("self_study", False),
         programs=_programs(top),
@@ -176,9 +174,8 @@ def _former_tests(path: Path, slug: str) -> tuple[dict[str, str], dict[str, Any]
         return {}, {}
     table = read_toml(file)
     renamed: dict[str, str] = {}
-    changes: dict[str, Any] = {
-        name: {"suite": "public"} for name in table.get("published", [])
-    }
+    published = Reader(file, "the file", table).texts("published")
+    changes: dict[str, Any] = {name: {"suite": "public"} for name in published}
     for old, new in former_names(file, table).items():
         if new is None:
             changes[old] = {"retired": True}
@@ -249,7 +246,7 @@ def _parts(top: Reader, files: tuple[str, ...]) -> list[Part]:
     readers = top.tables("part")
     for reader in readers:
         reader.check_keys(_PART_KEYS, _GENERATED_PART_KEYS)
-        reader.other_points("hidden_points", "of its hidden tests")
+        reader.other_points("hidden_points", "of its hidden tests")  # for the judge
         core = reader.flag("core", True)
         after = reader.table.get("after", [])
         before = [part.id for part in parts]
@@ -315,6 +312,7 @@ def _tests(top: Reader, parts: list[Part], renamed: dict[str, str]) -> list[Test
             retired=reader.flag("retired", False),
             real=reader.flag("real", False) if "real" in reader.table else None,
         )
+        reader.text("step", "")  # only the judge reads it
         test = _with_worth(test, reader, weighted)
         if name in seen:
             raise reader.error("is listed twice, so it would count twice")

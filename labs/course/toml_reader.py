@@ -67,9 +67,8 @@ class Reader:
     def choice(self, key: str, allowed: Sequence[str], default: str | None) -> str:
         value = self.text(key, default)
         if value not in allowed:
-            raise self.error(
-                f"has the unknown {key} {value!r}; use {' or '.join(allowed)}"
-            )
+            choices = f"{', '.join(allowed[:-1])} or {allowed[-1]}"
+            raise self.error(f"has the unknown {key} {value!r}; use {choices}")
         return value
 
     def count(
