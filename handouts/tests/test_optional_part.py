@@ -40,8 +40,8 @@ def test_the_race_tests_run_on_the_students_file(package, race):
     race.write_text(RACE)
     assert "4 passed, 0 failed" in make(package.home, "test-lab5", "PART=H")
     race.write_text((ROOT / "starter/race.c").read_text() + "/* edited */\n")
-    former_name = "T=Race.CutsTheTail"
-    assert "todo  race_open" in make(package.home, "test-lab5", former_name, status=2)
+    test = "T=Race.HalvesP99Latency"
+    assert "todo  race_open" in make(package.home, "test-lab5", test, status=2)
 
 
 def test_the_reference_does_not_stand_in_for_the_students_file(package, race):
