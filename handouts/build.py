@@ -66,9 +66,6 @@ ROOT = HANDOUTS.parent
 GUIDE = "guide.html"
 DISK_FULL = errno.ENOSPC, errno.EDQUOT
 TAGGED_PDF = "--pdf-variant=pdf/ua-1"
-DEFAULT_NOTE = """\
-Without a course folder, the default is the full track with all parts. To set up the
-recommended course instead, run: make init DIR=~/fall COURSE=six-weeks"""
 # Matches the path of an SVG image in Markdown's ![text](path) or HTML's <img
 # src="path">.
 SVG_PATH = re.compile(r'(?:(?<=\]\()|(?<=\bsrc="))[\w./-]+\.svg(?=[)" ])')
@@ -381,8 +378,8 @@ def without_course(lab: Lab, options: argparse.Namespace) -> Lab:
     """Applies the frozen record, or else --track and --parts. Warns if the selection
     differs from the last package's."""
     record = frozen.load(options.frozen / lab.id) if options.frozen else None
-    new = syllabus.parse(options.track, options.parts, lab)
-    new = record.syllabus if record else new
+    typed = syllabus.parse(options.track, options.parts, lab)
+    new = record.syllabus if record else typed
     old = syllabus.of_package(lab, options.out)
     if old and (old.track, old.parts_of(lab)) != (new.track, new.parts_of(lab)):
         print(f"Warning: replacing {lab.id}'s files for the {old}.", file=sys.stderr)
@@ -478,8 +475,6 @@ def build_and_publish(options: argparse.Namespace) -> None:
 
 def main(argv: list[str] | None = None) -> int:
     options = parse(argv)
-    if not (options.course or options.track or options.parts):
-        print(DEFAULT_NOTE, file=sys.stderr)
     try:
         if options.draft:
             build_for_caller(options)

@@ -312,7 +312,7 @@ def _unapplied_changes(
     course, other changes to its points get a notice too."""
     if args.command != "handout" and not _is_grading(args):
         return []
-    is_graded = _is_grading(args) or _has_grades(out)
+    is_graded = args.command == "grade" or _has_grades(out)
     name = "regrade" if is_graded else "handout"
     command = class_results.command(args.course, kit, out, name, "--update", POINTS)
     current = frozen.freeze(kit, record.syllabus)

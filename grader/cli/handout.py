@@ -45,8 +45,9 @@ def warn_without_course(args: argparse.Namespace) -> None:
     """The instructor may have forgotten to change into the course folder."""
     if args.course.is_implicit and not (args.track or args.parts):
         print(
-            "Warning: there is no course in this folder, so default settings are used. "
-            "To use your course's track, parts and points, add --course FOLDER.",
+            "Warning: there is no course in this folder, so a lab that is not frozen "
+            "yet gets the full track with all parts. To use your course, add --course "
+            "FOLDER (make: COURSE=FOLDER). The init command creates one.",
             file=sys.stderr,
         )
 
@@ -290,8 +291,7 @@ def _release_without_course(args: argparse.Namespace, draft: Draft) -> None:
     labs = [setup.lab for setup in setups]
     kit_check.before_publishing(args.course, labs)
     _write_records(setups, grades)
-    selection = f"TRACK={args.track or ''}", f"PARTS={args.parts or ''}"
-    installed.packages(labs, draft, *selection, f"FROZEN={grades}")
+    installed.packages(labs, draft, f"FROZEN={grades}")
     draft.publish(then=lambda: _freeze_all_or_none(args))
 
 

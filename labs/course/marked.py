@@ -26,11 +26,10 @@ import sys
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import cast
 
 from labs.course.errors import UserError
 from labs.course.lab import Lab
-from labs.course.merged_source import AnyPath, inline_headers
+from labs.course.merged_source import inline_headers
 
 _MARKER = re.compile(r" */\* @(solution|provided|part)((?: [\w.]+)*) \*/\n")
 _GUARD = re.compile(r"#ifndef (\w+)\n#define \1\n(.*)#endif\n*\Z", re.DOTALL)
@@ -55,21 +54,17 @@ class Piece:
 Writes = Callable[[Piece], bool]
 
 
-def _folder(path: AnyPath) -> AnyPath:
-    return cast(AnyPath, path.parent)  # zipfile's type stubs say PathLike
-
-
 def is_marked(path: Path) -> bool:
     return path.is_file() and _MARKER.search(path.read_text("utf-8")) is not None
 
 
-def pieces(path: AnyPath) -> list[Piece]:
+def pieces(path: Path) -> list[Piece]:
     """Splits a file at its markers, including the pieces of its split files."""
     return [piece for piece in _read(path, "given", "given", "") if piece.text]
 
 
 def _read(
-    path: AnyPath, kind: str, base: str, part: str, split: bool = False
+    path: Path, kind: str, base: str, part: str, split: bool = False
 ) -> Iterator[Piece]:
     """Yields the pieces of one file. `kind` is the kind of the lines before the first
     marker, and `base` is the kind of later lines outside any marked region. A `split`
@@ -92,22 +87,22 @@ def _read(
             kind, part = marker[1], (words or [part])[0]
             continue
         name, *words = words or [""]
-        if not (_folder(path) / name).is_file():
+        if not (path.parent / name).is_file():
             raise UserError(
                 f"{path}: @part refers to a missing file: {name or '(no name given)'}"
             )
         provided = words[:1] == ["provided"]
         letter = (words[provided:] or [part])[0]
         if provided:
-            yield from _read(_folder(path) / name, "provided", "provided", letter, True)
+            yield from _read(path.parent / name, "provided", "provided", letter, True)
         else:
-            yield from _read(_folder(path) / name, "solution", "given", letter, True)
+            yield from _read(path.parent / name, "solution", "given", letter, True)
     if kind == "stub" or (kind != base and not split):
         raise UserError(f"{path}: a marked region is not closed")
     yield Piece(kind, part, text, base == "provided")
 
 
-def starter(found: list[Piece], writes: Writes, folder: AnyPath) -> str:
+def starter(found: list[Piece], writes: Writes, folder: Path) -> str:
     """Returns the starter text. Each piece for which `writes` returns True is replaced
     by its stub."""
     text, use_stub = "", True
@@ -161,18 +156,13 @@ def _writes(lab: Lab, found: list[Piece]) -> Writes:
     return writes
 
 
-def starter_of(lab: Lab, path: AnyPath) -> str:
+def starter_of(lab: Lab, path: Path) -> str:
     """Returns the starter for the lab's track and parts."""
     found = pieces(path)
-    return starter(found, _writes(lab, found), _folder(path))
+    return starter(found, _writes(lab, found), path.parent)
 
 
-def finished(path: AnyPath) -> str:
-    """Returns the starter with the solution in place of every stub."""
-    return starter(pieces(path), lambda _: False, _folder(path))
-
-
-def to_write(lab: Lab, path: AnyPath) -> list[tuple[str, str]]:
+def to_write(lab: Lab, path: Path) -> list[tuple[str, str]]:
     """Returns the part and the text of each piece that students write."""
     found = pieces(path)
     written = filter(_writes(lab, found), (each for each in found if each.written))

@@ -9,21 +9,17 @@ from __future__ import annotations
 
 import re
 import sys
-import zipfile
 from collections.abc import Callable
 from pathlib import Path
-from typing import Union
 
 from labs.course.lab import ROOT, with_split
-
-AnyPath = Union[Path, zipfile.Path]
 
 SELF_STUDY_FOLDER = "labs/solution"  # where `make start` puts the reference solution
 _INCLUDE = re.compile(r'^#include ["<](.*?)[">].*\n', re.MULTILINE)
 _PROTOTYPE = re.compile(r"^(?=[a-z][^(){};]*\()", re.MULTILINE)
 
 
-def inline_headers(text: str, folder: AnyPath, adapt: Callable[[str], str]) -> str:
+def inline_headers(text: str, folder: Path, adapt: Callable[[str], str]) -> str:
     """Replaces each #include of a header in `folder` with the header's text, after
     passing that text through `adapt`. Repeated includes of any header are dropped."""
     included: set[str] = set()
@@ -33,8 +29,7 @@ def inline_headers(text: str, folder: AnyPath, adapt: Callable[[str], str]) -> s
             return ""
         included.add(match[1])
         header = folder / match[1]
-        # In Python 3.9, is_file() is also true for a name that a zip file lacks.
-        if not (header.exists() and header.is_file()):
+        if not header.is_file():
             return match[0]
         return _INCLUDE.sub(expand, adapt(header.read_text("utf-8")))
 

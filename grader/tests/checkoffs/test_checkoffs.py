@@ -20,7 +20,7 @@ from grader.tests.support.real_commands import SECRET, grade, run
 from labs.course import starter
 from labs.course.lab import ROOT, Lab
 from labs.course.lab_loader import lab_of
-from labs.course.merged_source import whole
+from labs.course.merged_source import inline_headers, whole
 from labs.course.starter import starter_of
 from labs.course.syllabus import Syllabus, chosen
 from labs.framework.checkoff_questions import questions, runner
@@ -48,9 +48,9 @@ Student,ID,SIS User ID,SIS Login ID,Section,Lab 1 (1)
 
 def partial_solution() -> str:
     """Returns a ring.c in which only part A is implemented."""
-    lab = lab_of("lab1")
-    rest = tuple(part.id for part in lab.parts[1:])
-    return starter.starter_of(chosen(lab, Syllabus("full", rest)), "ring.c")
+    text = starter.partly_solved(lab_of("lab1"), "ring.c", "A")
+    text += (ROOT / "solution/provided/ring_support.c").read_text("utf-8")
+    return inline_headers(text, ROOT / "solution/provided", str)
 
 
 def with_markup(text: str) -> str:

@@ -130,7 +130,7 @@ def test_lists_all_packages_that_make_installs(prefix: Path, tmp_path: Path) -> 
     copy = tmp_path / "copy"
     shutil.copytree(prefix / "share/dynamo-labs", copy)
     subprocess.run(["chmod", "-R", "u+w", copy], check=True)
-    targets = ["grading", "handout", "build/dynamo-node"]
+    targets = ["grading", "packages", "build/dynamo-node"]
     output = run("make", "-n", *targets, cwd=copy).stdout
     sections = set(re.findall(r"install-packages.sh (.+)", output))
     assert "instructor" in sections, output

@@ -171,7 +171,7 @@ def test_the_compiled_code_is_checked(name, old, new, message, project: Path) ->
 
 
 def test_a_package_needs_the_programs_in_its_starter(project: Path) -> None:
-    assert "verify-lab7 >" in make(project, "-n", "handout", "LAB=lab7", status=None)
+    assert "verify-lab7 >" in make(project, "-n", "packages", "LAB=lab7", status=None)
     make(project, "verify-lab7-starter")
     with edited(project / "starter/primary.c", '= "primary"', '= "main"'):
         output = make(project, "verify-lab7-starter", status=2)
