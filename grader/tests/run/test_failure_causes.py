@@ -11,8 +11,11 @@ from grader.platforms.registry import PLATFORMS
 from grader.results.statuses import Status
 from grader.run import scheduler, time_budget
 from grader.run.plan import Plan
+from grader.run.reference_check import ReferenceCheck
+from grader.tests.support.in_process_server import InProcessServer
 from grader.tests.support.real_submissions import broken
 from labs.course.lab_loader import lab_of
+from labs.course.merged_source import whole
 from tests.support import write_files
 from tests.verdicts import workbench
 
@@ -44,19 +47,32 @@ def test_there_is_no_grade_if_the_reference_cannot_be_checked(course):
 
 
 @pytest.mark.parametrize("shared_bug", [False, True])
-def test_real_judges_replay_a_failed_case_on_the_reference(tmp_path, shared_bug):
+def test_real_judges_replay_a_failed_case_on_the_reference(
+    tmp_path, monkeypatch, shared_bug
+):
     """A wrong solution still fails if its test is rerun with the standard seed."""
-    lab = lab_of("lab1")
-    lab = lab.with_tests([lab.by_name["Metadata.CountsTokensOrPartitions"]])
-    ring = broken("ring.c", "ring_open", "if (config) return DYN_EINVAL;")
-    source = write_files(tmp_path / "in/ada", {"ring.c": ring})
+    lab = lab_of("lab4")
+    # A race draws all of its cases from the secret seed.
+    lab = lab.with_tests([lab.by_name["Outage.Reaches85PercentAvailability"]])
+    files = {name: whole(name).encode() for name in lab.files}
+    files["outage.c"] = broken(
+        "outage.c", "outage_open", "if (outage) return DYN_EINVAL;"
+    )
+    source = write_files(tmp_path / "in/ada", files)
     reference = shutil.copytree(Options.reference, tmp_path / "reference")
     if shared_bug:
         assert workbench.build(lab, source, tmp_path / "host")[0] == 0
-        shutil.copy(tmp_path / "host/ring.o", reference)
+        shutil.copy(tmp_path / "host/outage.o", reference)
+    replays, fails_any = [], ReferenceCheck.fails_any
+
+    def record(*arguments):
+        replays.append(fails_any(*arguments))
+        return replays[-1]
+
+    monkeypatch.setattr(ReferenceCheck, "fails_any", record)
+    monkeypatch.setattr(scheduler, "ForkServer", InProcessServer)
     options = Options(seed="0x0000000000000007", reference=reference)
     plan = Plan(lab, source.parent, tmp_path / "out", options)
     tally = scheduler.grade(plan, find_submissions(source.parent, PLATFORMS).sources)
     (test,) = tally.results["ada"].tests
-    assert not test.passed
-    assert f"SEED={'0x1' if shared_bug else '0x7'} " in test.text
+    assert not test.passed and set(replays) == {shared_bug}

@@ -28,7 +28,7 @@ def test_a_finished_core_package_passes(tmp_path):
     run("grade", "lab3", tmp_path, tmp_path / "in", "--track=core", *TESTS)
     result = json.loads((tmp_path / "out/results/ada.json").read_text())
     assert {test["verdict"] for test in result["tests"]} == {"passed"}
-    assert {need["whose"] for need in result["needs"]} == {"own"}
+    assert all(need["usable"] for need in result["needs"])
 
 
 def test_core_work_is_not_graded_as_the_full_track(tmp_path, capsys):
