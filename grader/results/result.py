@@ -353,6 +353,8 @@ class Result:
         table["sandbox"] = {"level": table.pop("level"), "reason": table.pop("reason")}
         table.update(schema=SCHEMA, complete=self.complete)
         table["receipt"] = {k: value for k, value in table["receipt"].items() if value}
+        for stored, test in zip(table["tests"], self.tests):
+            stored["message"] = test.text  # for programs that do not read the fields
         for parent, key in (
             *((table["student"], key) for key in ("canvas", "participant", "group")),
             (table, "receipt"),
@@ -427,6 +429,7 @@ def _parse_test(table: dict[str, Any]) -> TestResult:
     test.fault = Fault.lenient(test.fault) if test.fault else None
     test.rerun = parse_rerun(table.get("rerun"))
     test.fields = parse_fields(test.fields)
+    test.message = test.message.removeprefix(render(test.fields))
     measures = table.get("measures")
     test.measures = tuple(Measure(**each) for each in measures) if measures else ()
     return test

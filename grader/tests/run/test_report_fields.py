@@ -11,7 +11,10 @@ from grader.results.report_fields import (
     parse_fields,
     render,
 )
+from grader.results.result import parse
 from grader.scores.causes import SHOWN_FIELDS
+from grader.tests.support.sample_results import REPORT, graded
+from labs.course.lab_loader import lab_of
 from tests.support import ROOT
 from tests.verdicts.mutants.edited_solution import EditedSolution
 from tests.verdicts.workbench import reference_text
@@ -34,3 +37,12 @@ def test_printed_text_cannot_pose_as_a_field(tmp_path: Path) -> None:
     assert render(fields) == result["message"]
     assert [field.name for field in fields if "make me" in field.text] == ["printed"]
     assert [field.name for field in fields].count(AGAIN) == 1
+
+
+def test_a_stored_message_is_the_whole_report() -> None:
+    lab = lab_of("lab1")
+    result = graded(lab, {lab.tests[0].name: REPORT})
+    result.tests[0].message = "The reruns timed out."
+    stored = json.loads(json.dumps(result.json()))
+    assert stored["tests"][0]["message"] == render(REPORT) + "The reruns timed out."
+    assert parse(stored, Path("ada.json")) == result
