@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import replace
 from pathlib import Path
 from typing import Any
@@ -11,7 +12,9 @@ from labs.course.errors import UserError
 from labs.course.lab import ROOT, Lab
 from labs.course.toml_reader import read_toml
 
-_REMOVED_KEYS = ("edition", "origin", "renamed", "whole_track")
+_REMOVED_KEYS = "edition origin renamed whole_track store_files stop ungraded".split()
+_REMOVED_LIMITS = """handin_kb code_kb attachment_kb attachments_kb
+    attachments_max""".split()
 _REMOVED_FROM_LISTS = {
     "part": ("added", "added_files"),
     "test": ("since", "earlier", "earlier_core"),
@@ -29,7 +32,7 @@ def load_lab(path: Path) -> Lab:
     return replace(_completed(lab), has_current_rules=is_current)
 
 
-def _without(table: Any, keys: tuple[str, ...]) -> Any:
+def _without(table: Any, keys: Collection[str]) -> Any:
     if not isinstance(table, dict):
         return table  # the parser reports it
     return {key: value for key, value in table.items() if key not in keys}
@@ -37,6 +40,7 @@ def _without(table: Any, keys: tuple[str, ...]) -> Any:
 
 def _without_removed_keys(table: dict[str, Any]) -> dict[str, Any]:
     table = _without(table, _REMOVED_KEYS)
+    table["limits"] = _without(table.get("limits", {}), _REMOVED_LIMITS)
     for name, keys in _REMOVED_FROM_LISTS.items():
         if isinstance(table.get(name), list):
             table[name] = [_without(each, keys) for each in table[name]]
