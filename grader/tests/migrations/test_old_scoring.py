@@ -69,6 +69,9 @@ def test_a_mixed_class_shows_who_gained_points(run):
         run("report", "--out=grades")
         overview = Path("grades/overview.html").read_text()
         assert "26.75 points added" in overview
+    # This archive lacks the submitted files, so the verdicts are kept.
+    switch = "--lab=lab3", "--out=grades/lab3", "--update=rules"
+    assert "Lowered in lab3: bo" in run("regrade", *switch, status=1)
 
 
 def test_a_folder_without_frozen_points_keeps_its_selection(tmp_path):

@@ -13,6 +13,7 @@ import pytest
 
 from grader.checkoffs.records import Record, Records, submission_of
 from grader.cli import installed
+from grader.cli.parser import main
 from grader.migrations import stored_lab
 from grader.platforms.registry import PLATFORMS
 from grader.scores import class_results
@@ -26,6 +27,7 @@ from grader.tests.support.course_folder import (
     result,
     work,
 )
+from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.support.golden import unpack
 from labs.course import course_file, frozen
 from labs.course.lab_loader import lab_of
@@ -213,7 +215,8 @@ def test_the_pytest_plugin_refuses_too(course):
     before = contents(course.out)
     done = course.pytest(submission, f"--result={course.out}/results/ada.json")
     assert done.returncode == 2 and contents(course.out) == before
-    assert call(course, *offered(done.stdout + done.stderr)[:1], "--update=rules") == 0
+    switch = offered(done.stdout + done.stderr)
+    assert main([*switch, *course.flags()], FakeBackend()) == 0
     course.lab.path.write_text("edition = 7\n" + course.lab.path.read_text())
     done = course.pytest(submission)
     assert done.returncode == 2 and "version 2.7.0" in done.stdout + done.stderr
