@@ -29,7 +29,7 @@ from grader.scores import class_results
 from labs.course import frozen, puzzles, questions, site_files, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen
-from labs.course.lab import Lab
+from labs.course.lab import ROOT, Lab
 from labs.course.syllabus import Syllabus
 
 
@@ -224,6 +224,16 @@ def _selection(
     return requested(kit, args, default or Syllabus())
 
 
+def _handed_out(kit: Lab, selection: Syllabus, course: Course) -> Frozen | None:
+    """Without a course, returns the record of a handout that has not been graded yet,
+    so that it also applies to grades in the folder after --out."""
+    home = course.results(kit.id)
+    if not course.is_implicit or kit.root != ROOT or _has_grades(home):
+        return None
+    record = frozen.load(home)
+    return record if record and record.has_selection(selection, kit) else None
+
+
 def _reselected(
     kit: Lab, out: Path, old: Frozen, new: Frozen, args: argparse.Namespace
 ) -> Frozen:
@@ -273,6 +283,7 @@ def resolve(kit: Lab, out: Path, args: argparse.Namespace) -> Setup:
     notices: list[str] = []
     old, stored = _load(kit, out, args, notices)
     selection = _selection(kit, out, old, args)
+    old = old or _handed_out(kit, selection, args.course)
     record = old or frozen.freeze(kit, selection)
     before = migrations.class_lab(kit, record, stored)
     if not before.has_current_rules and {POINTS, RULES}.intersection(args.update):

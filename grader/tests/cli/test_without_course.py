@@ -50,6 +50,16 @@ def test_a_later_test_counts_only_on_request(run, first):
     assert NEW_TEST in graded_tests() and list(OUT.glob("frozen-*.toml.bak"))
 
 
+def test_a_handout_also_freezes_the_lab_for_another_results_folder(run):
+    earlier = KIT.with_tests(test for test in KIT.tests if test.name != NEW_TEST)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(migrations, "load_lab", lambda _: earlier.with_divided_points())
+        run("handout", "--lab=lab1")
+    output = run("grade", download("in", work("lab1", "full")), "--lab=lab1", "--out=a")
+    assert f"frozen without {NEW_TEST}" in output
+    assert frozen_in(Path("a")) == frozen_in(OUT)
+
+
 def test_the_selection_may_change_until_the_lab_is_graded(run):
     run("handout", "--lab=lab1")
     assert "changed from the full" in run("handout", "--lab=lab1", "--track=core")
