@@ -8,9 +8,9 @@ common         shared types and helpers
 sandbox        runs compilers and student code in isolation
 results        the format, version and storage of results
 intake         finds submissions and reads their files
+decisions      reads the staff's adjustments, marks and waivers
 migrations     converts the inputs of earlier releases into today's form
 run            schedules, builds and judges submissions
-decisions      reads the staff's adjustments, marks and waivers
 rosters        reads rosters, and matches submissions to students
 scores         combines results, the roster and decisions into a class's scores
 exports        writes gradebooks and the files that course platforms import

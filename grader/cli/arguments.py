@@ -17,7 +17,7 @@ from grader.common.errors import GraderError
 from grader.common.options import Options, parse_options
 from grader.common.students import Student
 from grader.decisions import waivers
-from grader.exports import checkoff_column, export_log, own_files
+from grader.exports import export_log, own_files, written_cells
 from grader.platforms import registry
 from grader.results import seeds
 from grader.results.statuses import Waiver
@@ -204,7 +204,9 @@ def remember(
     _update_settings(args, setups, export)
     for setup in setups:
         migrations.convert_records(setup.out)
-        checkoff_column.migrate(args.course, setup.out)
+        migrations.record_checkoff_column(
+            args.course, setup.out, written_cells.last_grades
+        )
         # Record the grades and marks before anything that they depend on changes.
         grades = args.command in ("grade", "regrade")
         if setup.notices or grades or args.add or args.new_teams:

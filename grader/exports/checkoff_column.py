@@ -17,25 +17,18 @@ or is empty if the lab's column includes the check-off.
 
 from __future__ import annotations
 
-import os
-import re
-from collections import Counter
 from dataclasses import replace
-from pathlib import Path
 
 from grader.common.errors import GraderError
 from grader.common.text import number
-from grader.decisions import adjustments
-from grader.decisions.adjustments import CHECKOFF_COLUMN, Adjustments
+from grader.decisions.adjustments import CHECKOFF_COLUMN
 from grader.decisions.marks import CHECKOFF
 from grader.exports import written_cells
-from grader.results.reader import results_in
 from grader.results.result import write_shared
 from grader.rosters import columns
 from grader.rosters.roster import Roster
 from grader.scores.entries import LabResults
-from grader.scores.grade_changes import Grade
-from labs.course.course_file import INCLUDES_CHECKOFF, Course
+from labs.course.course_file import INCLUDES_CHECKOFF
 from labs.course.lab import total
 
 
@@ -109,37 +102,3 @@ def save(lab_results: LabResults) -> None:
         title = columns.checkoff_title(lab_results.lab.label)
         text = f"{title}\n" if typed.separate_checkoff else ""
         write_shared(lab_results.folder / CHECKOFF_COLUMN, text.encode())
-
-
-# ---- Compatibility with version 2.4.0, which lacked the key in course.toml ----
-
-
-def _included_checkoff(exported: list[Grade], typed: Adjustments, out: Path) -> bool:
-    """Returns whether the exported grades included a check-off. Their marks are
-    unlabelled, and the written questions may have changed since the export."""
-    if any(g.total is not None and None in g.marks for g in exported):
-        return True  # only an upcoming check-off counts without a mark
-    if not all(re.match(r"1\.|2\.[0-4]\.", each.grader) for each in results_in(out)):
-        return False  # later versions migrate a folder before they grade in it
-    questions = Counter(t.blank.max for t in typed.tables if t is not typed.checkoff)
-    if typed.checkoff and typed.checkoff.has_marks:
-        extra = any(Counter(g.mark_maximums) - questions for g in exported)
-    else:
-        extra = any(len(g.mark_maximums) > sum(questions.values()) for g in exported)
-    return extra or not exported  # the oldest versions recorded only the cells' values
-
-
-def migrate(course: Course, out: Path) -> None:
-    """Creates CHECKOFF_COLUMN for a lab whose exported grades included the check-off.
-    Earlier versions recorded this only with each exported cell."""
-    if (out / CHECKOFF_COLUMN).exists() or not os.access(out, os.W_OK):
-        return
-    if not (out / written_cells.NAME).exists():
-        return
-    typed = adjustments.load(course, out)
-    if not typed.has_checkoff:
-        return
-    written = written_cells.load(out)
-    last = [written.basis(key, own[-1]) for key, own in written.values.items() if own]
-    if last and _included_checkoff([b.grade for b in last if b], typed, out):
-        write_shared(out / CHECKOFF_COLUMN, b"")

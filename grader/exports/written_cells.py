@@ -19,6 +19,7 @@ from grader.common.errors import GraderError
 from grader.exports import cell_basis
 from grader.exports.cell_basis import Basis
 from grader.results import json_lines
+from grader.scores.grade_changes import Grade
 
 NAME = "written.jsonl"
 BASIS = "basis of "  # key prefix for the lines that hold a Basis
@@ -89,6 +90,13 @@ def load(out: Path) -> WrittenCells:
             f"cannot read {path}; delete it, and use --overwrite to replace "
             "grades that you have already imported"
         ) from None
+
+
+def last_grades(out: Path) -> list[Grade | None]:
+    """Returns each student's last exported grade, or None if it has no basis."""
+    written = load(out)
+    bases = (written.basis(key, own[-1]) for key, own in written.values.items() if own)
+    return [basis.grade if basis else None for basis in bases]
 
 
 def save(out: Path, written: WrittenCells) -> None:
