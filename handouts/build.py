@@ -375,8 +375,8 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
 
 
 def without_course(lab: Lab, options: argparse.Namespace) -> Lab:
-    """Applies the frozen record, or else --track and --parts. Warns if the selection
-    differs from the last package's."""
+    """Applies the frozen record if there is one, and otherwise --track and --parts.
+    Warns if the selection differs from the last package's."""
     record = frozen.load(options.frozen / lab.id) if options.frozen else None
     typed = syllabus.parse(options.track, options.parts, lab)
     new = record.syllabus if record else typed

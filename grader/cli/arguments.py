@@ -41,7 +41,8 @@ from labs.course.lab_loader import all_labs, find_lab, invalid_labs
 
 
 def skipped_labs(course: Course) -> dict[str, UserError]:
-    """Returns the errors of the invalid labs that a command without --lab omits."""
+    """Returns the load error of each invalid lab in the course. A command without --lab
+    skips these labs."""
     errors = invalid_labs().items()
     return {lab: error for lab, error in errors if course.assigns(lab)}
 

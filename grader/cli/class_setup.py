@@ -225,8 +225,8 @@ def _selection(
 
 
 def _handed_out(kit: Lab, selection: Syllabus, course: Course) -> Frozen | None:
-    """Without a course, returns the record of a handout that has not been graded yet,
-    so that it also applies to grades in the folder after --out."""
+    """Returns the frozen record of a lab that was handed out without a course and has
+    no grades yet, so that the record also applies when grading into --out."""
     home = course.results(kit.id)
     if not course.is_implicit or kit.root != ROOT or _has_grades(home):
         return None
@@ -293,7 +293,8 @@ def resolve(kit: Lab, out: Path, args: argparse.Namespace) -> Setup:
         record = _updated(kit, record, args.update)
         notices += _unapplied_changes(kit, record, out, args)
     elif old:
-        # Another selection has the kit's current points, and so needs its rules.
+        # Changing the track or parts switches the class to the kit's current points,
+        # which require the current rules.
         rules_guard.check(args.course, migrations.class_lab(kit, record, stored), out)
         record = _reselected(kit, out, old, frozen.freeze(kit, selection), args)
     record = replace(record, puzzles=_graded_puzzles(kit, old, args))
@@ -320,7 +321,7 @@ def _unapplied_changes(
     kit: Lab, record: Frozen, out: Path, args: argparse.Namespace
 ) -> list[str]:
     """Returns a notice if lab.toml has gained tests since the lab was frozen. Without a
-    course, other changes to its points get a notice too."""
+    course, also reports any other change to the lab's points."""
     if args.command != "handout" and not _is_grading(args):
         return []
     is_graded = args.command == "grade" or _has_grades(out)

@@ -135,7 +135,7 @@ def warnings(course: Course) -> list[str]:
     out = course.folder / site_files.FOLDER
     if not (out / FINGERPRINTS).is_file():
         return []
-    # This kit cannot rebuild the other labs.
+    # This kit cannot rebuild labs that were handed out under different rules.
     released = [lab for lab in _released(course, out) if has_current_rules(course, lab)]
     if not released:
         return []

@@ -1,4 +1,5 @@
-"""Stops a command that would build or run the code of a class with other rules.
+"""Stops a command that would build or run student code for a class whose build or
+scoring rules this kit does not support.
 
 Each command calls this module before it writes anything.
 """
@@ -17,7 +18,8 @@ from labs.course.lab import Lab
 
 
 def check(course: Course, lab: Lab, out: Path) -> None:
-    """Raises GraderError unless this kit has the rules of the class's `lab`."""
+    """Raises GraderError unless this kit supports the rules that `lab` was handed out
+    with."""
     if not lab.has_current_rules:
         regrade = class_results.regrade_command(course, lab, out)
         raise GraderError(other_rules.refusal(lab, regrade))
@@ -29,8 +31,9 @@ def report_skipped(course: Course, lab: Lab, out: Path) -> None:
 
 
 def check_all(course: Course, targets: Sequence[tuple[Lab, Path]], named: bool) -> None:
-    """Like check(), for several labs. If the user has not named the labs and some can
-    be run, only reports the others, which the caller must then skip."""
+    """Like check(), for several labs. If the user did not name the labs and at least
+    one can be run, prints a notice for each unsupported lab instead of raising. The
+    caller must then skip those labs."""
     must_stop = named or not any(lab.has_current_rules for lab, _ in targets)
     for lab, out in targets:
         if must_stop:

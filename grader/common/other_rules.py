@@ -1,8 +1,8 @@
-"""The messages about a class whose build or scoring rules this kit does not have."""
+"""Messages for a class whose build or scoring rules this kit does not support."""
 
 from labs.course.lab import Lab
 
-LAST_VERSION = "2.7.0"  # the last release that has the rules of all earlier ones
+LAST_VERSION = "2.7.0"  # the last release that supports all earlier rules
 REGRADE_NOTE = (
     "That switches the class to today's build and scoring rules. To keep its own "
     f"rules, regrade it with version {LAST_VERSION} instead."
@@ -17,7 +17,7 @@ def problem(lab: Lab) -> str:
 
 
 def choices(regrade: str) -> str:
-    """`regrade` is the command that switches the class to today's rules."""
+    """`regrade` is the command that switches the class to the current rules."""
     return (
         "You can still export its grades. To keep its rules, use version "
         f"{LAST_VERSION}. To keep its points but switch to today's rules, run: "

@@ -61,8 +61,8 @@ def _load(out: Path) -> list[Export]:
 
 
 def _known(given: Export, roster: Roster, lab: Lab, out: Path) -> Iterator[Export]:
-    """Yields the exports that show this lab's grades, whichever lab they were used
-    for."""
+    """Yields the exports that show this lab's grades, including those that were
+    recorded for other labs."""
     yield from _load(out)
     if not roster.format.only_column:
         for folder in stored_roster.other_labs(lab, out):

@@ -42,7 +42,7 @@ def escaped_row(roster: Roster, line: int) -> list[str]:
 
 
 def indexes(roster: Roster, titles: Collection[str]) -> set[int]:
-    """Returns the indexes of those recognized columns that the roster has."""
+    """Returns the indexes of the roster's recognized columns that are in `titles`."""
     return {i for title, i in roster.columns.items() if title in titles}
 
 
@@ -77,7 +77,7 @@ class ImportFormat:
         return [row for row in table if any(row)]
 
     def delimiter(self, roster: Roster, is_xls: bool) -> str:
-        """`is_xls` says that the name of the file ends in .xls."""
+        """Returns the delimiter. `is_xls` is true if the file name ends in .xls."""
         return ","
 
 
@@ -97,7 +97,7 @@ def files(
             lineterminator="\r\n",
             quoting=csv.QUOTE_ALL if platform.quotes_all else csv.QUOTE_MINIMAL,
         ).writerows(table)
-        # A byte order mark keeps the title LastName from being recognized.
+        # A byte order mark would stop the platform from recognizing the title LastName.
         return ("\ufeff" if roster.bom and table[0][0] != LAST else "") + out.getvalue()
 
     if roster.is_hand_made:

@@ -50,7 +50,7 @@ class LabColumn:
     """The column at `index`. In each method, `line` is a row of the export."""
 
     ungraded: Sequence[str] = ("",)  # cells that mean "no grade yet", in lower case
-    excused = ""  # the cell of an excused student, if an import can excuse one
+    excused = ""  # the cell value that excuses a student, if the platform has one
 
     def __init__(
         self,
@@ -71,7 +71,7 @@ class LabColumn:
         self.scale = not sheet.choices.of(self.lab).no_scale
         self.inputs = Inputs(lab_results, self.title, self.maximum, self.scale)
         self.changed: set[int] = set()  # the rows that the import changes
-        self.current = 0  # the number of cells that have their current grade
+        self.current = 0  # the number of cells that are up to date
 
     # ---- Methods that a platform may override ----
 

@@ -20,7 +20,7 @@ class Choices:
     """The options of the collect command."""
 
     stored: Mapping[str, StoredOptions] = field(default_factory=dict)  # by lab ID
-    has_typed_column: bool = False  # --column is on this command line
+    has_typed_column: bool = False  # --column was passed explicitly
     keep_scores: bool = False  # fill in only empty cells
     overwrite: Sequence[str] = ()  # students whose cells may always be overwritten
     is_xls: bool = False  # the name that was passed to --to ends in .xls

@@ -4,8 +4,9 @@ A cell may be overwritten only if the grader wrote its current value. An import 
 never be imported, so a value is remembered until an export shows a later one. It is
 then forgotten, because the instructor may restore it by hand.
 
-The basis of each value is in the same file, so that the two are committed together. So
-are the cells that the instructor has changed on the platform.
+The same file stores the inputs that each value was computed from (see cell_basis.py),
+so that both are committed together. It also lists the cells that the instructor has
+changed on the platform.
 """
 
 from __future__ import annotations
@@ -93,7 +94,8 @@ def load(out: Path) -> WrittenCells:
 
 
 def last_grades(out: Path) -> list[Grade | None]:
-    """Returns each student's last exported grade, or None if it has no basis."""
+    """Returns each student's last exported grade, or None for a student if the inputs
+    to that grade were not recorded."""
     written = load(out)
     bases = (written.basis(key, own[-1]) for key, own in written.values.items() if own)
     return [basis.grade if basis else None for basis in bases]

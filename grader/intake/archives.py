@@ -39,7 +39,7 @@ from labs.course.lab import ATTACHMENT_KB, ATTACHMENTS_KB, CODE_KB, Limits
 
 PROGRAM = Path(unpack_main.__file__)
 NOBODY = 65534
-MAX_CHAR_BYTES = 4  # the most bytes that decode to one, as for CRLF in UTF-16
+MAX_CHAR_BYTES = 4  # maximum input bytes per decoded byte (CRLF in UTF-16)
 DAMAGED = (
     "The archive cannot be read: it is damaged or in an unsupported format. Create a "
     "new .zip file and check its contents before you submit it."

@@ -22,11 +22,11 @@ class Download:
     """How a platform lays out the submissions in its download. Most platforms need only
     `name` and `patterns`."""
 
-    name = ""  # of the platform; stored in the results
-    noun = "download"  # the platform's word for it
+    name = ""  # the platform's name, which is stored in the results
+    noun = "download"  # what messages call the download
     patterns: Sequence[Pattern] = ()  # the first one that matches a name is used
     is_wrapped = False  # one or two more folders surround the students' folders
-    uses_folder_names = False  # a student's name is just that of the submitted folder
+    uses_folder_names = False  # student names are taken from folder names
 
     def is_export_name(self, name: str) -> bool:
         """Returns whether the platform gives this name to its whole download."""
@@ -43,8 +43,8 @@ class Download:
         return []
 
     def matches(self, item: Item) -> bool:
-        """Returns whether an item has one of the platform's names. Such an item is part
-        of a submission even if it is only a text file."""
+        """Returns whether an item's name matches one of the platform's patterns. Such
+        an item is part of a submission even if it is only a text file."""
         return any(each.compiled.fullmatch(item.name) for each in self.patterns)
 
     def select(self, items: Sequence[Item]) -> list[Item]:
@@ -145,7 +145,8 @@ def without_other_labs(source: Source, lab_id: str, platform: Download) -> Sourc
 
 
 def is_download(name: str) -> bool:
-    """Returns whether a name is a variant of "submissions", as many downloads' are."""
+    """Returns whether a name is a variant of "submissions", which is a common name for
+    a platform's download."""
     return re.fullmatch(r"(.*[-_ ])?submissions([- ]\d+| ?\(\d+\))?", name) is not None
 
 
@@ -161,8 +162,8 @@ def flattened(items: Sequence[Item], platforms: Sequence[Download]) -> list[Item
 
 def detect(items: Sequence[Item], platforms: Sequence[Download]) -> Download | None:
     """Returns the platform that can read the majority of the items, so that a single
-    stray file neither prevents detection nor triggers it. Of several such platforms,
-    the one with the most matching names is chosen, and then the last one."""
+    stray file neither prevents detection nor triggers it. If several platforms qualify,
+    the one that matches the most names wins, and ties go to the last one."""
     able = [each for each in platforms if 2 * len(each.select(items)) > len(items)]
     able.sort(key=lambda each: sum(map(each.matches, items)))
     return able[-1] if able else None

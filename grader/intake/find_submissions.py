@@ -174,8 +174,9 @@ class _Finder:
         return downloads.detect(self.candidates(items), self.platforms)
 
     def grouped(self, items: list[Item]) -> FoundSubmissions:
-        """Groups items into submissions as the platform of most of them does. The
-        remaining items are assumed to be named after their students."""
+        """Groups items into submissions using the rules of the platform that most of
+        them come from. The remaining items are assumed to be named after their
+        students."""
         platform = self.detect(items)
         if platform is None:
             return FoundSubmissions(

@@ -94,7 +94,7 @@ def find(location: Path, author: str, platforms: Sequence[Download]) -> Source |
             f"{location} is one student's submission, but its name does not identify "
             "the student; add --only LOGIN"
         )
-    # A folder is recognized only by its contents, as a repository is.
+    # Recognize a folder only by its contents (a repository, for example), not by name.
     if platform := detect([item], [p for p in platforms if not p.matches(item)]):
         return platform.read([item])[0]
     return item.source(person(composed(name)))

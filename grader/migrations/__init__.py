@@ -1,4 +1,4 @@
-"""Opens the data that any release has stored, and converts it into today's types.
+"""Loads data stored by any release, and converts it to the current types.
 
 The rest of the grader uses only the names below. Nothing here builds or runs code.
 

@@ -1,4 +1,4 @@
-"""Keeps the check-off pages of the releases that stored no records of their sheets."""
+"""Backs up check-off pages from old releases, which kept no records of the sheets."""
 
 from __future__ import annotations
 

@@ -147,8 +147,8 @@ def with_stored_names(
 
 
 def _current_file(upload_name: str) -> str:
-    """Returns today's file name for a result that was named after an upload to
-    Blackboard or Brightspace, or "" for any other name."""
+    """Converts the name of a result that an earlier release named after a Blackboard or
+    Brightspace upload to the current naming scheme. Returns "" for any other name."""
     if found := _BLACKBOARD_NAME.match(upload_name):
         return safe_name(found[1])
     found = _BRIGHTSPACE_NAME.match(upload_name)

@@ -25,7 +25,7 @@ from labs.course.lab import TRACKS, Lab, Test
 from labs.course.syllabus import Syllabus, chosen
 from labs.course.toml_reader import read_toml
 
-# The edition that each release handed out, by the start of its version.
+# The edition that each release handed out, keyed by version prefix.
 _EDITIONS = {"1.0": SECOND, "2.0.": 3, "2.1.": 4, "2.2.": 5, "2.3.": 6, "2.4.": 7}
 
 

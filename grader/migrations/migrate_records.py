@@ -14,8 +14,9 @@ from grader.results.result import read_json
 
 
 def seen_students(out: Path) -> list[Any]:
-    """Returns the lines of .students.jsonl for a folder that lacks that file. A command
-    also reads it in folders that it does not convert, such as those of other labs."""
+    """Reads the old .students.json, and returns its records in the format of
+    .students.jsonl. Commands also use this for folders that they read without
+    converting them, such as those of other labs."""
     path = out / ".students.json"
     try:
         rows = (read_json(path) or {}).get("students", [])

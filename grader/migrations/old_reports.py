@@ -9,7 +9,8 @@ from dataclasses import replace
 from grader.results.report_fields import Field
 from grader.results.result import TestResult
 
-# The patterns describe the stored text, so they must not follow changes of the judge.
+# These patterns match text that old releases stored, so do not update them when the
+# judge's output changes.
 _TITLED = re.compile(r"  (?:What happened (?=\()|Steps$|(?!What )[A-Z][a-z]+ +)")
 _NAMES = {"Test": "test_rule", "Steps": "calls", "What happened": "story"}
 # The name and label of each field without a title, and the fields that it can follow.

@@ -1,5 +1,6 @@
 """The scoring rules of earlier editions. Scores are recomputed from the stored verdicts
-whenever a folder is opened, so those classes need them to keep their grades.
+whenever a folder is opened, so classes from those editions need these rules to keep
+their grades.
 
 A lab's history.toml has the data. Its table [points] has each test's points in editions
 1 and 2, and [added] lists, for each part, the tracks on which edition 1 lacked it.
@@ -18,7 +19,7 @@ from labs.course.syllabus import Syllabus
 from labs.course.toml_reader import Reader, read_toml
 
 FIRST, SECOND = 1, 2
-_HARM_BY_PART = 7  # the first edition with that rule
+_HARM_BY_PART = 7  # the first edition in which Lab.harm_by_part is true
 _START = "These files come from an earlier package, so"
 
 
@@ -44,7 +45,7 @@ def tests_of(lab: Lab, track: str, edition: int) -> list[Test]:
 
 
 def with_rules_of(lab: Lab, edition: int) -> Lab:
-    """Returns the lab with the rules by which that edition's results are read."""
+    """Returns a copy of `lab` with the scoring rules of `edition`."""
     given = lab.given
     if edition <= SECOND and (lab.id, lab.track) == ("lab4", "core"):
         given = tuple(dict.fromkeys(("coordinator.c", *given)))
@@ -52,7 +53,7 @@ def with_rules_of(lab: Lab, edition: int) -> Lab:
 
 
 def _added_parts(lab: Lab, selection: Syllabus) -> tuple[str, ...]:
-    """Returns the class's parts that its package of edition 1 cannot have had."""
+    """Returns the class's parts that cannot have been in an edition 1 package."""
     tracks = _history(lab, "added")
     # An explicit list of parts could select any part of the full track.
     track = "full" if selection.parts else lab.track

@@ -50,7 +50,7 @@ def stored_lab(kit: Lab, out: Path) -> Lab:
 
 
 def with_current_rules(record: Frozen, stored: Settings) -> tuple[Frozen, Settings]:
-    """Switches a class to today's build and scoring rules. Its points are kept."""
+    """Switches a class to the current build and scoring rules, keeping its points."""
     record = replace(record, edition=frozen.EDITION)
     return record, replace(stored, earlier_packages=None)
 

@@ -1,7 +1,7 @@
 """The interface between the grader and a course platform.
 
-Each lower package defines the part that it needs, and receives the platforms as an
-argument. A platform overrides only what differs from the defaults.
+Each lower-level package defines the part of the interface that it needs, and receives
+the platforms as an argument. A platform overrides only what differs from the defaults.
 
     Download         intake/downloads.py        finds the submissions in a download
     GradebookFormat  rosters/roster.py          reads an exported gradebook
@@ -27,7 +27,7 @@ from labs.course.lab import Lab
 class Platform(Download, GradebookFormat, ImportFormat):
     feedback_step = ""  # tells the instructor what to do with the zip file {file}
     recipients = Recipients  # or a subclass with the platform's rules for reports
-    late_marks_expire = False  # whether a new download outdates a roster's late marks
+    late_marks_expire = False  # a new download invalidates a roster's late marks
 
     # ---- Called for the platform that a result came from ----
 
@@ -35,7 +35,7 @@ class Platform(Download, GradebookFormat, ImportFormat):
         return result.receipt.platform == self.name
 
     def has_unknown_author(self, result: Result, roster: Roster | None) -> bool:
-        """Returns whether any of the students who share an upload may have made it."""
+        """Returns whether it is unknown which student submitted a shared upload."""
         return False
 
     # ---- Called for the platform of the roster ----
@@ -70,8 +70,8 @@ class Platform(Download, GradebookFormat, ImportFormat):
     def record_download(
         self, out: Path, path: Path, sources: Sequence[Source], is_chosen: bool
     ) -> list[str]:
-        """Runs after a whole download has been graded, and returns warnings.
-        `is_chosen` says that its attempts count even if they are older."""
+        """Runs after a whole download has been graded, and returns warnings. If
+        `is_chosen` is true, its attempts count even if newer ones are stored."""
         return []
 
     def identity_findings(self, entries: Entries) -> Iterable[Finding]:

@@ -58,5 +58,5 @@ class Recipients:
         return Address(upload.receipt.feedback, 1 if is_own else 2)
 
     def obstacle(self) -> str:
-        """Returns a warning if no report can be delivered safely, or else ""."""
+        """Returns a warning if no report can be delivered safely, and "" otherwise."""
         return ""

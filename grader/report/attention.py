@@ -141,9 +141,9 @@ def feedback_instructions(course_results: Sequence[LabResults]) -> list[str]:
 def _steps_per_lab(
     platform: Platform, course_results: Sequence[LabResults]
 ) -> Iterator[str]:
-    """Yields the next step for each lab, for a platform whose export holds only one.
-    Only a fresh export shows who will receive each report, so `collect` offers those.
-    """
+    """Yields the next step for each lab, on a platform that exports each lab
+    separately. Uploading the reports is left to `collect`, because only a fresh export
+    shows who will receive each one."""
     rows = class_results.everybody(course_results)
     for index, each in enumerate(course_results):
         status = platform.import_status(each, [(r, r.entries[index]) for r in rows])

@@ -177,7 +177,8 @@ def warning(old: Outdated, out_dir: Path) -> Advice:
     grade_command = f"make grade SUBMISSIONS=FOLDER LAB={flags[1]}"
     if INSTALLED or flags[2:]:
         grade_command = shlex.join([*COMMAND, "grade", *flags]) + " FOLDER"
-    # With other rules, the regrade has to come first. It then names any missing files.
+    # A class with unsupported rules must be regraded first. The regrade then reports
+    # any missing files.
     lost = len(old.lost) if lab.has_current_rules else 0
     known = len(old.results) - lost
     fixes = [f"run: {regrade_command}"] if known else []

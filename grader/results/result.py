@@ -213,7 +213,7 @@ class Result:
     # The content hash of each other file for the marker, by name.
     attachments: dict[str, str] = field(default_factory=dict)
     tests: list[TestResult] = field(default_factory=list)
-    earlier_package: bool = False  # only read; see migrations/old_scoring.py
+    earlier_package: bool = False  # legacy field; see migrations/old_scoring.py
     # The score without the instructor's decisions. settle() updates these three fields.
     score: float = 0
     deduction: Deduction | None = None

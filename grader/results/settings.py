@@ -50,8 +50,8 @@ class Settings:
     # The results folders of earlier terms, which submissions are compared with. The
     # paths are relative to this lab's results folder.
     earlier_terms: list[str] = field(default_factory=list)
-    earlier_packages: bool | None = None  # only read; see migrations/old_scoring.py
-    options: StoredOptions | None = None  # None in the folder of an earlier release
+    earlier_packages: bool | None = None  # legacy; see migrations/old_scoring.py
+    options: StoredOptions | None = None  # None if stored by an earlier release
 
 
 class _UnknownKey(Exception):

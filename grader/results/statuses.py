@@ -55,7 +55,7 @@ class Kind(StringEnum):
     # Reported by the grader.
     BUILD = "build"  # the submission did not build
     TIME = "time"  # the submission exceeded its total time limit
-    UNWRITTEN = "unwritten"  # only read: the student's package lacked the part
+    UNWRITTEN = "unwritten"  # legacy: the student's package lacked the part
 
 
 class Fault(StringEnum):

@@ -89,7 +89,7 @@ class Groups:
 
     def __init__(self, roster: Roster | None) -> None:
         self.members: dict[str, list[Student]] = {}
-        self.participants: dict[str, Student] = {}  # of a group assignment
+        self.participants: dict[str, Student] = {}  # only for group assignments
         for student in roster.students.values() if roster else ():
             if student.group:
                 self.members.setdefault(name_key(student.group), []).append(student)

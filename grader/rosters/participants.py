@@ -41,8 +41,8 @@ def missing(current: Sequence[Student], earlier: Sequence[Student]) -> list[Stud
 
 
 def with_former_names(roster: Roster, previous: Roster | None) -> Roster:
-    """Adds former names and addresses to a roster, whose only stable ID may be the
-    participant number."""
+    """Adds students' former names and email addresses to their aliases. Students are
+    matched by participant number, which may be the roster's only stable ID."""
     lines = {s.participant: i for i, s in roster.students.items() if s.participant}
     aliases = dict(roster.aliases)
     taken = {value for s in roster.students.values() for value in (s.name, s.email)}
@@ -53,8 +53,8 @@ def with_former_names(roster: Roster, previous: Roster | None) -> Roster:
 
 
 def with_current_numbers(roster: Roster) -> Roster:
-    """Adds each number to the aliases, if an address will identify its student on later
-    rosters."""
+    """Adds each student's participant number to their aliases, if they have an email
+    address that will identify them on later rosters."""
     added = {
         line: [*roster.aliases[line], PREFIX + student.participant]
         for line, student in roster.students.items()

@@ -35,20 +35,22 @@ class GradebookFormat:
     """How a platform exports its gradebook. The defaults describe a roster from an
     unknown platform. In each method, `line` is the index of a student's row."""
 
-    name = ""  # of the platform
+    name = ""  # the platform's name
     header = ""  # a regular expression for the column titles, joined by newlines
     export_noun = "gradebook"  # what messages call the exported file
     export_step = "export its gradebook"  # tells the instructor what to download
-    # If an export covers only one assignment, the title of its column of grades.
+    # The title of the grade column if each export covers one assignment, otherwise "".
     only_column = ""
 
     def recognized(self, titles: list[str]) -> list[str] | None:
-        """Returns the titles as the platform spells them, if they are its header."""
+        """Returns the titles in the platform's spelling, or None if they do not match
+        the platform's header."""
         is_own = self.header and re.search(self.header, "\n".join(titles), re.MULTILINE)
         return titles if is_own else None
 
     def is_export(self, titles: Sequence[str]) -> bool:
-        """Returns whether an unrecognized header is from another kind of export."""
+        """Returns whether an unrecognized header comes from one of this platform's
+        other exports, such as Moodle's course gradebook."""
         return False
 
     def is_import_file(self, roster: Roster) -> bool:
@@ -56,8 +58,8 @@ class GradebookFormat:
         return False
 
     def check_unrecognized(self, roster: Roster, path: Path) -> None:
-        """Raises GraderError if a roster that no format recognizes is the platform's,
-        but was exported with the wrong settings."""
+        """Called for a roster that matches no format. Raises GraderError if it appears
+        to have been exported from this platform with the wrong settings."""
 
     def mismatch(
         self, roster: Roster, lab: Lab, out: Path, submitters: Sequence[Student]
@@ -66,7 +68,8 @@ class GradebookFormat:
         return ""
 
     def student(self, listed: Student, identifier: str) -> Student | None:
-        """Completes the record in a row. Returns None if the row is not a student's."""
+        """Adds platform-specific fields to the student parsed from a row. Returns None
+        if the row does not describe a student."""
         return listed
 
     def team(self, student: Student) -> str:
@@ -124,10 +127,10 @@ class Roster:
     is_hand_made: bool = False  # the instructor's own list, which no platform imports
     columns: dict[str, int] = field(default_factory=dict)  # the recognized columns
     late: set[int] = field(default_factory=set)  # rows that the platform marks as late
-    times: dict[int, str] = field(default_factory=dict)  # of submission, in ISO 8601
-    # The rows whose team in the file was not applied, each with that team's name.
+    times: dict[int, str] = field(default_factory=dict)  # ISO 8601 submission times
+    # The team in the export, by row index, where the lab's frozen team overrides it.
     new_teams: dict[int, str] = field(default_factory=dict)
-    # Further logins, and former identifiers and names, by row index.
+    # Additional logins, and former identifiers and names, by row index.
     aliases: dict[int, list[str]] = field(default_factory=dict)
     former: list[Student] = field(default_factory=list)  # only on earlier rosters
     # The rosters of the class's other sections, and the rows that were added for them.

@@ -167,8 +167,8 @@ def _has_team_results(roster: Roster, out: Path) -> bool:
 def _with_history(
     lab: Lab, out: Path, roster: Roster, stored: list[Roster], same_class: bool
 ) -> Roster:
-    """Like _completed(), but also follows any participant numbers from the lab's
-    `stored` rosters, of which the latest comes first."""
+    """Like _completed(), but also tracks participant numbers across the lab's `stored`
+    rosters, which are ordered newest first."""
     if not any(student.participant for student in roster.students.values()):
         return _completed(roster, lab, out)
     latest = next(iter(stored), None)

@@ -149,7 +149,8 @@ def _named_lab(config: pytest.Config) -> Lab | None:
 
 
 def _require_current_rules(lab: Lab, result: Path | None) -> None:
-    """Exits if the lab.toml, or the class that `result` belongs to, has other rules."""
+    """Exits if the lab.toml, or the class that `result` belongs to, needs build or
+    scoring rules that this kit does not support."""
     if result is not None and result.parent.name == "results":
         out = result.parent.parent
         if not migrations.stored_lab(lab, out).has_current_rules:

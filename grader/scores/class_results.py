@@ -68,8 +68,8 @@ def command(course: Course, lab: Lab, out: Path, name: str, *options: str) -> st
 
 
 def regrade_command(course: Course, lab: Lab, out: Path, *options: str) -> str:
-    """Returns the command line that regrades a lab. If this kit lacks the class's
-    rules, that command has to replace them."""
+    """Returns the command line that regrades a lab. It includes --update rules if this
+    kit does not support the class's rules."""
     rules = () if lab.has_current_rules else ("--update", "rules")
     return command(course, lab, out, "regrade", *options, *rules)
 

@@ -62,7 +62,7 @@ class ShownTest(NamedTuple):
     # The group of a failure. It is None for a hidden test that shows only its hint.
     group: GroupKey | None = None
     site: str = ""  # never set for a hidden test
-    fields: tuple[Field, ...] = ()  # the report in `message`; not for a hidden test
+    fields: tuple[Field, ...] = ()  # `message` as fields; empty for a hidden test
     faulty_files: tuple[str, ...] = ()  # the files of other parts that affect the test
 
 

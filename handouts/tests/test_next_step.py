@@ -20,7 +20,8 @@ EXPORT = "export DIR=~/my-dynamo"
 
 
 class Folder:
-    """Has the labs' real descriptions, and placeholders for their other files."""
+    """A student's folder with the labs' real description files, and placeholders for
+    all other files."""
 
     def __init__(self, home: Path, labs: list[Lab]) -> None:
         self.home = home

@@ -207,7 +207,7 @@ def grader_pages() -> dict[str, str]:
     makes every page element appear."""
     lab = LABS[-1]
     example = (HANDOUTS / "examples/lab1-failure.txt").read_text(encoding="utf-8")
-    report = (*REPORT, Field("calls", "", example))  # for its long lines
+    report = (*REPORT, Field("calls", "", example))  # the example has long lines
     failed = graded(lab, {test.name: report for test in lab.tests[::3]}, kind="hang")
     refused = replace(graded(lab, name="Bo"), status="refused", note="no client.c")
     entries = [raced(lab, "Ada", 8.5, 7000, "a"), raced(lab, "A" * 60, 6.25, 7500, "b")]

@@ -10,7 +10,8 @@ import re
 COMMENT = rb"//[^\n]*|/\*[^*]*(?:\*(?!/)[^*]*)*(?:\*/|\Z)"
 QUOTED = rb"""("[^"\\\n]*(?:\\.[^"\\\n]*)*"?|'[^'\\\n]*(?:\\.[^'\\\n]*)*'?)"""
 COMMENTS = re.compile(COMMENT + rb"|" + QUOTED, re.DOTALL)
-# For the kit's own C files, which have only block comments, and none in a literal.
+# Only for the kit's own C files, which use only block comments and never have comment
+# markers inside a literal.
 BLOCK_COMMENT = re.compile(r"/\*.*?\*/", re.DOTALL)
 
 

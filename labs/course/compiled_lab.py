@@ -1,4 +1,4 @@
-"""Checks the facts about a lab that only its compiled code knows.
+"""Runs the checks of a lab that require its compiled code.
 
   python3 -m labs.course.compiled_lab LAB JUDGE HOST SOURCE_FOLDER
 

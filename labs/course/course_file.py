@@ -135,7 +135,7 @@ def load(path: Path) -> Course:
     table = typed_toml.parse(path, typed_toml.read_text(path))
     top = Reader(path, "the file", table)
     ids = [id_of(each) for each in lab_paths()]
-    valid = {lab.id: lab for lab in all_labs()}  # the others fail when they are used
+    valid = {lab.id: lab for lab in all_labs()}  # invalid labs fail only when used
     top.check_keys([*_TEXTS, "timezone", *ids])
     zone = _zone(top)
     labs, due, puzzle_points, checkoffs, includes = {}, {}, {}, {}, {}

@@ -36,7 +36,7 @@ class Decoded:
 def decode(data: bytes) -> Decoded:
     """Decodes UTF-8, Windows-1252, or UTF-16 with a byte order mark. Text in any other
     8-bit encoding keeps its ASCII characters. Raises NotText."""
-    from bs4 import UnicodeDammit  # imported late, because only instructors have it
+    from bs4 import UnicodeDammit  # imported lazily, because only instructors have bs4
 
     if data in _EMPTY_FILES:
         return Decoded("", UTF_8)

@@ -26,7 +26,7 @@ VARIABLES, TESTS, ERROR = "variables.mk", "tests.txt", "error.txt"
 
 
 def variables(lab: Lab, more: Mapping[str, object]) -> str:
-    """Returns the text of variables.mk. `more` has further variables of this lab."""
+    """Returns the text of variables.mk. `more` holds extra variables to include."""
     own = {
         "files": lab.files,
         "needs": lab.needs,

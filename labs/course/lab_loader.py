@@ -37,12 +37,12 @@ _TOP_KEYS = """id slug title handout files needs store harm_share limits proof p
     part test""".split()
 _PART_KEYS = "id name title anchor points files core after optional".split()
 _TEST_KEYS = "name part suite weight points hint core robustness real".split()
-# Further keys in the files that the kit generates for packages and the autograder.
+# Additional keys in the files that the kit generates for packages and the autograder.
 _GENERATED_TOP_KEYS = "track given self_study side_trips step".split()
 _GENERATED_PART_KEYS = ("hidden_points",)
 _GENERATED_TEST_KEYS = ("retired", "step")
 
-# The values that a [[program]] can use, and the names that it cannot. They correspond
+# The allowed values and the reserved names for a [[program]]. They correspond
 # to the tables in labs/framework/base/programs.c.
 PROTOCOLS = ("own", "register", "versions")
 GUARANTEES = ("none", "no-invented-values", "safe", "linearizable", "no-lost-writes")
@@ -59,7 +59,7 @@ def lab_paths(root: Path = ROOT) -> list[Path]:
 
 
 def id_of(path: Path) -> str:
-    """Returns the ID of a kit's lab without parsing its lab.toml."""
+    """Returns the ID of one of the kit's labs without parsing its lab.toml."""
     return path.parent.name.split("-")[0]
 
 

@@ -69,7 +69,7 @@ class CanvasDownload(Download):
 
 
 def _report_type(parsed: Parsed) -> str:
-    """Returns the type of report that can be opened under a file's name, or ""."""
+    """Returns the report format that suits an uploaded file's extension, or ""."""
     file, types = parsed["file"].lower(), _REPORT_TYPES.items()
     return next((type_ for type_, ends in types if file.endswith(ends)), "")
 

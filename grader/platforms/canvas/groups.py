@@ -118,8 +118,9 @@ def _has_personal_grade(entry: Entry) -> bool:
 
 
 class GroupColumn(LabColumn):
-    """Holds back the grades that Canvas could also apply to teammates who should have
-    other ones, until the instructor passes --individual-grades."""
+    """Holds back a group's grades if its members should get different grades, because
+    Canvas may apply one member's grade to the whole group. The instructor can override
+    this with --individual-grades."""
 
     excused = "EX"
 

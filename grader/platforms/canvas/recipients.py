@@ -1,4 +1,4 @@
-"""Addresses reports as Canvas expects, which is by the name of an uploaded file."""
+"""Names each report after an uploaded file, which is how Canvas finds its recipient."""
 
 from __future__ import annotations
 

@@ -121,7 +121,7 @@ _ALIAS = re.compile(r"(?m)(?<=[:-] )\*(\w+)$")
 
 
 def _needed_lines(lines: Iterable[bytes]) -> Iterator[bytes]:
-    """Empties the lines of the skipped keys, so that the others keep their numbers."""
+    """Replaces the skipped keys with blank lines, which preserves line numbers."""
     skipping = False
     for line in lines:
         if not (skipping and line.startswith((b"   ", b"  -", b"\n", b"\r\n"))):

@@ -33,7 +33,7 @@ from labs.course.lab import Lab
 class Moodle(MoodleDownload, WorksheetFormat, Platform):
     feedback_step = "upload {file} with Upload (multiple) feedback files in a zip"
     recipients = MoodleRecipients
-    late_marks_expire = True  # they are part of the status
+    late_marks_expire = True  # late marks are part of a row's status
 
     def has_unknown_author(self, result: Result, roster: Roster | None) -> bool:
         return rows.is_shared_by_default_group(result, roster)

@@ -16,7 +16,7 @@ _NUMBERED = Pattern(
     "moodle-{participant}",
     "{tidy}_{participant}_assignsubmission_file/feedback.html",
 )
-_DEFAULT_GROUP = Pattern(rf"(?P<name>[^_]+){_SUFFIX}", "{name}")  # it has no number
+_DEFAULT_GROUP = Pattern(rf"(?P<name>[^_]+){_SUFFIX}", "{name}")  # has no group ID
 
 
 class MoodleDownload(Download):

@@ -129,7 +129,7 @@ def record_download(
 
 
 def is_imported(progress: Progress, lab_results: LabResults, entries: Entries) -> bool:
-    """Returns whether step 1 is done for the lab's current grades."""
+    """Returns whether a worksheet has shown the lab's current grades (step 1)."""
     match = progress.match
     return bool(match.count) and match.grades == fingerprint(lab_results, entries)
 

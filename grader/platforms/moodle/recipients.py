@@ -1,4 +1,4 @@
-"""Addresses reports as Moodle expects, which is by participant number or group ID."""
+"""Builds each report's path, which Moodle matches by participant number or group ID."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tests that the first handout or grade freezes a lab that is in no course folder."""
+"""Tests that the first handout or grade freezes a lab outside a course folder."""
 
 import re
 from dataclasses import replace

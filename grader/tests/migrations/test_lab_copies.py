@@ -25,7 +25,7 @@ def copy_of(text, tmp_path):
 
 
 def with_removed_keys(text):
-    """Returns the lab.toml as version 2.7.0 had it."""
+    """Adds the lab.toml keys that were removed after version 2.7.0."""
     text = text.replace('suite = "hidden"', 'suite = "hidden", since = 7', 3)
     return text.replace('["race.c"]', '["race.c"]\nadded = ["core"]\nadded_files = []')
 

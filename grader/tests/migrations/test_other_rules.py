@@ -1,4 +1,4 @@
-"""Tests that a class with other rules can be read, but that its code is not run.
+"""Tests that a class with unsupported rules can be read, but its code is not run.
 
 In golden/course-4b852b8.tar.xz, lab 1 is graded, and lab 2 is only handed out.
 """

@@ -1,7 +1,8 @@
-"""Tests that classes of version 2.7.0 are regraded to the same scores.
+"""Tests that regrading a class from version 2.7.0 gives the same scores.
 
-golden/course-fb369724.tar.xz has a course, fall, and the results folder of a class
-without a course, plain. Both have a correct ring.c, one with a leak, and a partial one.
+golden/course-fb369724.tar.xz contains two folders: fall/ is a course, and plain/ holds
+the results of a class that was graded without a course. Each has three submissions of
+ring.c: one is correct, one has a leak, and one is incomplete.
 """
 
 from dataclasses import replace

@@ -1,4 +1,4 @@
-"""An invented platform, which is complete in one module."""
+"""A fictional course platform for tests, implemented in a single module."""
 
 from grader.intake.name_patterns import Pattern
 from grader.platforms.interface import Platform

@@ -1,4 +1,4 @@
-"""Tests that a platform is one module and one entry in the registry."""
+"""Tests that adding a platform takes only one module and one registry entry."""
 
 import re
 import zipfile

@@ -51,8 +51,9 @@ is_finished() {
     esac
 }
 
-# unfinished_parts LAB main|side [PATTERN] prints the parts with a test that has never run,
-# or last failed. PATTERN selects the lines of tests.txt to consider.
+# unfinished_parts LAB main|side [PATTERN] prints the parts with a test that has never
+# run, or that failed on its last run. PATTERN selects the lines of tests.txt to
+# consider.
 unfinished_parts() {
     tests_of "$1" | grep "${3:-}" | awk -v file="$hosts/failures/last-run" -v kind="$2" \
         -v side_trips=" $(lab_value "$1" side_trips) " '

@@ -87,8 +87,8 @@ set_aside() {
     done
 }
 
-# $1 has the checksums of earlier packages. Deletes their files that no current package
-# has, unless the student has edited them.
+# Deletes files that came from earlier packages and are not in any current package,
+# unless the student has edited them. $1 holds the checksums of the earlier packages.
 delete_obsolete_files() {
     current=$(packaged_files labs/*/checksums | sort -u) && [ -n "$current" ] || return
     printf '%s\n' "$1" | packaged_files | sort -u | grep -vxF "$current" | while IFS= read -r file; do

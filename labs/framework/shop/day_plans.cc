@@ -5,8 +5,8 @@ namespace judge
 namespace
 {
 
-// These rules and plans determine grades, so changing one changes the regrades
-// of classes that have already been handed lab 5.
+// These rules and plans determine grades, so any change affects regrades in
+// classes where lab 5 has already been handed out.
 const DayRules kDayRules = {{{GoalRule::Missed, 10},
                              {GoalRule::Slow, 0, 50},
                              {GoalRule::Lost, 0},

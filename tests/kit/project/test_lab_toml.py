@@ -1,4 +1,4 @@
-"""Checks the rules for lab.toml, and the files that make reads instead of it."""
+"""Checks the validation of lab.toml, and the files generated from it for make."""
 
 from __future__ import annotations
 

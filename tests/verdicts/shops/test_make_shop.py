@@ -338,7 +338,7 @@ def test_direct_reads_work_on_real_processes(tmp_path):
     )
 
 
-# The rules' counts and the cost of the reference shop, with seed 3.
+# The reference shop's violation count for each goal rule, and its cost, with seed 3.
 GRADED_DAYS = {
     "full": ([0, 460, 0, 114, 0], 6.5198),
     "stalls": ([0, 80, 0, 1, 0], 6.7956),

@@ -22,7 +22,7 @@ namespace
 LabFile the_lab;
 std::set<std::string> declared_labels;
 
-// Thrown for a key without a usable value, which a validated file never has.
+// Thrown if a key is missing or invalid. A validated file never causes this.
 struct UnreadableKey {
     std::string key;
 };

@@ -254,7 +254,7 @@ void FailureReport::AddCalls(const Outcome &outcome, ReportFields *fields) const
         fields->calls_file = files_.Path(".txt");
 }
 
-// Adds what the trace shows, and saves the trace.
+// Adds the fields that are derived from the trace, and saves the trace.
 void FailureReport::AddRun(uint64_t number, int shrink_steps,
                            const Outcome &outcome, ReportFields *fields) const
 {

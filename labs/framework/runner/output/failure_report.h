@@ -28,7 +28,7 @@ class FailureReport
     // `shrink_steps` is the number of times that the case was shrunk.
     ReportFields Full(uint64_t number, int shrink_steps,
                       const Outcome &outcome) const;
-    // Builds a report that says only what was seen.
+    // Builds a report that has only the "Seen" field.
     static ReportFields Minimal(const Outcome &outcome);
     // Builds the report for a search that found nothing in `runs` runs.
     ReportFields NothingFound(uint64_t runs) const;

@@ -12,7 +12,8 @@ namespace judge
 namespace
 {
 
-// Wraps a field without its empty lines, and truncates it to `max_lines` lines.
+// Removes a field's empty lines, wraps it, and truncates it to `max_lines`
+// lines.
 FormattedField SummaryField(const FieldType &type, const std::string &text,
                             size_t max_lines, size_t columns)
 {
@@ -87,7 +88,8 @@ std::string ShortWhere(std::vector<std::string> where, size_t max_lines,
     return WhereSentence(where);
 }
 
-// Prefers the story's version, which refers to its steps instead of to events.
+// Returns the text of the "Seen" field. Prefers the story's wording, which
+// refers to the story's steps instead of to trace events.
 const std::string &SummarySeen(const ReportFields &fields)
 {
     return fields.kind == ViolationKind::Expectation &&

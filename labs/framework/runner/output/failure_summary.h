@@ -15,12 +15,12 @@ namespace judge
 // "Next:" line and make's error message.
 constexpr size_t kSummaryLines = 18;
 
-// Returns at most kSummaryLines lines, starting with what was seen. Commands
+// Returns at most kSummaryLines lines, starting with the "Seen" field. Commands
 // are never truncated.
 std::string FormatSummary(const ReportFields &fields,
                           size_t columns = kColumns);
 
-// Returns the main part of what was seen, for a one-line description.
+// Returns the main part of the "Seen" field, for a one-line description.
 std::string Gist(const ReportFields &fields, size_t columns);
 
 } // namespace judge
