@@ -9,7 +9,7 @@ sandbox        runs compilers and student code in isolation
 results        the format, version and storage of results
 intake         finds submissions and reads their files
 decisions      reads the staff's adjustments, marks and waivers
-migrations     converts the inputs of earlier releases into today's form
+migrations     converts what earlier releases stored into today's types
 run            schedules, builds and judges submissions
 rosters        reads rosters, and matches submissions to students
 scores         combines results, the roster and decisions into a class's scores

@@ -6,6 +6,7 @@ shared_parser   the options that several commands accept
 constants       values that the parser shares with the commands
 arguments       turns shared options into labs, folders and stored results
 class_setup     decides which parts, points and questions apply to a class
+stored_options  combines a lab's stored options with the command line
 init            the init command
 handout         the handout command
 folder_guard    protects what a command stores from other users and from git clean

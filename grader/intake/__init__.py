@@ -14,6 +14,7 @@ archives             opens or rejects an archive
 unpack_main          the program that unpacks an archive inside the sandbox
 select_files         decides which files belong to the lab
 answers_file         selects the written answers and their attachments
+puzzle_answers       selects the answers to the lab's puzzles
 file_names           recognizes renamed copies of the lab's files
 split_files          handles source files that were split into several
 misnamed_helpers     finds helper files that must be renamed to be linked

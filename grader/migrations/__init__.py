@@ -1,6 +1,7 @@
 """Loads data stored by any release, and converts it to the current types.
 
-The rest of the grader uses only the names below. Nothing here builds or runs code.
+The rest of the grader uses only the names in __all__. Nothing here builds or runs
+code.
 
 stored_class       opens a results folder: the class's points, settings and results
 migrate_points     recovers the points of a class that has no frozen.toml

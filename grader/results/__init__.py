@@ -13,6 +13,8 @@ file_store  stores submitted files by content hash
 input_paths remembers the downloads and rosters to hide from student code
 json_lines  reads and writes files that git can union-merge
 settings    the choices that are remembered for a class, such as waivers
+course_secret the secret from which a course's seeds and check-off sheets derive
+seeds       a class's secret seeds, and the seeds that are derived from them
 shard_log   records which shards of a class have finished
 sources     lists the kit's source files by their role in grading
 provenance  the kit, compiler and options that produced a grade

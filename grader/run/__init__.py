@@ -15,6 +15,8 @@ kit_watch        detects that the kit changed during grading
 written_work     stores written answers with the result
 submission_run   builds one submission and runs its tests
 host_tests       runs tests on one host, with retries
+puzzle_run       grades the answer to a puzzle
+reference_check  detects random cases that the reference solution fails too
 follow_up        updates a result with the reruns of its failed tests
 second_grading   grades again with the student's files from earlier labs
 faulty_files     finds the files of this lab that cause failures in other parts
@@ -28,6 +30,7 @@ selection        the versions of the files that a host is built from
 fallbacks        replaces files that do not build, and chooses each grading's files
 lost_helpers     recognizes files that only lack a helper of a replaced file
 reference_files  the files that come from the reference solution for a whole class
+judge_launcher   starts judges with the options and seeds of one submission
 judge_process    runs a judge and reads its verdicts
 judge_check      checks that lab.toml and the judges list the same tests
 time_budget      the total time limit of a submission
