@@ -364,7 +364,9 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
         raise HandoutError(f"{lab.id} is not frozen yet; run dynamo-labs handout")
     lab = frozen.apply(lab, record)
     if not lab.has_current_rules:
-        raise HandoutError(f"{lab.id} has other rules; run dynamo-labs handout")
+        raise HandoutError(
+            f"{lab.id} was frozen with earlier rules; run dynamo-labs handout"
+        )
     metadata = [f"course={escape(course.title)}"]
     if due := course.due.get(lab.id):
         metadata.append(f"due={course_file.due_text(due)}")

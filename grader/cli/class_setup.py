@@ -288,7 +288,7 @@ def resolve(kit: Lab, out: Path, args: argparse.Namespace) -> Setup:
     before = migrations.class_lab(kit, record, stored)
     if not before.has_current_rules and {POINTS, RULES}.intersection(args.update):
         record, stored = migrations.with_current_rules(record, stored)
-        notices.append("the class now has today's build and scoring rules.")
+        notices.append("the class now has the current build and scoring rules.")
     if old and old.has_selection(selection, kit):
         record = _updated(kit, record, args.update)
         notices += _unapplied_changes(kit, record, out, args)

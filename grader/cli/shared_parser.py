@@ -63,7 +63,7 @@ def add_course(sub: argparse.ArgumentParser) -> None:
 
 def add_update(sub: argparse.ArgumentParser, is_regrade: bool = False) -> None:
     more = (
-        f". With {RULES}, switch a class from an earlier release to today's build and "
+        f". With {RULES}, switch an older class to the current build and "
         f"scoring rules, but keep its points. With {TESTS}, discard any corrections "
         "that this kit lacks"
     )

@@ -4,7 +4,7 @@ from labs.course.lab import Lab
 
 LAST_VERSION = "2.7.0"  # the last release that supports all earlier rules
 REGRADE_NOTE = (
-    "That switches the class to today's build and scoring rules. To keep its own "
+    "That switches the class to the current build and scoring rules. To keep its own "
     f"rules, regrade it with version {LAST_VERSION} instead."
 )
 
@@ -20,7 +20,7 @@ def choices(regrade: str) -> str:
     """`regrade` is the command that switches the class to the current rules."""
     return (
         "You can still export its grades. To keep its rules, use version "
-        f"{LAST_VERSION}. To keep its points but switch to today's rules, run: "
+        f"{LAST_VERSION}. To keep its points but switch to the current rules, run: "
         + regrade
     )
 

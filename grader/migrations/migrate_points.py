@@ -27,6 +27,7 @@ from labs.course.toml_reader import read_toml
 
 # The edition that each release handed out, keyed by version prefix.
 _EDITIONS = {"1.0": SECOND, "2.0.": 3, "2.1.": 4, "2.2.": 5, "2.3.": 6, "2.4.": 7}
+_LATER_EDITION = 8  # since version 2.5.0
 
 
 def recover(lab: Lab, out: Path, stored: Settings) -> tuple[Frozen | None, Settings]:
@@ -56,7 +57,7 @@ def _edition_of(result: Result) -> int:
     if not result.stored:  # the releases that had edition 1 did not store the files
         return FIRST
     found = (n for start, n in _EDITIONS.items() if result.grader.startswith(start))
-    return next(found, frozen.EDITION)
+    return next(found, _LATER_EDITION)
 
 
 def _parts_of(tests: frozenset[Test]) -> tuple[str, ...]:

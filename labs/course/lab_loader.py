@@ -101,7 +101,7 @@ def _check_place_in_kit(lab: Lab) -> None:
     earlier lab."""
     for key, name in {"id": id_of(lab.path), "slug": lab.home.name}.items():
         if getattr(lab, key) != name:
-            raise UserError(f'{lab.path}: its folder\'s name requires {key} = "{name}"')
+            raise UserError(f'{lab.path}: the folder name requires {key} = "{name}"')
     owners: dict[str, str] = {}
     for path in lab_paths(lab.root) if lab.programs else ():
         if path < lab.path:

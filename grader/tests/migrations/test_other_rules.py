@@ -83,7 +83,7 @@ def test_commands_that_run_code_write_nothing_and_offer_a_way_out(run, fall, com
     assert REFUSED in output and "version 2.7.0" in output
     assert contents(fall.parent) == before
     switch = offered(output)
-    assert "now has today's build and scoring rules" in run(*switch)
+    assert "now has the current build and scoring rules" in run(*switch)
     out = switch[4] if "--out" in switch else f"grades/{switch[2]}"
     assert frozen_in(out).edition == frozen.EDITION
 

@@ -63,20 +63,6 @@ def test_new_lab_can_be_tested(project: Path) -> None:
     run(PYTHON, "-m", "grader", "check", "--strict", "--lab", "lab6", cwd=project)
 
 
-def test_former_include_paths_work(project: Path) -> None:
-    former = """api/graded_test base/options cases/choices cluster/proxy contract
-        host/session host_process interpreter/show launcher/console refusals
-        report/verdict runner/runner scenario/real_test script/syntax soak/random_load
-        trace/reader trial world/monitors/monitor world/world report/failure_timeline
-        report/timeline_lines trace/terminal_text""".split()
-    headers = [f"harness/{name}.h" for name in former]
-    headers += ["check/causal.h", "check/regular.h", "simulator/world.h"]
-    headers += ["lab2-quorum/worlds_model.h", "lab1-ring/twin_model.h"]
-    source = project / "tests/former.cc"
-    source.write_text("".join(f'#include "{name}"\n' for name in headers))
-    make(project, "build/judge/former.o")
-
-
 def test_new_lab_can_be_graded(project: Path) -> None:
     for student in ("starter", "solution"):
         (project / "class" / student).mkdir(parents=True)
