@@ -97,24 +97,20 @@ class Cluster:
     ) -> None:
         self.ids = range(1, count + 1)
         self.store = store
-        self.command = [*command, f"--members={','.join(map(str, self.ids))}"]
+        members = ",".join(map(str, self.ids))
+        self.command = [*command, "--cluster=default", f"--members={members}"]
         self.preload = preload
-        # Older builds lack some options.
-        self.usage = subprocess.check_output([command[0], "--help"], text=True)
         self.processes: dict[int, subprocess.Popen[str]] = {}
         self.peer_ports: dict[int, int] = {}
         self.client_ports: dict[int, int] = {}
 
     def start(self, node: int, connect: bool = True) -> None:
         command = [*self.command, f"--id={node}"]
-        if "--cluster=" in self.usage:
-            command.insert(1, "--cluster=default")
         if self.store is not None:
             folder = self.store / f"node-{node}"
             folder.mkdir(parents=True, exist_ok=True)
             command.append(f"--store=lmdb:{folder}")
-            if "--witness=" in self.usage:
-                command.append(f"--witness={folder}.witness")
+            command.append(f"--witness={folder}.witness")
         self.processes[node] = subprocess.Popen(
             command,
             stdin=subprocess.PIPE,
