@@ -13,35 +13,45 @@ std::string Verdict::Message() const
     return report ? ReportText(FormatReport(*report)) : error;
 }
 
+// Calls `visit` with the name and the value of each member that JSON can hold
+// directly.
+template <class AnyVerdict, class Visitor>
+static void VisitPlainMembers(AnyVerdict &v, Visitor visit)
+{
+    visit("test", v.test);
+    visit("status", v.status);
+    visit("fault", v.fault);
+    visit("error", v.error);
+    visit("cause", v.cause);
+    visit("site", v.site);
+    visit("harm", v.harm);
+    visit("stopped_by_monitor", v.stopped_by_monitor);
+    visit("passes_without_monitors", v.passes_without_monitors);
+    visit("stopped_by_minor_error", v.stopped_by_minor_error);
+    visit("passes_without_minor_errors", v.passes_without_minor_errors);
+    visit("shrinkable", v.shrinkable);
+    visit("report_deferred", v.report_deferred);
+    visit("seed", v.seed);
+    visit("drawn_cases", v.drawn_cases);
+    visit("ms", v.ms);
+    visit("events", v.events);
+    visit("remark", v.remark);
+    visit("search", v.search);
+    visit("awaited", v.awaited);
+    visit("random_run", v.random_run);
+    visit("skipped", v.skipped);
+}
+
 std::string SerializeVerdict(const Verdict &v)
 {
-    nlohmann::json fields = {{"test", v.test},
-                             {"status", v.status},
-                             {"fault", v.fault},
-                             {"error", v.error},
-                             {"cause", v.cause},
-                             {"site", v.site},
-                             {"seed", v.seed},
-                             {"ms", v.ms},
-                             {"events", v.events},
-                             {"remark", v.remark},
-                             {"search", v.search},
-                             {"random_run", v.random_run},
-                             {"skipped", v.skipped},
-                             {"harm", v.harm},
-                             {"passes", v.passes_without_monitors},
-                             {"minor", v.stopped_by_minor_error},
-                             {"only_minor", v.passes_without_minor_errors},
-                             {"shrinkable", v.shrinkable},
-                             {"deferred", v.report_deferred},
-                             {"drawn_cases", v.drawn_cases},
-                             {"stopped", v.stopped_by_monitor}};
+    nlohmann::json fields;
 
+    VisitPlainMembers(
+        v, [&](const char *name, const auto &value) { fields[name] = value; });
     if (v.kind)
         fields["kind"] = *v.kind;
     if (v.report)
         fields["report"] = *v.report;
-    fields["awaited"] = v.awaited;
     if (v.unimplemented)
         fields["stub"] = {v.unimplemented->function, v.unimplemented->file};
     for (const Metric &m : v.measures)
@@ -54,28 +64,9 @@ Verdict DeserializeVerdict(const std::string &line)
     const auto fields = nlohmann::json::parse(line);
     Verdict v;
 
-    v.test = fields.at("test");
-    v.status = fields.at("status");
-    v.fault = fields.at("fault");
-    v.error = fields.at("error");
-    v.cause = fields.at("cause");
-    v.site = fields.value("site", "");
-    v.harm = fields.at("harm");
-    v.passes_without_monitors = fields.at("passes");
-    fields.at("drawn_cases").get_to(v.drawn_cases);
-    v.stopped_by_monitor = fields.at("stopped");
-    v.stopped_by_minor_error = fields.at("minor");
-    v.passes_without_minor_errors = fields.at("only_minor");
-    v.shrinkable = fields.at("shrinkable");
-    v.report_deferred = fields.at("deferred");
-    v.seed = fields.at("seed");
-    v.ms = fields.at("ms");
-    v.events = fields.at("events");
-    v.awaited = fields.at("awaited");
-    v.remark = fields.at("remark");
-    v.search = fields.at("search");
-    v.random_run = fields.at("random_run");
-    v.skipped = fields.at("skipped");
+    VisitPlainMembers(v, [&](const char *name, auto &value) {
+        fields.at(name).get_to(value);
+    });
     if (fields.contains("kind"))
         v.kind = fields.at("kind").get<ViolationKind>();
     if (fields.contains("report"))
