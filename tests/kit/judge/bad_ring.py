@@ -212,7 +212,6 @@ def judge(
     lab: Path = LAB,
     results: Path,
     seed: int | None = 1,
-    timeout: float = 120,
 ) -> Run:
     """Runs the public tests that match the filter `test`."""
     command = [str(JUDGE), f"--host={host}", f"--lab={lab}", f"--results={results}"]
@@ -223,7 +222,7 @@ def judge(
         command + list(flags),
         capture_output=True,
         stdin=subprocess.DEVNULL,
-        timeout=timeout,
+        timeout=120,
         check=False,
     )
     lines = []

@@ -197,7 +197,6 @@ def test_self_study_output_does_not_mention_grading(
 # ---- The todo list and the "Next:" line ----
 
 JOIN = "RingJoin.RejectsInvalidWeightsAndDuplicates"
-MEMBERS = "RingMembers.ReturnsSortedUniqueIds"
 POSITION = "RingPosition.IsBigEndianMd5OfKey"
 DECODE = "Table.RoundTrips"
 

@@ -134,10 +134,10 @@ def kit(copy: Path) -> Path:
     return copy
 
 
-def value(kit: Path, variable: str, *words: str, status: int = 0) -> str:
+def value(kit: Path, variable: str, *words: str) -> str:
     """Returns what make prints when it is asked to show a variable."""
     rule = f"--eval=show: ; @echo $({variable})"
-    return make(kit, "--no-print-directory", rule, "show", *words, status=status)
+    return make(kit, "--no-print-directory", rule, "show", *words)
 
 
 @pytest.mark.parametrize("age_s", [3600, -3600])
