@@ -68,7 +68,7 @@ int DecodeIntoScratch(Trial &t, const std::string &bytes,
         "ring_decode(" + what + ": " + ShowDigits(bytes) + ")", "ring_decode",
         json::array({kScratchHandle, Binary(bytes)}));
 
-    return ParseCreateReply(t, answer, "ring_decode", "*ring", nullptr);
+    return ParseCreateReply(t, answer, "ring_decode", "*ring");
 }
 
 } // namespace
@@ -498,7 +498,7 @@ int StudentOpen(Trial &t, const ring_config &config)
                           std::to_string(config.tokens) + ", Q " +
                           std::to_string(config.partitions) + ")",
                       "ring_open", OpenArguments(handle, config));
-    const int code = ParseCreateReply(t, answer, "ring_open", "*ring", nullptr);
+    const int code = ParseCreateReply(t, answer, "ring_open", "*ring");
 
     if (code == DYN_OK) {
         CallStudent(t, "ring_close({})", {{name, handle}});

@@ -170,8 +170,7 @@ int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
     const json &answer =
         t.Host().Call(OpenText(name, voters, count, needed), "quorum_open",
                       OpenArguments(handle, voters, count, needed));
-    const int code =
-        ParseCreateReply(t, answer, "quorum_open", "*quorum", nullptr);
+    const int code = ParseCreateReply(t, answer, "quorum_open", "*quorum");
 
     if (code == DYN_OK) {
         CallStudent(t, "quorum_close({})", {{name, handle}});

@@ -12,8 +12,6 @@
 #include "judge/support/violation.h"
 #include "simulator/figures.h"
 
-#include <cstdio>
-#include <cstdlib>
 #include <nlohmann/json.hpp>
 
 // Non-null if any part of the program, such as a prebuilt reference object, was
@@ -120,10 +118,6 @@ json Scales(const Arguments &arguments)
             const Scale scale = ScaleOf(nodes, arguments.seed);
 
             ClearProgress();
-            if (std::getenv("FIGURES_TIMES") != nullptr)
-                std::fprintf(stderr, "%u nodes: %.1f s, %u MB\n", nodes,
-                             scale.seconds,
-                             static_cast<unsigned>(scale.peak_mb));
             list.push_back({{"nodes", nodes},
                             {"hints", to_json(scale.hints)},
                             {"trees", to_json(scale.trees)}});

@@ -62,10 +62,8 @@ struct Recovery {
     uint64_t own_bytes = 0;
 };
 struct Scale {
-    Recovery hints;       // recovery of the puts missed while down
-    Recovery trees;       // recovery of all keys after losing the disk
-    double seconds = 0;   // CPU time of the simulation
-    uint64_t peak_mb = 0; // peak memory usage of the process
+    Recovery hints; // recovery of the puts missed while down
+    Recovery trees; // recovery of all keys after losing the disk
 };
 Scale ScaleOf(uint32_t nodes, uint64_t seed);
 

@@ -4,9 +4,7 @@
 #include "lab4-failure/figures_measure.h"
 
 #include <algorithm>
-#include <ctime>
 #include <stdexcept>
-#include <sys/resource.h>
 
 extern "C" {
 #include "wire/wire.h"
@@ -148,7 +146,6 @@ void PutAll(World *world, const Setup &setup, Trial *trial,
 
 Scale ScaleOf(uint32_t nodes, uint64_t seed)
 {
-    const std::clock_t started = std::clock();
     Setup setup = RepairedStoreOf(nodes, /*n=*/3, /*r=*/2, /*w=*/2);
     Trial trial(nullptr, Choices(seed));
     TrafficMonitor monitor;
@@ -177,11 +174,6 @@ Scale ScaleOf(uint32_t nodes, uint64_t seed)
     scale.trees = Await(&world, &monitor, setup, keys,
                         [&] { world.RestartEmpty(kFailedNode); });
     world.Close();
-    rusage used = {};
-    getrusage(RUSAGE_SELF, &used);
-    scale.peak_mb = static_cast<uint64_t>(used.ru_maxrss) / 1024;
-    scale.seconds =
-        static_cast<double>(std::clock() - started) / CLOCKS_PER_SEC;
     return scale;
 }
 

@@ -58,8 +58,7 @@ enum class NodeRole {
 // new cluster each time. Further puts and gets then check that no write is lost
 // or duplicated. `setup` must have four nodes, N = 3 and R = W = 2.
 void ExpectSurvivesCrashAfterEachEffect(Trial &t, const Setup &setup,
-                                        NodeRole role,
-                                        const CausalRules &rules = {});
+                                        NodeRole role);
 
 // Runs a get, checks that it returns `values` in any order within `ms`, and
 // returns its operation number. `because` lists related operations to include

@@ -35,14 +35,11 @@ void ExpectBothUntouched(Trial &t, int code, uint64_t untouched,
 }
 
 int ParseCreateReply(Trial &t, const nlohmann::json &reply,
-                     const std::string &function, const std::string &result,
-                     bool *only_results)
+                     const std::string &function, const std::string &result)
 {
     const int code = AnswerCode(reply, 0);
     const bool created = AnswerBool(reply, 1);
 
-    if (only_results != nullptr)
-        *only_results = AnswerBool(reply, 2);
     t.Host().Answered(CodeText(code));
     t.Expect(created == (code == DYN_OK),
              result + " is set if and only if " + function + " returns DYN_OK",

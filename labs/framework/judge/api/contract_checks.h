@@ -26,12 +26,11 @@ void ExpectUntouched(Trial &t, int code, bool untouched,
 void ExpectBothUntouched(Trial &t, int code, uint64_t untouched,
                          const std::string &function);
 
-// Parses the host's reply [code, created, only_results] for a function that
-// creates an object, and returns the code. `result` names the output argument,
-// such as "*ring".
+// Parses the host's reply [code, created] for a function that creates an
+// object, and returns the code. `result` names the output argument, such as
+// "*ring".
 int ParseCreateReply(Trial &t, const nlohmann::json &reply,
-                     const std::string &function, const std::string &result,
-                     bool *only_results);
+                     const std::string &function, const std::string &result);
 
 // The text to print before and after a number, such as {"node ", ""}.
 struct Unit {

@@ -44,13 +44,6 @@ uint64_t StudentObject::Number(std::string_view pattern,
     return RecordNumber(*t_, Call(pattern, arguments));
 }
 
-uint64_t StudentObject::Number(const std::string &text,
-                               const std::string &function,
-                               const json &arguments) const
-{
-    return RecordNumber(*t_, t_->Host().Call(text, function, arguments));
-}
-
 int StudentObject::Make(std::string_view pattern, CallArguments arguments)
 {
     return RecordCreation(Call(pattern, arguments));
@@ -67,13 +60,6 @@ void StudentObject::CreateOrFail(std::string_view pattern,
 {
     t_->ExpectCode(DYN_OK, Make(pattern, arguments),
                    std::string(pattern.substr(0, pattern.find('('))));
-}
-
-void StudentObject::CreateOrFail(const std::string &text,
-                                 const std::string &function,
-                                 const json &arguments)
-{
-    t_->ExpectCode(DYN_OK, Make(text, function, arguments), function);
 }
 
 int StudentObject::RecordCreation(const json &reply)

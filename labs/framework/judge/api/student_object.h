@@ -69,12 +69,8 @@ class StudentObject
     // These overloads take their arguments like Session::Call.
     int Code(const std::string &text, const std::string &function,
              const nlohmann::json &arguments) const;
-    uint64_t Number(const std::string &text, const std::string &function,
-                    const nlohmann::json &arguments) const;
     int Make(const std::string &text, const std::string &function,
              const nlohmann::json &arguments);
-    void CreateOrFail(const std::string &text, const std::string &function,
-                      const nlohmann::json &arguments);
 
     // Marks the object as open, so that it is closed at the end of the trial.
     void CloseAtEnd();

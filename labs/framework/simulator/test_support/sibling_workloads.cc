@@ -133,9 +133,8 @@ void ExpectRacingPutsLoseNothing(Trial &t, const Setup &setup, uint32_t rounds)
 
 // Runs an operation at the node `entry`, and crashes the node `victim` after
 // `effects` effects. Returns false if the victim has fewer effects than that.
-static bool RunWithCrash(Trial &t, const Setup &setup, const CausalRules &rules,
-                         bool is_put, uint32_t entry, uint32_t victim,
-                         uint64_t effects)
+static bool RunWithCrash(Trial &t, const Setup &setup, bool is_put,
+                         uint32_t entry, uint32_t victim, uint64_t effects)
 {
     const std::string rule = "requests succeed again after a node has "
                              "crashed and restarted";
@@ -188,13 +187,13 @@ static bool RunWithCrash(Trial &t, const Setup &setup, const CausalRules &rules,
     PutValue(&world, entry, "x", "b", context, wait_ms, rule);
     get(c);
     get(a);
-    world.Expect(NothingIsLost(world.Operations(), rules));
+    world.Expect(NothingIsLost(world.Operations(), {}));
     world.Close();
     return true;
 }
 
 void ExpectSurvivesCrashAfterEachEffect(Trial &t, const Setup &setup,
-                                        NodeRole role, const CausalRules &rules)
+                                        NodeRole role)
 {
     constexpr uint64_t kMaxEffects = 100; // limits the running time
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
@@ -207,8 +206,8 @@ void ExpectSurvivesCrashAfterEachEffect(Trial &t, const Setup &setup,
                                                              : replicas[0];
 
     for (uint64_t effects = 1; effects <= kMaxEffects; effects++)
-        if (!RunWithCrash(t, setup, rules, role != NodeRole::GetCoordinator,
-                          entry, victim, effects))
+        if (!RunWithCrash(t, setup, role != NodeRole::GetCoordinator, entry,
+                          victim, effects))
             break;
 }
 
