@@ -12,7 +12,7 @@ checksum=$(cksum labs/*/*.toml labs/course/*.py | cksum)
 [ "$checksum" != "$(cat "$folder/checksum" 2>/dev/null)" ] || exit 0
 
 python=$(sh "$scripts/find-python.sh")
-sh "$scripts/install-packages.sh" python || exit
+"$python" -c '' 2>/dev/null || sh "$scripts/install-packages.sh" python || exit
 "$python" -c 'import tomllib' 2>/dev/null || sh "$scripts/install-packages.sh" toml || exit
 rm -f "$folder/checksum"
 "$python" -B -m labs.course.lab_facts "$folder" && echo "$checksum" >"$folder/checksum"
