@@ -29,7 +29,7 @@ from grader.intake.archives import archive_stem
 from grader.intake.read_submission import read_submission
 from grader.results import result as results
 from grader.results import seeds, version
-from grader.sandbox.slot import Level, SlotConfig
+from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
 
 EXIT_OTHER_RULES = 2  # the same status as for the grader's commands
@@ -62,24 +62,6 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         "(default: do not store the result)",
     )
     options.declare(add)
-    add(
-        "--sandbox-reason",
-        metavar="TEXT",
-        help="use the --sandbox level without probing it, and record this reason",
-    )
-    add("--slot", type=int, default=0, help="the sandbox slot to use (default: 0)")
-    add(
-        "--slots",
-        type=int,
-        default=1,
-        help="the number of slots in use at the same time (default: 1)",
-    )
-    add("--work", type=Path, help="the build folder (default: a temporary folder)")
-    add(
-        "--lab-version",
-        metavar="HASH",
-        help="use this hash instead of hashing the kit and the judges",
-    )
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -171,13 +153,9 @@ def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
     student = person(args.student or name or path.name)
     problem = None if path.exists() else f"{path.name} does not exist."
     require_recent_compiler()
-    lab_version = args.lab_version or version.lab_version(lab, settings)
-    level = (
-        backend.detect_sandbox(settings.confine, settings.sandbox)
-        if args.sandbox_reason is None
-        else Level(settings.sandbox, args.sandbox_reason)
-    )
-    slot_config = SlotConfig(settings.confine, level, args.slot, _work_folder(config))
+    lab_version = version.lab_version(lab, settings)
+    level = backend.detect_sandbox(settings.confine, settings.sandbox)
+    slot_config = SlotConfig(settings.confine, level, 0, _work_folder(config))
     try:
         source = Source(student, path, problem=problem)
         submission = read_submission(
@@ -196,18 +174,13 @@ def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
         secret,
         settings,
         slot_config,
-        args.slots,
-        args.result,
-        settings.park_after,
+        result=args.result,
+        park_after_s=settings.park_after,
         backend=backend,
     )
 
 
 def _work_folder(config: pytest.Config) -> Path:
-    work: Path | None = config.option.work
-    if work is not None:
-        work.mkdir(parents=True, exist_ok=True)
-        return work.resolve()
     temporary = tempfile.TemporaryDirectory(prefix="grade-")
     config.add_cleanup(temporary.cleanup)
     work = Path(temporary.name)
