@@ -113,7 +113,7 @@ def reference_of(lab: Lab | None) -> reference.Reference:
 def build_website(built: Sequence[Lab], draft: Draft, course: Course | None) -> None:
     """Updates the pages that the released labs share."""
     released = website.released_labs(draft)
-    guide = to_html(expand_common_guide(ROOT, released), draft.new / GUIDE)
+    guide = to_html(expand_common_guide(released), draft.new / GUIDE)
     for lab in built:
         check_links(lab, draft.new / f"{lab.id}.html", guide)
     website.write(draft, released, built, course)
@@ -129,7 +129,7 @@ def self_study_labs() -> list[Lab]:
 def common_guide(self_study: bool) -> str:
     """Returns the HTML of the guide for a folder with several labs."""
     labs = self_study_labs() if self_study else all_labs()
-    text = expand_common_guide(ROOT, labs)
+    text = expand_common_guide(labs)
     with tempfile.TemporaryDirectory() as folder:
         page = to_html(text, Path(folder, GUIDE)).read_text("utf-8")
     return navigation.with_links(page, home_page.NAME) if self_study else page

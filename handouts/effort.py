@@ -48,7 +48,7 @@ def pdf_pages(lab: Lab) -> int:
 def reading_table(labs: list[Lab], with_pages: bool) -> str:
     """Formats a table of word counts. If several labs require the same header section,
     it is counted only for the first of them."""
-    guide = directives.expand_common_guide(labs[0].root, labs)
+    guide = directives.expand_common_guide(labs)
     texts = {lab.id: directives.reading_of(lab) for lab in labs}
     texts["guide"] = reading.Reading(
         reading.words_in_markdown(guide), reading.required_sections(labs[0], guide), 0

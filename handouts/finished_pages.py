@@ -88,7 +88,7 @@ def path_labs() -> list[Lab]:
 def sources(labs: Sequence[Lab]) -> dict[str, str]:
     """Returns the expanded Markdown of each page. Unlike a self-study folder's pages,
     they omit the solution code of the steps."""
-    return {"guide": directives.expand_common_guide(ROOT, labs)} | {
+    return {"guide": directives.expand_common_guide(labs)} | {
         lab.id: directives.expand(lab, show_code=False) for lab in labs
     }
 

@@ -15,7 +15,6 @@ from labs.course.errors import UserError
 from labs.course.lab import Lab
 from labs.course.lab_loader import find_lab, lab_of, load_lab
 
-HANDOUTS = Path(__file__).resolve().parents[1]
 LAB_TOML = """
 id = "lab1"
 slug = "lab1-ring"

@@ -89,7 +89,7 @@ def test_each_command_of_a_handout_exists(lab: Lab) -> None:
 def test_each_command_of_the_guide_exists() -> None:
     known = set().union(*(targets(lab) for lab in LABS))
     known |= {re.sub(r"\d+$", "N", target) for target in known}
-    commands = named(directives.expand_common_guide(ROOT))
+    commands = named(directives.expand_common_guide(LABS))
     assert {"test-labN", "debug-labN", "trace-labN"} <= commands <= known
 
 

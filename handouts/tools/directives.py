@@ -92,10 +92,9 @@ from handouts.tools import (
 from handouts.tools.errors import HandoutError
 from labs.course import puzzles, questions, short_path
 from labs.course.lab import Lab
-from labs.course.lab_loader import all_labs, load_lab
+from labs.course.lab_loader import load_lab
 from labs.course.starter import effort, has_provided_code, to_write
 
-ROOT = Path(__file__).resolve().parents[2]
 DIRECTIVE = re.compile(r"<!--\s*([a-z][a-z-]*)(?::\s*(.*?))?\s*-->", re.DOTALL)
 # Matches a template's first line, which sends visitors to the finished page.
 POINTER = re.compile(r"\A\ufeff?> .*\]\(read/\w+\.md\).*\n+")
@@ -122,8 +121,7 @@ def contract(lab: Lab, argument: str) -> str:
     anchor = headers.anchor_of(title)
     if lab.track == "core" and anchor in reading.FULL_TRACK_ONLY:
         return ""
-    # An instructor's handout may name a section that the kit has since renamed.
-    if title and anchor in header.sections:
+    if title:
         return f"Read [“{title}” in `{name}`](../{header.path}#{anchor})."
     return f"Read [`{name}`](../{header.path})."
 
@@ -368,7 +366,6 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
     "write": quotes.write,
     "fold": quotes.fold,
     "check": steps.check,
-    "code": lambda lab, functions: "",  # instructors' handouts may still have it
     "rule": lambda lab, rule: "",
     "next": lambda lab, advice: "",
     "points": points,
@@ -533,9 +530,8 @@ def fill_common(labs: Sequence[Lab], path: Path) -> str:
     return replace_directives(labs[0], path, text)
 
 
-def expand_common_guide(root: Path, labs: Sequence[Lab] = ()) -> str:
-    """Returns the Markdown of the guide that `labs` share (by default, all labs)."""
-    labs = labs or all_labs(root)
+def expand_common_guide(labs: Sequence[Lab]) -> str:
+    """Returns the Markdown of the guide that `labs` share."""
     return fill_common(labs, guide_of(labs[0]))
 
 
