@@ -2,18 +2,17 @@
 
 import subprocess
 from pathlib import Path
-from typing import Sequence
 
 from grader.common.errors import GraderError
 from grader.common.paths import judge_path
 from labs.course.lab import SUITES, Lab
 
 
-def list_tests(judge: Path, prefix: Sequence[str] = ()) -> list[str]:
+def list_tests(judge: Path) -> list[str]:
     """Returns the names of a judge's tests, in the order of --gtest_list_tests."""
     try:
         process = subprocess.run(
-            [*prefix, str(judge), "--gtest_list_tests"],
+            [str(judge), "--gtest_list_tests"],
             text=True,
             capture_output=True,
             timeout=60,

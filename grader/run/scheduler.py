@@ -13,7 +13,6 @@ resumed later.
 from __future__ import annotations
 
 import os
-import sys
 import threading
 import time
 from collections import deque
@@ -531,9 +530,3 @@ def grade(plan: Plan, sources: list[Source]) -> Tally:
         finally:
             if not plan.previous:
                 unfinished.remove(plan.out, grading.settled, plan.submissions)
-
-
-if sys.version_info < (3, 9):
-    raise GraderError(
-        "the grader requires Python 3.9 or later; run it with a newer Python"
-    )

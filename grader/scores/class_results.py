@@ -11,7 +11,7 @@ from pathlib import Path
 
 from grader import migrations
 from grader.common.errors import GraderError
-from grader.common.paths import COMMAND, IMPLICIT_COURSE, enclosing_course
+from grader.common.paths import COMMAND, enclosing_course
 from grader.common.text import format_names
 from grader.decisions import adjustments as adjustments_file
 from grader.decisions import confirmations, waivers
@@ -97,7 +97,7 @@ def with_results(labs: Sequence[Lab], folder: Path) -> dict[Lab, Path]:
 
 
 def graded_labs(
-    labs: Sequence[Lab], out_dir: Path, named: bool = True
+    labs: Sequence[Lab], out_dir: Path, named: bool
 ) -> list[tuple[Lab, Path]]:
     """Returns each lab with its results folder. If `named` is false (the user did not
     specify the labs), omits labs without results, unless no lab has any."""
@@ -111,21 +111,6 @@ def graded_labs(
             "--lab"
         )
     return existing or folders
-
-
-def read(
-    labs: Sequence[Lab],
-    out_dir: Path,
-    formats: Formats,
-    named: bool = True,
-    zero_refused: bool = False,
-) -> Sequence[LabResults]:
-    """Loads the stored results without applying any course's deadlines. With
-    `zero_refused`, refused submissions count as 0."""
-    return CourseResults(
-        read_lab(IMPLICIT_COURSE, lab, path, formats, zero_refused)
-        for lab, path in graded_labs(labs, out_dir, named)
-    )
 
 
 def read_lab(

@@ -25,6 +25,7 @@ from unittest import mock
 from grader.checkoffs import removal
 from grader.checkoffs.workbench import Tools, Workbench, workbench
 from grader.common.options import Options
+from grader.common.paths import IMPLICIT_COURSE
 from grader.common.submission import Submission
 from grader.platforms.registry import PLATFORMS
 from grader.results.folders import work_folder
@@ -143,7 +144,8 @@ def code_questions(lab: Lab, work: Path) -> dict[int, CodeQuestion | None]:
     print(f"{lab.label}: grading the reference solution", flush=True)
     flags += [f"--out={work}/out", "--seed=0x1"]
     support.run(support.PYTHON, "-m", "grader", "grade", *flags, work / "in")
-    (row,) = class_results.everybody(class_results.read([lab], work / "out", PLATFORMS))
+    stored = class_results.read_lab(IMPLICIT_COURSE, lab, work / "out", PLATFORMS)
+    (row,) = class_results.everybody([stored])
     result = row.entries[0].with_tests().result
     assert result
     attempt, failures = removal._attempt, {}

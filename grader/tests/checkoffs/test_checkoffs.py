@@ -12,6 +12,7 @@ from typing import Any
 import pytest
 
 from grader.checkoffs import candidates, class_sheets, folder, printouts, records
+from grader.common.paths import IMPLICIT_COURSE
 from grader.platforms.registry import PLATFORMS
 from grader.results.statuses import Kind
 from grader.run.judge_process import Judge
@@ -110,7 +111,8 @@ def scenarios(place: Path) -> set[str]:
 
 
 def outdated(place: Path) -> str:
-    stored = class_results.read([lab_of("lab1")], place / "out", PLATFORMS)
+    lab, out = lab_of("lab1"), place / "out"
+    stored = [class_results.read_lab(IMPLICIT_COURSE, lab, out, PLATFORMS)]
     return "".join(records.outdated_warnings(stored))
 
 

@@ -8,7 +8,6 @@ from typing import Any
 
 import pytest
 
-from grader.platforms.registry import PLATFORMS
 from grader.report.pages.marks_table import table_to_paste
 from grader.scores import class_results
 from grader.tests.support.course import Course, call, grade, page, refuse
@@ -129,7 +128,7 @@ def test_a_team_shares_only_its_written_marks(course: Course) -> None:
     with zipfile.ZipFile(course.out / "feedback.zip") as archive:
         (shared,) = (archive.read(name).decode() for name in archive.namelist())
     assert "Written question 1" in shared and "Check-off" not in shared
-    rows = class_results.rows(class_results.read([course.lab], course.out, PLATFORMS))
+    rows = class_results.rows([course.stored()])
     lines = [table_to_paste(t, 1, rows).count("#") for t in ("written.2", "checkoff")]
     assert lines == [1, 2]
 
@@ -180,7 +179,7 @@ def test_a_pasted_table_is_accepted(course: Course) -> None:
         course.add_submission(name)
     grade(course)
     write(course, '[written.3]\npoints = 4\n"j.doe" = 1.25')
-    rows = class_results.rows(class_results.read([course.lab], course.out, PLATFORMS))
+    rows = class_results.rows([course.stored()])
     text = table_to_paste("written.3", 2, rows)
     cells = report(course, text.replace('= ""', "= 3"))
     marks = sorted(row[2] for row in list(cells.values())[1:])

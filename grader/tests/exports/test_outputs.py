@@ -24,7 +24,6 @@ from grader.common.students import Student
 from grader.common.text import cell, cut, storable, visible
 from grader.exports import gradebook, junit
 from grader.platforms.gradescope import results as gradescope_results
-from grader.platforms.registry import PLATFORMS
 from grader.report import diff
 from grader.report.pages import class_statistics, leaderboard, overview, report
 from grader.report.pages.student_page import student_page
@@ -36,7 +35,7 @@ from grader.results.seeds import Seeds
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from grader.run.judge_check import check_judges
 from grader.run.progress import remark
-from grader.scores.class_results import read, row
+from grader.scores.class_results import row
 from grader.scores.entries import Entry, LabResults, Row
 from grader.scores.visibility import view
 from grader.tests.support.course import HIDDEN, PUBLIC, Course
@@ -583,8 +582,7 @@ def test_parallel_and_serial_reports_are_identical(
     course.grade()
 
     def pages() -> dict[str, bytes]:
-        course_results = read([course.lab], course.out, PLATFORMS)
-        report.write_all(course_results, course.out)
+        report.write_all([course.stored()], course.out)
         return {path.name: path.read_bytes() for path in course.out.rglob("*.html")}
 
     alone = pages()

@@ -8,7 +8,6 @@ import pytest
 
 from grader.common.students import safe_name
 from grader.intake.find_submissions import find_by_file_name
-from grader.platforms.registry import PLATFORMS
 from grader.results.result import next_path
 from grader.scores import class_results
 from grader.tests.support.course import Course, call, change_the_tests, grade
@@ -50,10 +49,7 @@ def test_regrading_does_not_duplicate_students(
     assert stored(course) == [f"{file}.json"]
     result = course.result(file)
     assert (result.score, [old["score"] for old in result.history]) == (70, [60])
-    assert (
-        len(class_results.rows(class_results.read([course.lab], course.out, PLATFORMS)))
-        == 1
-    )
+    assert len(class_results.rows([course.stored()])) == 1
 
 
 def test_the_newest_graded_upload_becomes_the_grade(course: Course) -> None:
@@ -128,7 +124,7 @@ def test_results_from_a_platform_that_was_unknown(
     change_the_tests(course)
     assert call(course, "regrade") == 0
     assert call(course, "grade", str(course.submissions)) == 0
-    (row,) = class_results.rows(class_results.read([course.lab], course.out, PLATFORMS))
+    (row,) = class_results.rows([course.stored()])
     assert row.student.name in ("Milo Arden", "marden")
 
 

@@ -13,7 +13,6 @@ import pytest
 from grader.cli.parser import main
 from grader.common.students import Student
 from grader.platforms.gradescope import results as gradescope_results
-from grader.platforms.registry import PLATFORMS
 from grader.report import diff
 from grader.report.pages import overview
 from grader.report.pages.student_page import student_page
@@ -62,9 +61,7 @@ def test_a_refusal_does_not_replace_a_grade(
     tally = course.grade(**more)
     assert [r.status for r in tally.results.values()] == ["refused"]
     assert (course.out / "results/ada.json").read_bytes() == stored
-    course_results = class_results.read(
-        [course.lab], course.out, PLATFORMS, zero_refused=True
-    )
+    course_results = [course.stored(zero_refused=True)]
     assert class_results.rows(course_results)[0].score == 60
     newer = load(next_path(course.out / "results/ada.json"))
     assert newer and newer.note
@@ -88,7 +85,7 @@ def test_refusals_stored_by_earlier_releases_are_not_grades(course: Course) -> N
     assert "remarks" not in table and "canvas" not in table["student"]
     del table["folder"]
     path.write_text(json.dumps(table | {"complete": True, "score": 0}))
-    (row,) = class_results.rows(class_results.read([course.lab], course.out, PLATFORMS))
+    (row,) = class_results.rows([course.stored()])
     assert not row.counts
     (course.submissions / "ada.zip").unlink()
     course.add_submission("ada")
@@ -101,7 +98,7 @@ def test_the_starter_is_graded_with_a_remark(course: Course) -> None:
     course.add_submission("ada", starter.read_text())
     course.grade()
     assert course.result("ada").remarks == [STARTER]
-    course_results = class_results.read([course.lab], course.out, PLATFORMS)
+    course_results = [course.stored()]
     assert "submitted the unmodified starter" in overview.overview_page(course_results)
     (row,) = class_results.rows(course_results)
     assert STARTER in student_page(row)
@@ -167,7 +164,7 @@ def test_outdated_grades_are_reported_and_regraded(course: Course, capsys: Any) 
         del table["grading_seed"]
         old = {"grader": "1.0+old", "seed": implied_seed("lab1", table["lab_version"])}
         path.write_text(json.dumps(table | old))
-    (lab_results,) = class_results.read([course.lab], course.out, PLATFORMS)
+    lab_results = course.stored()
     assert not any(map(explicit_seed, lab_results.results))
     call(course, "collect")
     output = capsys.readouterr().err

@@ -11,12 +11,15 @@ from typing import Any
 
 from grader.cli.parser import main
 from grader.common.options import Options
+from grader.common.paths import IMPLICIT_COURSE
 from grader.intake.find_submissions import find_submissions
 from grader.platforms.registry import PLATFORMS
 from grader.results.result import Result, load
 from grader.run import scheduler
 from grader.run.plan import Plan
 from grader.run.progress import Tally
+from grader.scores.class_results import read_lab
+from grader.scores.entries import LabResults
 from grader.tests.support.fake_backend import FakeBackend
 from labs.course.lab import ROOT, Lab
 from labs.course.lab_loader import load_lab
@@ -100,6 +103,9 @@ class Course:
         result = load(self.out / "results" / f"{student}.json")
         assert result is not None
         return result
+
+    def stored(self, zero_refused: bool = False) -> LabResults:
+        return read_lab(IMPLICIT_COURSE, self.lab, self.out, PLATFORMS, zero_refused)
 
     def flags(self) -> list[str]:
         return [
