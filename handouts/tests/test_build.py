@@ -14,6 +14,7 @@ from handouts.tools.directives import HandoutError
 from labs.course.errors import UserError
 from labs.course.lab import Lab
 from labs.course.lab_loader import find_lab, lab_of, load_lab
+from tests.support import write_files
 
 LAB_TOML = """
 id = "lab1"
@@ -83,10 +84,7 @@ def lab(tmp_path: Path) -> Lab:
         name = pattern.format(**slots)
         if "*" not in name:
             texts.setdefault(name, f"{name}\n")
-    for name, text in texts.items():
-        path = tmp_path / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_text(text, encoding="utf-8")
+    write_files(tmp_path, {name: text.encode() for name, text in texts.items()})
     return load_lab(find_lab("lab1", tmp_path))
 
 

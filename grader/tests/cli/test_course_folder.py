@@ -3,7 +3,6 @@
 import csv
 import re
 import subprocess
-import tarfile
 from pathlib import Path
 
 import pytest
@@ -12,7 +11,7 @@ from grader import migrations
 from grader.common.options import Options
 from grader.results.version import lab_version
 from grader.tests.support.course_folder import download, edit, work
-from grader.tests.support.golden import GOLDEN
+from grader.tests.support.golden import unpack
 from labs.course import course_file, frozen, questions, syllabus
 from labs.course.lab import ROOT
 from labs.course.lab_loader import lab_of
@@ -167,8 +166,7 @@ def test_a_download_from_another_track_is_not_graded(run, lab, track, parts, wor
 @pytest.mark.parametrize("release", ["1344457", "c29d016", "0de38cd"])
 def test_released_results_keep_their_grades(run, release):
     """Each archive has a class that the release graded, and its gradebook."""
-    with tarfile.open(GOLDEN / f"class-{release}.tar.xz") as tar:
-        tar.extractall()
+    unpack(f"class-{release}")
 
     def scores(name):
         header, *rows = csv.reader(Path(name).read_text("utf-8-sig").splitlines())

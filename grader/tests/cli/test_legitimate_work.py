@@ -6,7 +6,6 @@ from pathlib import Path
 
 import pytest
 
-from grader.tests.support.classes import zipped
 from grader.tests.support.course_folder import (
     BROKEN,
     GOOD,
@@ -19,6 +18,7 @@ from grader.tests.support.course_folder import (
     roster,
     work,
 )
+from grader.tests.support.packing import zip_of
 from labs.course.lab import ROOT
 from tests.support import git, write_files
 
@@ -80,7 +80,7 @@ def test_a_resubmitted_repository_keeps_its_lab_and_author(run, fall):
 )
 def test_an_emailed_archive_joins_the_class(run, fall, name, words):
     grade(run, {MIA: BROKEN}, roster())
-    Path(name).write_bytes(zipped([("lab1/ring.c", GOOD)]))
+    Path(name).write_bytes(zip_of({"lab1/ring.c": GOOD}))
     if words:
         assert "--only LOGIN" in run("grade", name, status=2)
         assert "on the roster" in run("grade", name, "--only=mardne", status=2)
@@ -90,7 +90,7 @@ def test_an_emailed_archive_joins_the_class(run, fall, name, words):
 
 def test_an_archive_may_have_a_long_number_in_its_name(run, fall):
     archive = Path(f"lab1_{'1' * 40}_marden.zip")
-    archive.write_bytes(zipped([("ring.c", GOOD)]))
+    archive.write_bytes(zip_of({"ring.c": GOOD}))
     assert "1 graded" in run("grade", archive, "--no-report")
 
 

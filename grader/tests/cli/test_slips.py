@@ -7,7 +7,6 @@ import re
 import shlex
 import shutil
 import subprocess
-import tarfile
 import zipfile
 from pathlib import Path
 
@@ -30,7 +29,7 @@ from grader.tests.support.course_folder import (
     roster,
     work,
 )
-from grader.tests.support.golden import GOLDEN
+from grader.tests.support.golden import unpack
 from labs.course import course_file
 from labs.course.lab import ROOT
 from tests.support import write_files
@@ -416,8 +415,7 @@ def test_a_course_recognizes_the_track(run, track, status):
 def test_a_released_course_folder_keeps_its_grades_and_can_be_adopted(run, monkeypatch):
     """Release 4b852b8 wrote this folder and expected.csv. It has teams, two markers, a
     waiver, puzzle points, and a check-off from before a resubmission."""
-    with tarfile.open(GOLDEN / "course-4b852b8.tar.xz") as tar:
-        tar.extractall()
+    unpack("course-4b852b8")
     run("init", "copy", "--adopt=fall/grades")
     subprocess.run(["diff", "-r", "fall", "copy"], check=True)
     monkeypatch.chdir("copy")

@@ -1,7 +1,6 @@
 """Tests that a grade depends only on the work and on the course folder."""
 
 import shutil
-import tarfile
 from pathlib import Path
 
 import pytest
@@ -22,7 +21,7 @@ from grader.tests.support.course_folder import (
     result,
     roster,
 )
-from grader.tests.support.golden import GOLDEN
+from grader.tests.support.golden import unpack
 from tests.support import write_files
 
 # The remaining options, grouped by the reason why they need no field in StoredOptions.
@@ -155,8 +154,7 @@ def test_every_gradebook_uses_the_stored_column(run, fall):
 
 
 def test_a_course_of_version_2_1_keeps_its_grades_options_and_seeds(run, monkeypatch):
-    with tarfile.open(GOLDEN / "course-9ca8e84b.tar.xz") as tar:
-        tar.extractall()
+    unpack("course-9ca8e84b")
     monkeypatch.chdir("fall")
     run("collect", "--roster=../export.csv", "--lab=lab1", "--individual-grades")
     for _ in range(2):

@@ -24,9 +24,6 @@ def both_forms(course: Course, files: dict[str, bytes]) -> tuple[Path, Path]:
 
 def submit(course: Course, works: dict[str, bytes], **more: Any) -> Submission:
     shutil.rmtree(course.submissions, ignore_errors=True)
-    for name, data in works.items():
-        path = course.submissions / "ada" / name
-        path.parent.mkdir(parents=True, exist_ok=True)
-        path.write_bytes(data)
+    write_files(course.submissions / "ada", works)
     (ada,) = find_submissions(course.submissions, PLATFORMS).sources
     return read_submission(ada, replace(course.lab, **more))

@@ -9,8 +9,8 @@ import pytest
 from grader.intake import earlier_files
 from grader.results.statuses import Status
 from grader.tests.intake.downloads import submit
-from grader.tests.support.classes import zipped
 from grader.tests.support.course import Course
+from grader.tests.support.packing import zip_of
 
 OWN = {"quorum.c": b"int q;"}
 
@@ -30,7 +30,7 @@ def test_a_helper_whose_normalized_name_is_invalid_is_ignored(
 ) -> None:
     files = OWN | {"ring.c": b"int r;", name: b"int x;"}
     if in_archive:
-        files = {"lab.zip": zipped([*files.items()])}
+        files = {"lab.zip": zip_of(files)}
     with tempfile.TemporaryDirectory() as scratch:
         Path(scratch).chmod(0o755)  # the unpacker may run as another user
         monkeypatch.setattr(tempfile, "tempdir", scratch)

@@ -23,6 +23,7 @@ from grader.platforms.registry import PLATFORMS
 from grader.tests.support.course import Course
 from grader.tests.support.packing import packed, tarred, zipped
 from labs.course.lab import ROOT, Limits
+from tests.support import write_files
 
 GOOD = b"int ring;\n"
 
@@ -59,11 +60,7 @@ def refused(submission: Submission, *words: str) -> None:
 )
 def test_the_files_of_the_lab_are_found(course: Course, names: list[str]) -> None:
     members = {name: GOOD if i == 0 else b"other" for i, name in enumerate(names)}
-    path = course.root / "folder"
-    for name, data in members.items():
-        (path / name).parent.mkdir(parents=True, exist_ok=True)
-        (path / name).write_bytes(data)
-    a = read(course, path)
+    a = read(course, write_files(course.root / "folder", members))
     b = read(course, zipped(course.root / "a.zip", members))
     c = read(course, tarred(course.root / "a.tar.gz", *members.items()))
     assert a.files == b.files == c.files == {"ring.c": GOOD}

@@ -19,6 +19,7 @@ from labs.course.lab import ROOT, Lab
 from labs.course.lab_loader import all_labs, find_lab, load_lab
 from labs.course.starter import starter_of
 from labs.course.syllabus import chosen, parse
+from tests.support import write_files
 
 STARTER = ROOT / "starter"
 WORK = b'#include "dynamo/ring.h"\nint work;\n'
@@ -69,9 +70,7 @@ def submit(
 ) -> Submission:
     folder = course.submissions / "ada"
     shutil.rmtree(folder, ignore_errors=True)
-    for name, data in files.items():
-        (folder / name).parent.mkdir(parents=True, exist_ok=True)
-        (folder / name).write_bytes(data)
+    write_files(folder, files)
     return read_submission(Source(person("ada"), folder), lab or course.lab)
 
 

@@ -21,8 +21,9 @@ from grader.run.plan import Plan
 from grader.scores.class_results import row
 from grader.scores.visibility import view
 from grader.tests.intake.downloads import submit
-from grader.tests.support.classes import EXPORT_WRITERS, FakeStudent, zipped
+from grader.tests.support.classes import EXPORT_WRITERS, FakeStudent
 from grader.tests.support.course import Course
+from grader.tests.support.packing import zip_of
 from grader.tests.support.sample_results import graded
 from labs.course.lab import ROOT, with_split
 from labs.course.lab_loader import find_lab, load_lab
@@ -41,7 +42,7 @@ def test_helper_files_are_accepted(course: Course) -> None:
         files = {f"{place}{name}": data for name, data in (SPLIT | OWN).items()}
         submission = submit(course, files)
         assert (submission.files, submission.remarks) == (SPLIT, ())
-        assert submit(course, {"lab1.zip": zipped([*files.items()])}) == submission
+        assert submit(course, {"lab1.zip": zip_of(files)}) == submission
 
 
 @pytest.mark.parametrize("write", EXPORT_WRITERS.values(), ids=EXPORT_WRITERS)

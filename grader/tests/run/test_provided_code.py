@@ -9,6 +9,7 @@ from labs.course.lab import ROOT
 from labs.course.lab_loader import lab_of
 from labs.course.starter import PROVIDED, provided_files
 from labs.course.syllabus import Syllabus, chosen
+from tests.support import write_files
 
 CORE = chosen(lab_of("lab3"), Syllabus("core"))
 TESTS = "--", "-k", "GetReturnsLatestPut"
@@ -18,9 +19,7 @@ def submit(place):
     """Submits a whole package, in which the provided files have been damaged."""
     files = {f"starter/{n}": (ROOT / "solution" / n).read_text() for n in CORE.sources}
     files |= {f"{PROVIDED}/{name}": "#error edited\n" for name in provided_files(CORE)}
-    for name, text in files.items():
-        (place / "in/ada" / name).parent.mkdir(parents=True, exist_ok=True)
-        (place / "in/ada" / name).write_text(text)
+    write_files(place / "in/ada", {name: text.encode() for name, text in files.items()})
 
 
 def test_a_finished_core_package_passes(tmp_path):

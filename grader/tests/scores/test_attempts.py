@@ -2,7 +2,6 @@
 
 import re
 import shutil
-import tarfile
 import zipfile
 from pathlib import Path
 
@@ -26,7 +25,7 @@ from grader.tests.support.course_folder import (
     result,
     roster,
 )
-from grader.tests.support.golden import GOLDEN
+from grader.tests.support.golden import unpack
 from grader.tests.support.imports import after_import, as_text
 from tests.support import write_files
 
@@ -201,8 +200,7 @@ def test_changes_of_the_export_options_are_explained(run, fall):
 def test_a_course_of_version_2_2_keeps_its_grades_and_attempts(run, monkeypatch):
     """Release ea7847a8 wrote this folder and expected.csv. Mia has two uploads, and Tom
     has an upload and an emailed archive with a lower score."""
-    with tarfile.open(GOLDEN / "course-ea7847a8.tar.xz") as tar:
-        tar.extractall()
+    unpack("course-ea7847a8")
     monkeypatch.chdir("fall")
     for command in (["report"], ["regrade", "--update=rules"]):
         output = run(*command) + run("collect", roster(), "--to=../import.csv")
@@ -214,8 +212,7 @@ def test_a_course_of_version_2_2_keeps_its_grades_and_attempts(run, monkeypatch)
 
 
 def test_a_change_since_an_export_of_version_2_2_is_explained(run, monkeypatch):
-    with tarfile.open(GOLDEN / "course-ea7847a8.tar.xz") as tar:
-        tar.extractall()
+    unpack("course-ea7847a8")
     monkeypatch.chdir("fall")
     decide("[marden]\nbonus = -25")
     output = run("collect", "--roster=../expected.csv")

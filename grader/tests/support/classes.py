@@ -10,14 +10,12 @@ from __future__ import annotations
 import csv
 import io
 import json
-import tarfile
 import unicodedata
-import zipfile
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Literal
 
+from grader.tests.support.packing import packed, zip_of
 from labs.course.lab import ROOT
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
@@ -26,7 +24,6 @@ from labs.course.mutants import load_mutant
 # A student's upload, as (file name, contents) pairs in upload order.
 Upload = list[tuple[str, bytes]]
 COLUMN = "Lab 1: The ring (771001)"
-REFUSED = "refused"  # used instead of a score when there is no grade
 
 
 # ---- Submissions ----
@@ -69,46 +66,14 @@ SOLUTIONS: dict[str, Callable[[], str]] = {
 }
 
 
-def zipped(files: Upload) -> bytes:
-    data = io.BytesIO()
-    with zipfile.ZipFile(data, "w", zipfile.ZIP_DEFLATED) as archive:
-        for name, text in files:
-            archive.writestr(name, text)
-    return data.getvalue()
-
-
-def tarred(files: Upload, mode: Literal["w:gz", "w:xz"]) -> bytes:
-    data = io.BytesIO()
-    with tarfile.open(fileobj=data, mode=mode) as archive:
-        for name, text in files:
-            member = tarfile.TarInfo(name)
-            member.size = len(text)
-            archive.addfile(member, io.BytesIO(text))
-    return data.getvalue()
-
-
-def seven_zip(files: Upload) -> bytes:
-    import libarchive  # Debian's python3-libarchive-c
-
-    data = io.BytesIO()
-
-    def write(block: bytes) -> int:
-        return data.write(block)
-
-    with libarchive.custom_writer(write, "7zip") as archive:
-        for name, text in files:
-            archive.add_file_from_memory(name, len(text), text)
-    return data.getvalue()
-
-
-def package(text: bytes) -> Upload:
+def package(text: bytes) -> dict[str, bytes]:
     """Returns the files of a student's entire project folder."""
-    return [
-        ("dynamo-lab1/README.md", b"# Lab 1\n"),
-        ("dynamo-lab1/starter/ring.c", text),
-        ("dynamo-lab1/.git/HEAD", b"ref: refs/heads/main\n"),
-        ("__MACOSX/dynamo-lab1/starter/._ring.c", b"\0\5\26\7"),
-    ]
+    return {
+        "dynamo-lab1/README.md": b"# Lab 1\n",
+        "dynamo-lab1/starter/ring.c": text,
+        "dynamo-lab1/.git/HEAD": b"ref: refs/heads/main\n",
+        "__MACOSX/dynamo-lab1/starter/._ring.c": b"\0\5\26\7",
+    }
 
 
 OLD = b"/* an older copy */\nint ring_join(void) { return 1; }\n"
@@ -121,17 +86,17 @@ PACKAGINGS: dict[str, Callable[[bytes], Upload]] = {
     "windows": lambda text: [("ring.c", text.replace(b"\n", b"\r\n"))],
     "notepad": lambda text: [("ring.c", text.decode("utf-8").encode("utf-16"))],
     "marked": lambda text: [("ring.c", b"\xef\xbb\xbf" + text)],
-    "zip": lambda text: [("lab1.zip", zipped([("ring.c", text)]))],
-    "package": lambda text: [("dynamo-lab1.zip", zipped(package(text)))],
-    "tar.gz": lambda text: [("lab1.tar.gz", tarred([("ring.c", text)], "w:gz"))],
-    "tar.xz": lambda text: [("lab1.tar.xz", tarred(package(text), "w:xz"))],
-    "7z": lambda text: [("lab1.7z", seven_zip([("lab1/ring.c", text)]))],
+    "zip": lambda text: [("lab1.zip", zip_of({"ring.c": text}))],
+    "package": lambda text: [("dynamo-lab1.zip", zip_of(package(text)))],
+    "tar.gz": lambda text: [("lab1.tar.gz", packed({"ring.c": text}, "pax", "gzip"))],
+    "tar.xz": lambda text: [("lab1.tar.xz", packed(package(text), "pax", "xz"))],
+    "7z": lambda text: [("lab1.7z", packed({"lab1/ring.c": text}, "7zip"))],
     "nested": lambda text: [
-        ("all.zip", zipped([("lab1.tgz", tarred([("ring.c", text)], "w:gz"))]))
+        ("all.zip", zip_of({"lab1.tgz": packed({"ring.c": text}, "pax", "gzip")}))
     ],
     "beside notes": lambda text: [
         ("notes.txt", b"I did it by myself.\n"),
-        ("lab1.zip", zipped([("ring.c", text)])),
+        ("lab1.zip", zip_of({"ring.c": text})),
     ],
     "beside the starter": lambda text: [
         ("ring.c", (ROOT / "starter/ring.c").read_bytes() + b"\r\n"),
@@ -141,7 +106,7 @@ PACKAGINGS: dict[str, Callable[[bytes], Upload]] = {
 # These uploads cannot be graded, regardless of the solution.
 UNREADABLE: dict[str, Callable[[bytes], Upload]] = {
     "essay": lambda _: [("essay.pdf", b"%PDF-1.4\n%\xe2\xe3\xcf\xd3\n")],
-    "damaged": lambda text: [("lab1.zip", zipped([("ring.c", text)])[:900])],
+    "damaged": lambda text: [("lab1.zip", zip_of({"ring.c": text})[:900])],
     "two answers": lambda text: [("ring (1).c", text), ("ring (2).c", OLD)],
 }
 

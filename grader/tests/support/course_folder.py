@@ -11,8 +11,8 @@ from unittest import mock
 
 from grader.common.errors import GraderError
 from grader.run.scheduler import Grading
-from grader.tests.support.classes import zipped
 from grader.tests.support.imports import after_import, table
+from grader.tests.support.packing import zip_of
 from labs.course import frozen, starter, syllabus
 from labs.course.lab_loader import lab_of
 from tests.support import write_files
@@ -41,7 +41,7 @@ def download(name, files):
     """Writes a download with one folder and one archive."""
     data = {file: text.encode() for file, text in files.items()}
     loose = {f"ada/{file}": each for file, each in data.items()}
-    return write_files(Path(name), loose | {"bob.zip": zipped(list(data.items()))})
+    return write_files(Path(name), loose | {"bob.zip": zip_of(data)})
 
 
 def edit(path, old, new):
@@ -76,7 +76,7 @@ def decide(text, name="adjustments.toml"):
 
 
 def archive(names, text=GOOD):
-    return zipped([(name, text) for name in names])
+    return zip_of(dict.fromkeys(names, text))
 
 
 def grade_lab(run, lab, files, *words, status=0):

@@ -4,6 +4,7 @@ from pathlib import Path
 
 from grader.checkoffs import folder
 from grader.cli.parser import main
+from tests.support import write_files
 
 SECRET = b"0" * 64  # makes the questions the same in every run of these tests
 
@@ -13,8 +14,6 @@ def run(command: str, lab: str, place: Path, *words: object) -> int:
 
 
 def grade(lab: str, place: Path, files: dict[str, str], *words: object) -> None:
-    for name, text in files.items():
-        (place / "in" / name).parent.mkdir(parents=True, exist_ok=True)
-        (place / "in" / name).write_text(text, "utf-8")
+    write_files(place / "in", {name: text.encode() for name, text in files.items()})
     assert run("grade", lab, place, place / "in", "--no-report", *words) in (0, 1)
     (place / "out" / folder.SECRET).write_bytes(SECRET)
