@@ -50,6 +50,15 @@ def hidden_visibility(table):
     return found
 
 
+def test_a_score_is_recorded_unless_the_judge_fails(course, capsys):
+    ada = {"email": "ada@example.edu", "id": 5, "name": "Ada L"}
+    table = autograde(course, "Ring.Finds fail expected 3", users=[ada])
+    assert table["score"] == 60 and len(table["tests"]) == 6  # with the summary
+    assert "(full track, parts A, B)" in "".join(capsys.readouterr())
+    assert autograde(course, "Ring.Finds die") is None
+    assert "No score was recorded" in capsys.readouterr().out
+
+
 # ---- Hidden tests ----
 
 

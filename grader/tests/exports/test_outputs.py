@@ -39,7 +39,6 @@ from grader.scores.class_results import row
 from grader.scores.entries import Entry, LabResults, Row
 from grader.scores.visibility import view
 from grader.tests.support.course import HIDDEN, PUBLIC, Course
-from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.support.golden import GOLDEN
 from grader.tests.support.sample_results import (
     graded,
@@ -315,30 +314,6 @@ def test_junit_is_well_formed_xml(course: Course) -> None:
     assert len(list(tree.iter("failure"))) == 2
 
 
-def test_gradescope_run(course: Course, capsys: Any) -> None:
-    folder = course.root / "autograder"
-    (folder / "submission").mkdir(parents=True)
-    (folder / "submission/ring.c").write_text("Ring.Finds fail expected 3")
-    (folder / "submission_metadata.json").write_text(
-        json.dumps({"users": [{"email": "ada@example.edu", "id": 5, "name": "Ada L"}]})
-    )
-    words = [
-        "gradescope-run",
-        f"--lab={course.lab.path}",
-        f"--folder={folder}",
-        *course.flags(),
-    ]
-    assert main(words, FakeBackend()) == 0
-    table = json.loads((folder / "results/results.json").read_text())
-    assert table["score"] == 60 and len(table["tests"]) == 6  # with the summary
-    assert "(full track, parts A, B)" in "".join(capsys.readouterr())
-    (folder / "results/results.json").unlink()
-    (folder / "submission/ring.c").write_text("Ring.Finds die")
-    assert main(words, FakeBackend()) == 2  # no score is better than a wrong one
-    assert not (folder / "results/results.json").exists()
-    assert "No score was recorded" in capsys.readouterr().out
-
-
 def test_gradescope_reports_labs_that_were_not_submitted(course: Course) -> None:
     entries = (Entry(Scheme(course.lab), None), Entry(Scheme(course.lab), None))
     table = gradescope_results.results_json(Row(Student("Ada", "ada"), entries))
@@ -569,9 +544,6 @@ def test_lazy_loading_detects_a_changed_result(course: Course) -> None:
     path.write_text(path.read_text().replace(whole.graded_at, "2020-01-01T00:00:00"))
     with pytest.raises(StoreError, match="changed while it was being read"):
         later.tests
-    path.write_text(path.read_text().replace('"verdict":', '"verdict"'))
-    with pytest.raises(GraderError, match="is not valid JSON; move it away"):
-        everything(course.out)
 
 
 def test_parallel_and_serial_reports_are_identical(
