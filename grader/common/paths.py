@@ -55,10 +55,6 @@ def judge_path(judges: Path, lab: Lab, suite: str) -> Path:
     return judges / f"{lab.id}-{suite}"
 
 
-def object_name(name: str) -> str:
-    return Path(name).with_suffix(".o").name
-
-
 def reference_object(reference: Path, name: str) -> Path:
     """Returns the path of the compiled reference version of a source file."""
-    return reference / object_name(name)
+    return reference / Path(name).with_suffix(".o").name
