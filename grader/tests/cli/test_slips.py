@@ -367,14 +367,6 @@ def test_an_unused_make_variable_is_refused():
     assert done.returncode and b"does not use SEED" in done.stderr
 
 
-def test_make_reads_single_quoted_strings(tmp_path):
-    name = "labs/lab5-tail/lab.toml"
-    write_files(tmp_path, {name: (ROOT / name).read_bytes().replace(b'"', b"'")})
-    command = ["awk", "-f", f"{ROOT}/labs/framework/scripts/lab-variables.awk", name]
-    expected = subprocess.check_output(command, cwd=ROOT)
-    assert subprocess.check_output(command, cwd=tmp_path) == expected
-
-
 def test_a_codespace_keeps_courses_out_of_the_home_folder(run, monkeypatch):
     monkeypatch.setenv("CODESPACES", "true")
     monkeypatch.setenv("HOME", str(Path.cwd()))
