@@ -37,4 +37,4 @@ def test_a_bug_in_the_smallest_case_is_found_with_every_seed(tmp_path: Path) -> 
     assert {each.verdict for each in with_seeds()} == {"failed"}
     assert run(out, SHARES, "--case=10000").verdict == "failed"
     at_home = run(out, SHARES)
-    assert set(with_seeds("--standard-cases")) == {at_home}
+    assert with_seeds("--standard-cases") == [at_home] * 6
