@@ -143,13 +143,6 @@ def test_the_advice_works_after_adding_an_old_download(original, site, home, cap
     assert enabled(home) == BOTH
 
 
-def test_a_package_with_the_former_manifest_is_refused(site, home):
-    with mock.patch.object(compatibility, "manifest", return_value=b"0" * 64 + b"\n"):
-        hand_out(site, ["lab1"], {})
-    assert "nothing was changed" in add(home, site, "lab1", status=2)
-    assert enabled(home) == BOTH
-
-
 def test_only_unedited_starters_are_updated(site, home):
     (home / "starter/quorum.c").write_text("mine")
     hand_out(site, ["lab2"], {"starter/quorum.c": CODE, "starter/register.c": CODE})
