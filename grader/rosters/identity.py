@@ -106,8 +106,8 @@ def flatten_name(text: str) -> str:
 
 
 def _flattened_forms(student: Student) -> set[str]:
-    """Returns the forms that a name may take as a single word in a file name. The
-    family name comes first, and any number of trailing words may belong to it."""
+    """Returns the possible one-word forms of a name in a file name, family name first.
+    The family name may be the last one or more words of the full name."""
     words = first_last(student.name).split()
     rotations = (words[i:] + words[:i] for i in range(min(len(words), 8)))
     return {flatten_name(" ".join(each)) for each in rotations} - {""}

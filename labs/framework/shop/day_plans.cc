@@ -16,7 +16,8 @@ const DayRules kDayRules = {{{GoalRule::Missed, 10},
                             /*has_separate_streams=*/true,
                             /*spare_calls=*/50000};
 
-// The day "changes" has no lost disks, and limits each kind of wrong page.
+// Rules for the day named "changes", which loses no disks. Each kind of wrong
+// page has its own limit.
 const DayRules kChangesDayRules = {{{GoalRule::Missed, 10},
                                     {GoalRule::Lost, 0},
                                     {GoalRule::Stale, 150},

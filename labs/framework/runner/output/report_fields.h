@@ -22,7 +22,7 @@ struct ReportedCall {
 // Members that do not apply to a failure are empty.
 struct ReportFields {
     ViolationKind kind = ViolationKind::Expectation;
-    // True for a run of nodes, which has a story. Other failures list calls.
+    // True if the report has the story of a cluster run, not a list of calls.
     bool is_run = false;
 
     // The test's rule, or the coding rule that this kind of violation breaks.
