@@ -45,9 +45,9 @@ Lab 1: The ring (71),Lab 2: Quorums (72),Lab 2 check-off (73)
 """
 
 
-def manual(start):
+def manual(start, page="README.md"):
     """Returns the first command in the manual's examples that begins with `start`."""
-    text = (ROOT / "grader/README.md").read_text()
+    text = (ROOT / "grader" / page).read_text()
     return re.findall(rf"(?m)^{re.escape(start)}.*", text)[0]
 
 
