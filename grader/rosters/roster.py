@@ -50,7 +50,7 @@ class GradebookFormat:
 
     def is_export(self, titles: Sequence[str]) -> bool:
         """Returns whether an unrecognized header comes from one of this platform's
-        other exports, such as Moodle's course gradebook."""
+        other exports, such as the gradebook of the whole course."""
         return False
 
     def is_import_file(self, roster: Roster) -> bool:
