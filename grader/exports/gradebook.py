@@ -31,7 +31,7 @@ NOTES_COLUMN = "Final Points Notes"  # an import ignores titles with "Final Poin
 def score_cell(entry: Entry) -> str:
     if entry.adjustment.excused:
         return "EX"
-    return "" if entry.score is None or entry.is_cut_short else number(entry.score)
+    return "" if entry.final_score is None else number(entry.final_score)
 
 
 def scores(row: Row) -> list[str]:
@@ -47,11 +47,10 @@ def _mark_cells(entry: Entry) -> list[str]:
     """Returns the cells that a lab's score is the sum of, if the lab has marks."""
     if not entry.marks:
         return []
-    values = [entry.code_score, *(None if m.upcoming else m.value for m in entry.marks)]
+    marks = (None if mark.upcoming else mark.value for mark in entry.marks)
+    values = [entry.final_code_score, *marks]
     if entry.adjustment.excused:
         return ["EX"] * len(values)
-    if entry.is_cut_short:
-        values[0] = None
     empty = ["", *(mark.text for mark in entry.marks)]
     return [text if v is None else number(v) for v, text in zip(values, empty)]
 

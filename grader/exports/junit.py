@@ -34,7 +34,7 @@ def to_xml(rows: Sequence[Row]) -> bytes:
         if result.graded_at:
             suite.set("timestamp", result.graded_at)
         deduction, allowance = entry.breakdown.deduction, entry.breakdown.allowance
-        has_score = entry.score is not None and not entry.is_cut_short
+        has_score = entry.final_score is not None
         properties = xml.SubElement(suite, "properties")
         for name, value in (
             ("score", f"{entry.score:g}" if has_score else ""),

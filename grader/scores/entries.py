@@ -183,6 +183,16 @@ class Entry:
         return bool(self.result and self.result.out_of_time) and not is_full
 
     @property
+    def final_code_score(self) -> float | None:
+        """`code_score`, or None while the gradebook holds it back."""
+        return None if self.is_cut_short else self.code_score
+
+    @property
+    def final_score(self) -> float | None:
+        """`score`, or None while the gradebook holds it back."""
+        return None if self.is_cut_short else self.score
+
+    @property
     def is_chosen(self) -> bool:
         """Whether the instructor chose the attempt that counts."""
         return bool(self.result and attempt_log.current(self.result).chosen)

@@ -9,6 +9,7 @@ answers_page      shows the class's written answers, question by question
 marks_file        prepares a blank file of check-off marks
 marks_table       formats marks for a marker's file
 overview          the instructor's overview of the class
+lab_summary       the overview's figures for one lab
 class_statistics  per-test and per-submission statistics for the overview
 leaderboard       ranks students by their measurements
 templating        the Jinja environment and its filters

@@ -12,11 +12,12 @@ from typing import Iterable, Sequence
 from markupsafe import Markup
 
 from grader.common.text import number
+from grader.report.pages.student_page import LabView, StudentView
 from grader.report.pages.templating import render
 from grader.results.result import Result, TestResult
 from grader.results.statuses import BuildStatus, Kind, Status, Verdict
 from grader.scores.entries import Entry, LabResults, Row
-from labs.course.lab import Lab
+from labs.course.lab import Lab, total
 
 COSTLY_SHARE = 0.25
 
@@ -30,8 +31,8 @@ class OutcomeCounts:
     kinds: Counter[Kind] = field(default_factory=Counter)
     # Run times, excluding build failures and tests cut off by the total time limit.
     ms: list[int] = field(default_factory=list)
-    # The file names of the students who failed the test, unless their code did not
-    # build or is the unmodified starter.
+    # The file names of the students who failed the test, unless it failed because of a
+    # build error, or they submitted the unmodified starter.
     failed: list[str] = field(default_factory=list)
 
     def add(self, test: TestResult) -> None:
@@ -50,13 +51,27 @@ def _count(counts: dict[str, OutcomeCounts], entry: Entry, student: str) -> None
     result = entry.result
     if result is None or not result.counts:
         return
+    unbuilt = set().union(*_lost_to_build_errors(result, entry.lab).values())
     for name, test in zip(entry.lab.by_name, result.tests_of(entry.lab)):
         if test is None or test.kind == Kind.UNWRITTEN:
             continue
         count = counts.get(name) or counts.setdefault(name, OutcomeCounts())
         count.add(test)
-        if not (test.passed or test.kind == Kind.BUILD or result.untouched):
+        has_build_error = test.kind == Kind.BUILD or name in unbuilt
+        if not (test.passed or has_build_error or result.untouched):
             count.failed.append(student)
+
+
+def _add_parts(sums: dict[str, float], shown: LabView) -> None:
+    """Adds the scores of the parts, as on the student's page, if the gradebook has the
+    student's score."""
+    if shown.entry.final_code_score is not None:
+        _add(sums, {each.part.id: each.score for each in shown.parts})
+
+
+def _add(sums: dict[str, float], points: dict[str, float]) -> None:
+    for key, value in points.items():
+        sums[key] = total([sums.get(key, 0), value])
 
 
 def _lost_to_build_errors(result: Result, lab: Lab) -> dict[str, set[str]]:
@@ -171,6 +186,8 @@ class Statistics:
 
     # Test outcomes, by lab ID and test name.
     counts: dict[str, dict[str, OutcomeCounts]] = field(default_factory=dict)
+    # The sum of the students' scores for each part, by lab ID and part ID.
+    part_sums: dict[str, dict[str, float]] = field(default_factory=dict)
     # Reasons to review a submission, by lab ID and the student's file name.
     to_review: dict[tuple[str, str], list[str]] = field(default_factory=dict)
     # The results of costly_errors(), with the same keys.
@@ -178,11 +195,14 @@ class Statistics:
     rows: Markup = Markup()  # rendered rows of the submissions table
 
 
-def collect_statistics(students: Sequence[Row], table: TableContext) -> Statistics:
+def collect_statistics(pages: Sequence[StudentView], table: TableContext) -> Statistics:
+    students = [page.row for page in pages]
     found = Statistics(rows=render("submissions.html", rows=students, table=table))
-    for row in students:
-        for entry in row.entries:
+    for row, labs in pages:
+        for shown in labs:
+            entry = shown.entry
             _count(found.counts.setdefault(entry.lab.id, {}), entry, row.student.file)
+            _add_parts(found.part_sums.setdefault(entry.lab.id, {}), shown)
             if reasons := review_reasons(entry):
                 found.to_review[entry.lab.id, row.student.file] = reasons
             if errors := costly_errors(entry):
@@ -197,13 +217,15 @@ def merge_statistics(parts: Iterable[Statistics]) -> Statistics:
         merged.to_review.update(part.to_review)
         merged.costly.update(part.costly)
         merged.rows += part.rows
+        for lab, points in part.part_sums.items():
+            _add(merged.part_sums.setdefault(lab, {}), points)
         for lab, counts in part.counts.items():
             sums = merged.counts.setdefault(lab, {})
             for name, count in counts.items():
-                total = sums.setdefault(name, OutcomeCounts())
-                total.passed += count.passed
-                total.judged += count.judged
-                total.kinds.update(count.kinds)
-                total.ms += count.ms
-                total.failed += count.failed
+                summed = sums.setdefault(name, OutcomeCounts())
+                summed.passed += count.passed
+                summed.judged += count.judged
+                summed.kinds.update(count.kinds)
+                summed.ms += count.ms
+                summed.failed += count.failed
     return merged

@@ -29,7 +29,7 @@ from grader.report.pages.class_statistics import (
     table_context,
 )
 from grader.report.pages.overview import overview_page
-from grader.report.pages.student_page import student_page
+from grader.report.pages.student_page import StudentView
 from grader.report.pages.templating import TEMPLATES
 from grader.results.result import write_atomically
 from grader.scores.class_results import rows
@@ -40,9 +40,9 @@ from labs.course.jobs import default_jobs
 BATCH_SIZE = 50  # the number of students per batch of work for a worker process
 
 
-def _write(row: Row, folder: Path) -> None:
-    page = student_page(row).encode("utf-8")
-    target = folder / f"{row.student.file}.html"
+def _write(shown: StudentView, folder: Path) -> None:
+    page = shown.render().encode("utf-8")
+    target = folder / f"{shown.row.student.file}.html"
     if not _same(target, page):
         # no need to sync; pages can be regenerated
         write_atomically(target, page, wait=False)
@@ -60,9 +60,11 @@ def _init_worker(students: Sequence[Row], folder: Path, table: TableContext) -> 
 
 def _write_batch(start: int) -> Statistics:
     students, folder, table = _worker_state
-    batch = [row.with_tests() for row in students[start : start + BATCH_SIZE]]
-    for row in batch:
-        _write(row, folder)
+    batch = [
+        StudentView.of(row.with_tests()) for row in students[start : start + BATCH_SIZE]
+    ]
+    for shown in batch:
+        _write(shown, folder)
     return collect_statistics(batch, table)
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from grader.report.pages.templating import environment
 from grader.results.statuses import Status
@@ -41,13 +42,21 @@ def _lab_view(entry: Entry) -> LabView:
     return shown
 
 
+class StudentView(NamedTuple):
+    """The contents of a student's page. The overview's statistics use them too."""
+
+    row: Row
+    labs: list[LabView]
+
+    @classmethod
+    def of(cls, row: Row) -> StudentView:
+        return cls(row, [_lab_view(entry) for entry in row.entries])
+
+    def render(self) -> str:
+        title = label([entry.lab for entry in self.row.entries])
+        template = environment().get_template("student.html")
+        return template.render(title=title, row=self.row, labs=self.labs)
+
+
 def student_page(row: Row) -> str:
-    return (
-        environment()
-        .get_template("student.html")
-        .render(
-            title=label([entry.lab for entry in row.entries]),
-            row=row,
-            labs=[_lab_view(entry) for entry in row.entries],
-        )
-    )
+    return StudentView.of(row).render()

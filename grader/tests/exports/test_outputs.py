@@ -25,7 +25,13 @@ from grader.common.text import cell, cut, storable, visible
 from grader.exports import gradebook, junit
 from grader.platforms.gradescope import results as gradescope_results
 from grader.report import diff
-from grader.report.pages import class_statistics, leaderboard, overview, report
+from grader.report.pages import (
+    class_statistics,
+    lab_summary,
+    leaderboard,
+    overview,
+    report,
+)
 from grader.report.pages.student_page import student_page
 from grader.results import result as results
 from grader.results.reader import everything
@@ -165,11 +171,11 @@ def test_pages_are_inert_and_self_contained(course: Course) -> None:
 
 @pytest.mark.parametrize("highest", [0, 1, 2.5, 13, 51, 129, 1000])
 def test_histogram_has_round_boundaries_and_counts_every_score(highest: float) -> None:
-    bars = overview.histogram([0, highest / 2, highest], highest)
+    bars = lab_summary.histogram([0, highest / 2, highest], highest)
     ends = [float(bar.low) for bar in bars] + [float(bars[-1].high)]
     size = ends[1]
     assert ends == [size * i for i in range(len(bars) + 1)]
-    assert str(size).strip("0.")[0] in "125" and len(bars) <= overview.MAX_BARS
+    assert str(size).strip("0.")[0] in "125" and len(bars) <= lab_summary.MAX_BARS
     assert highest <= ends[-1] < highest + size or highest == 0
     assert sum(bar.count for bar in bars) == 3 and bars[-1].count >= 1
 

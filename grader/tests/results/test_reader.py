@@ -10,6 +10,7 @@ import pytest
 from grader.common.errors import GraderError
 from grader.common.students import Student
 from grader.report.pages.class_statistics import collect_statistics, table_context
+from grader.report.pages.student_page import StudentView
 from grader.results.reader import everything, with_tests
 from grader.results.result import Measure, Result, TestResult, load
 from grader.results.statuses import Kind, Status, Verdict
@@ -123,10 +124,8 @@ def test_class_statistics_are_counted_per_test(course: Course) -> None:
         del each.tests[rng.randrange(5)]
     for each in results:
         each.status = Status.GRADED
-    students = [row(lab, each) for each in results]
-    found = collect_statistics(students, table_context(students, [], None)).counts[
-        lab.id
-    ]
+    pages = [StudentView.of(row(lab, each)) for each in results]
+    found = collect_statistics(pages, table_context([], [], None)).counts[lab.id]
     for test in lab.tests:
         outcomes = [got for each in results if (got := each.test(test.name))]
         judged = [got for got in outcomes if got.verdict != "infra-error"]
