@@ -420,21 +420,21 @@ void SingleNode::CrashAndRestart()
     Open();
 }
 
-size_t SingleNode::DeliverMany(node_id from,
-                               const std::vector<OwnedMessage> &messages,
-                               const std::string &line)
+SentMessages SingleNode::DeliverMany(node_id from,
+                                     const std::vector<OwnedMessage> &messages,
+                                     const std::string &line)
 {
     std::vector<std::string> bytes;
-    size_t sent = 0;
+    SentMessages sent;
 
     for (const OwnedMessage &message : messages)
         bytes.push_back(BytesOf(message));
     Log("note", setup_.self).Whole("text", line).Number("request", 0);
     trace_.Record(false);
     host_->Messages(now_ms_, from, bytes, [&](const Effects &effects) {
-        sent += ApplyEffects(effects).size();
+        Append(&sent, ApplyEffects(effects));
     });
-    sent += Settle({}, kMaxDueTimers * messages.size()).size();
+    Append(&sent, Settle({}, kMaxDueTimers * messages.size()));
     trace_.Record(t_.Tracing());
     return sent;
 }
