@@ -253,7 +253,8 @@ def test_a_sheet_shows_the_first_and_last_steps_without_hints() -> None:
         story=[*(f"{n}. A put." for n in range(1, 99)), "99. A long\nget."],
     )
     *steps, result = story(report).split("\n")
-    assert steps[::3] == ["(3 nodes) 1. A put.", "…", "99. A long get."]
+    assert steps[:2] == ["Setup: 3 nodes", "1. A put."] and len(steps) == 7
+    assert "…" in steps and steps[-1] == "99. A long get."
     assert (
         result == "Result: version BIG2.2 after 5.BIG1 (huge numbers: BIG1 < BIG2 < …)"
     )
@@ -292,3 +293,20 @@ def test_a_result_may_not_describe_the_missing_code(code, seen, expected):
     source = f"void f(struct env *env, int *out) {{ {code} }}".encode()
     (candidate,) = ranked(lab_of("lab2"), {"quorum.c": source}, 1)
     assert is_fair_question(candidate, source, Report(seen=seen)) == expected
+
+
+@pytest.mark.parametrize(
+    "report, expected",
+    [
+        (Report(calls=["vclock_merge(<1:1, 2:1, ... 300 entries>) -> 0"]), False),
+        (Report(calls=["ring_decode(0102... (4096 bytes)) -> 0"]), False),
+        (Report(calls=[f"quorum_add({', '.join(['1'] * 80)}) -> 0"]), False),
+        (Report(story=['1. A puts "vvv"...(300 bytes).']), False),
+        (Report(seen="missing: a; b; c; d and 96 more"), False),
+        (Report(calls=["vclock_merge(<1:1, 2:1>) -> 0"], seen="<1:1>"), True),
+    ],
+)
+def test_a_question_needs_values_that_fit_on_paper(report, expected) -> None:
+    source = b"void f(struct env *env) { merge(env); }"
+    (candidate,) = ranked(lab_of("lab2"), {"quorum.c": source}, 1)
+    assert is_fair_question(candidate, source, report) == expected

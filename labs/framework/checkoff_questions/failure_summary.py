@@ -12,6 +12,8 @@ STORY_ROWS, STORY_COLUMNS = 7, 105
 # After the outcome, a report may continue with the expected result or with advice.
 _AFTER_OUTCOME = re.compile(r"; expected | instead of |\. [A-Z]|(?<!:)\n")
 _LARGE_NUMBER = re.compile(r"\b(?<!\b0\.)\d{10,}\b")
+# The judge abbreviates a large value as in "... 300 entries" or "and 96 more".
+_ABBREVIATED = re.compile(r"\.\.\. ?\(?\d+ [a-z]+|\band \d+ more\b")
 _MARGIN = 10
 
 
@@ -37,21 +39,30 @@ def outcome(report: Report) -> str:
     return _AFTER_OUTCOME.split(report.get("seen", ""))[0]
 
 
+def has_large_values(report: Report) -> bool:
+    """Returns whether the failed run uses a value that a sheet cannot show in full."""
+    calls, steps = report.get("calls", []), report.get("story", [])
+    if not steps and any(len(plain(call)) > 2 * STORY_COLUMNS for call in calls):
+        return True
+    return any(map(_ABBREVIATED.search, [*(steps or calls), outcome(report)]))
+
+
 def story(report: Report) -> str:
     """Returns the excerpt shown to the student: the steps of the failed run, and its
     outcome. The rule and the expected result would give away the answer."""
     steps = list(map(_one_line, report.get("story") or report.get("calls", [])))
-    if steps and report.get("setting"):
-        steps[0] = _one_line(f"({report['setting']}) {steps[0]}")
+    setting = (
+        [_one_line(f"Setup: {report['setting']}")] if report.get("setting") else []
+    )
     first, last = steps[: len(steps) // 2], steps[len(steps) // 2 :]
     gap: list[str] = []
-    while _rows(first + gap + last) > STORY_ROWS:
+    while _rows(setting + first + gap + last) > STORY_ROWS:
         gap = ["…"]  # omit steps from the middle
         if len(first) <= len(last):
             last.pop(0)
         else:
             first.pop()
-    lines = [*first, *gap, *last, f"Result: {_one_line(outcome(report))}"]
+    lines = [*setting, *first, *gap, *last, f"Result: {_one_line(outcome(report))}"]
     return _with_small_numbers("\n".join(lines))
 
 

@@ -7,6 +7,7 @@ import textwrap
 
 from labs.framework.checkoff_questions.failure_summary import (
     Report,
+    has_large_values,
     outcome,
     story,
     summary,
@@ -26,15 +27,15 @@ _UNSET_OUTPUT = "did not set its output argument"
 
 def is_fair_question(candidate: Candidate, source: bytes, report: Report) -> bool:
     """Returns false if the statement assigns a variable that the sheet does not show,
-    if the outcome is a count, which means nothing without the expected result, or if
-    the outcome reveals the answer."""
+    if the outcome is a count, which means nothing without the expected result, if the
+    outcome reveals the answer, or if the run is too large to follow on paper."""
     before, removed, after = map(" ".join, excerpt(candidate, source))
     shown = set(re.findall(r"\w+", f"{before} {after}"))
     assigned = set(_ASSIGNED_VARIABLE.findall(removed))
     result = outcome(report)
     if _COUNT.fullmatch(result) or _reveals_answer(result, removed):
         return False
-    return assigned <= shown
+    return assigned <= shown and not has_large_values(report)
 
 
 def _reveals_answer(result: str, removed: str) -> bool:
