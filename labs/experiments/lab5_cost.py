@@ -64,6 +64,23 @@ def _part_ms(card: Scorecard, part: str) -> float:
     return float(card["figures"]["cost_parts"][part]["ms"])
 
 
+def describe_events(card: Scorecard) -> str:
+    """Lists the number of events per request from which the cost was computed."""
+    if not is_measured(card):
+        return ""
+    figures = card["figures"]
+    # After a collapse, only the requests until then count.
+    requests = figures["work_us"] / 1000 / figures["cost_ms"]
+    calls, messages, timers, syncs = (
+        figures["cost_parts"][part]["count"] / requests for part in PARTS
+    )
+    return (
+        f"Per request, this run had {calls:.1f} calls, {messages:.1f} messages, "
+        f"{timers:.1f} timers and {syncs:.1f} disk syncs. The messages include those "
+        "that a node sends to itself."
+    )
+
+
 def explanation(card: Scorecard, comparison: Comparison | None) -> str:
     """Says why the student's store is more expensive. Returns "" if it is not."""
     if comparison is None:

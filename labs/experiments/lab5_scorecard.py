@@ -19,7 +19,13 @@ from typing import Any
 
 from labs.course.file_url import page_link
 from labs.experiments.lab5_blame import blame
-from labs.experiments.lab5_cost import HEADINGS, compare, cost_rows, explanation
+from labs.experiments.lab5_cost import (
+    HEADINGS,
+    compare,
+    cost_rows,
+    describe_events,
+    explanation,
+)
 from labs.experiments.lab5_days import Scorecard, shop_program
 from labs.experiments.lab5_scorecard_plots import draw_plots
 from labs.experiments.page import Cell, render_page, table, template_of, verdict
@@ -27,6 +33,20 @@ from labs.experiments.program import FiguresError
 
 FORMAT = 1
 P999_MIN_REQUESTS = 1000
+# The terms that the goal's rules use, by the name of the rule.
+DEFINITIONS = {
+    "wrong": "A page is <i>wrong</i> if it lacks an item whose addition was "
+    "acknowledged before the page was requested, or shows an item that had been "
+    "removed by then or was never added.",
+    "stale": "A page is <i>stale</i> if it lacks an item whose addition was "
+    "acknowledged before the page was requested.",
+    "outdated": "A page is <i>outdated</i> if it lacks an item that all of the shop's "
+    "recent calls returned, or shows a removed item that none of them returned.",
+    "invented": "A page is <i>invented</i> if it shows a cart that the shop has not "
+    "read, or an item that nobody added to that cart.",
+    "resurrected": "An item is <i>resurrected</i> if it is back in its cart after the "
+    "day, although its removal was acknowledged.",
+}
 
 
 def milliseconds(ms: float) -> str:
@@ -97,7 +117,7 @@ FIGURES: dict[str, Callable[[Scorecard], str]] = {
     P999: p999,
     COST: cost,
     "Calls per request": figure("calls_per_request", "{:.2f}".format),
-    "Messages between nodes per request": figure(
+    "Messages sent to other nodes per request": figure(
         "messages_per_request", "{:.1f}".format
     ),
     "Traffic between nodes": traffic,
@@ -268,6 +288,8 @@ def page_values(
         ),
         store=escape(card["store"]),
         tiles=tiles(card),
+        definitions=" ".join(DEFINITIONS[n] for n in card["goal"] if n in DEFINITIONS),
+        events=describe_events(card),
         advice=advice(card),
         comparison=comparison(card, previous),
         previous=f"The previous run was {describe_run(previous)}."

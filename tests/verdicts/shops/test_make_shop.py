@@ -373,3 +373,17 @@ def test_a_crash_in_the_students_store_is_located():
     done = make_shop(files, "DAY=crashes")
     assert "your own detector.c" in done.stdout
     assert done.returncode != 0 and "detector_suspects" in done.stderr, done.stderr
+
+
+@pytest.mark.parametrize("day", ["stalls", "changes"])
+def test_the_page_defines_its_terms_and_accounts_for_the_cost(reference, tmp_path, day):
+    run(reference, tmp_path, f"--day={day}")
+    page, card = draw(tmp_path), card_in(tmp_path)
+    for term in card["goal"].keys() - {"missed", "slow", "lost"}:
+        assert f"is <i>{term}</i> if" in page
+    counts = re.findall(r"[\d.]+", page.partition("this run had")[2])[:4]
+    assert len(counts) == 4
+    parts = card["figures"]["cost_parts"]
+    prices = {"calls": 0.3, "messages": 0.3, "timers": 0.3, "syncs": 1}
+    for count, (part, ms) in zip(counts, prices.items()):
+        assert float(count) * ms == pytest.approx(parts[part]["ms"], abs=0.051)
