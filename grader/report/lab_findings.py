@@ -309,8 +309,9 @@ def _mark_findings(lab_results: LabResults, entries: Entries) -> Iterator[Findin
                 # The grades of students who are not on the roster are not imported.
                 if blank in entry.unmarked and (entry.lines or not lab_results.roster)
             ],
-            f"They have no total, and are not exported, until they have a line under "
-            f"[{blank.table}] in {marks}/. Write 0 for missing work.",
+            f"They have no total, and are not exported, until they have a mark under "
+            f'[{blank.table}] in {marks}/. A line with "" is not a mark. Write 0 for '
+            "missing work.",
             needs_action=True,
         )
     yield Finding(

@@ -12,5 +12,6 @@ overview          the instructor's overview of the class
 lab_summary       the overview's figures for one lab
 class_statistics  per-test and per-submission statistics for the overview
 leaderboard       ranks students by their measurements
+working_folder    the folder in which the commands on a page run
 templating        the Jinja environment and its filters
 """

@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import re
-import shlex
 from dataclasses import dataclass, replace
-from pathlib import Path
 from typing import Sequence
 
-from grader.common.paths import INSTALLED
-from grader.common.text import Advice, format_names
+from grader.common.text import format_names
 from grader.report import attention
 from grader.report.pages.answers_page import AnswersLink
 from grader.report.pages.class_statistics import (
@@ -21,6 +17,7 @@ from grader.report.pages.lab_summary import lab_summary
 from grader.report.pages.similar_page import Similar
 from grader.report.pages.student_page import StudentView
 from grader.report.pages.templating import environment
+from grader.report.pages.working_folder import WorkingFolder
 from grader.results.result import Result
 from grader.results.statuses import Status
 from grader.scores.class_results import label, rows
@@ -101,15 +98,6 @@ def _to_review(rows: list[Row], statistics: Statistics) -> list[ReviewItem]:
     return found
 
 
-def _relative(text: str, base: Path) -> Advice:
-    """Rewrites the paths and commands in a message to be relative to `base`."""
-    course = re.escape(f" --course {shlex.quote(str(base))}")
-    folder = re.escape(str(base))
-    pattern = re.compile(rf"{course}(?!\.?[\w/-])|(?<![\w./-]){folder}/")
-    commands = text.commands if isinstance(text, Advice) else ()
-    return Advice(pattern.sub("", text), [pattern.sub("", each) for each in commands])
-
-
 def overview_page(
     course_results: Sequence[LabResults],
     warnings: Sequence[str] = (),
@@ -127,21 +115,20 @@ def overview_page(
         table_context(students, course_results, None),
     )
     course = course_results[0].course
-    base = course.folder if INSTALLED else ROOT  # python3 -m grader runs in the kit
-    kind = "kit's " if not INSTALLED else "" if course.is_implicit else "course "
+    base = WorkingFolder.of(course)
     return (
         environment()
         .get_template("overview.html")
         .render(
             title=label([lab_results.lab for lab_results in course_results]),
             course=course,
-            base=f"the {kind}folder '{base.name}'",
+            base=base.description,
             classes=[
                 lab_summary(each, students, i, statistics)
                 for i, each in enumerate(course_results)
             ],
             findings=[
-                replace(each, advice=_relative(each.advice, base))
+                replace(each, advice=base.relative(each.advice))
                 for each in attention.findings(course_results)
             ],
             similar=similar,
@@ -153,7 +140,7 @@ def overview_page(
             ungraded=_ungraded(students),
             to_review=_to_review(students, statistics),
             fix_manual=file_url(FIX_MANUAL) + FIX_SECTION,
-            warnings=[_relative(each, base) for each in warnings],
-            instructions=[_relative(each, base) for each in instructions],
+            warnings=[base.relative(each) for each in warnings],
+            instructions=[base.relative(each) for each in instructions],
         )
     )

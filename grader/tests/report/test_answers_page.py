@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import html
 import re
+import shlex
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path
@@ -12,6 +13,8 @@ from urllib.parse import unquote
 import pytest
 
 from grader.cli import examples
+from grader.cli.parser import main
+from grader.common.paths import COMMAND
 from grader.report.pages import answers_page
 from grader.results import file_store
 from grader.results.score import Scheme
@@ -23,6 +26,7 @@ from labs.course import questions
 from labs.course.lab import Lab
 from labs.course.lab_loader import lab_of
 from labs.course.questions import filled_file
+from tests.support import write_files
 
 ENTRY = """
 ### Title {0}
@@ -117,6 +121,19 @@ def test_a_pasted_block_reaches_the_gradebook_and_the_page(course: Course) -> No
     assert sections(course)[0].endswith("bo 1.50 of 2 Bo one No answer (1) ada 0 of 2")
     assert first_block() == marked
     assert "71.50" in (course.out / "gradebook.csv").read_text()
+
+
+def test_the_command_on_the_page_applies_the_marks(course: Course) -> None:
+    submit(course, "ada", "Ada one")
+    submit(course, "bo", "Bo one")
+    grade(course)
+    marks = '[written.1]\npoints = 2\n"ada" = 1.5\n"bo" = ""\n'
+    write_files(course.out, {"marks/ta.toml": marks.encode()})
+    command = html.unescape(re.search(r"run <code>(.*?)</code>", page(course))[1])
+    assert main(shlex.split(command)[len(COMMAND) :]) == 0
+    assert "71.50" in (course.out / "gradebook.csv").read_text()
+    overview = text_of(course.out / "overview.html")
+    assert "not marked (1) bo" in overview and "until they have a mark" in overview
 
 
 def test_student_text_stays_text(course: Course) -> None:

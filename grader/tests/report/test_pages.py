@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from grader.common.students import Student
 from grader.report import attention
-from grader.report.pages import overview
+from grader.report.pages import overview, working_folder
 from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page
 from grader.results.report_fields import Field
@@ -233,7 +233,7 @@ def test_the_overview_says_what_happened(course: Course) -> None:
 def test_the_next_steps_have_paths_relative_to_the_course(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str
 ) -> None:
-    monkeypatch.setattr(overview, "INSTALLED", True)
+    monkeypatch.setattr(working_folder, "INSTALLED", True)
     lab, course = lab_of("lab1"), CourseFile(tmp_path / name / "course.toml", labs={})
     out, result = course.results(lab.id), graded(lab)
     result.student = Student("ada", "ada", canvas="501")
