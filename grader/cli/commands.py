@@ -104,9 +104,9 @@ def leaderboard(args: argparse.Namespace) -> int:
     for line in boards.text(found):
         print(line)
     target = Path(args.to) if args.to else out / LEADERBOARD
-    title = class_results.label([lab_results.lab for lab_results in course_results])
+    labs = [lab_results.lab for lab_results in course_results]
     with privacy.public() if args.codes and args.to else nullcontext():
-        write(target, boards.page(found, title).encode("utf-8"))
+        write(target, boards.page(found, labs, args.codes).encode("utf-8"))
     if not args.to:
         fresh.record(target)
     print(f"\nHTML page: {relative(target.resolve())}")

@@ -218,7 +218,7 @@ def grader_pages() -> dict[str, str]:
         ),
         "report": student_page(row(lab, failed)),
         "refused": student_page(row(lab, refused)),
-        "leaderboard": leaderboard.page(boards, "Lab 5"),
+        "leaderboard": leaderboard.page(boards, [lab], codes=True),
     }
 
 

@@ -33,8 +33,8 @@ from labs.course.toml_reader import MAX_INTEGER, Reader, read_toml
 HISTORY = "history.toml"
 
 # The keys of each table.
-_TOP_KEYS = """id slug title handout files needs store harm_share limits proof program
-    part test""".split()
+_TOP_KEYS = """id slug title handout files needs store harm_share limits proof measures
+    program part test""".split()
 _PART_KEYS = "id name title anchor points files core after optional".split()
 _TEST_KEYS = "name part suite weight points hint core robustness real".split()
 # Additional keys in the files that the kit generates for packages and the autograder.
@@ -154,6 +154,7 @@ def parse_lab(path: Path, table: dict[str, Any]) -> Lab:
         harm_share=top.fraction("harm_share", DEFAULT_HARM_SHARE),
         self_study=top.flag("self_study", False),
         programs=_programs(top),
+        measures=_measures(Reader(path, "[measures]", table.get("measures", {}))),
     ).with_divided_points()
 
 
@@ -220,6 +221,10 @@ def _programs(top: Reader) -> tuple[Program, ...]:
             reader.choice("guarantee", GUARANTEES, Program.guarantee),
         )
     return tuple(programs.values())
+
+
+def _measures(reader: Reader) -> dict[str, str]:
+    return {name: reader.text(name) for name in reader.table}
 
 
 def _proof(reader: Reader, first_file: str) -> Proof:

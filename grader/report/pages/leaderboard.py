@@ -17,6 +17,7 @@ from grader.results.statuses import Waiver
 from grader.rosters import sections, stored_roster
 from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults, Row
+from labs.course.lab import Lab
 
 NAME_WIDTH = 40  # width of the name column in the terminal
 OTHER_INPUTS_NOTE = "with different random inputs (regrade the whole class to compare)"
@@ -148,8 +149,12 @@ def text(boards: Sequence[Board]) -> Iterator[str]:
             yield f"  {place.rank:>4}  {who:<{NAME_WIDTH}}  {number(place.value):>10}"
 
 
-def page(boards: Sequence[Board], title: str) -> str:
+def page(boards: Sequence[Board], labs: Sequence[Lab], codes: bool = False) -> str:
     template = environment().get_template("leaderboard.html")
     return template.render(
-        title=title, boards=boards, other_inputs_note=OTHER_INPUTS_NOTE
+        title=class_results.label(labs),
+        boards=boards,
+        codes=codes,
+        definitions={name: text for lab in labs for name, text in lab.measures.items()},
+        other_inputs_note=OTHER_INPUTS_NOTE,
     )

@@ -281,10 +281,14 @@ def test_the_class_is_ranked(course: Course) -> None:
         (2, "Cleo"),
     ]
     assert [p.who for p in rate.places] == ["<b>Bob", "Cleo", "Ada"]
-    page = leaderboard.page([tail, rate], "Lab 5")
+    page = leaderboard.page([tail, rate], [course.lab])
     assert "<b>Bob" not in page and "&lt;b&gt;Bob" in page
-    coded = leaderboard.page(leaderboard.rank(rows, codes=True), "Lab 5")
+    coded = leaderboard.page(
+        leaderboard.rank(rows, codes=True), [course.lab], codes=True
+    )
     assert "Ada" not in coded and "a" * 12 in coded
+    assert "after the word &ldquo;submission&rdquo;" in coded and "Yours" not in page
+    assert f"submission\n<code>{'a' * 12}</code>" in student_page(rows[0])
     assert any("6.25" in line for line in leaderboard.text([tail]))
     assert leaderboard.rank(rows[3:4]) == []
     other = raced(course.lab, "Fay", 1, 9000, "f")
