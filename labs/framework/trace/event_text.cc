@@ -3,6 +3,7 @@
 #include "dynamo/timers.h"
 #include "judge/support/bytes.h"
 #include "judge/support/contract.h"
+#include "judge/support/printable.h"
 #include "trace/format.h"
 #include "trace/replica_replies.h"
 
@@ -23,7 +24,7 @@ namespace
 
 std::string Quoted(const std::string &text)
 {
-    return "\"" + text + "\"";
+    return "\"" + Readable(text) + "\"";
 }
 
 // Returns the escaped string `text` without its first `count` bytes.
@@ -431,6 +432,41 @@ std::string Unescaped(const std::string &text)
     return bytes;
 }
 
+std::string Readable(const std::string &text)
+{
+    constexpr size_t kEscapeSize = 4;
+    const auto is_escape = [&](size_t at, std::string_view first_digits) {
+        return at + kEscapeSize <= text.size() &&
+               text.compare(at, 2, "\\x") == 0 &&
+               first_digits.find(text[at + 2]) != first_digits.npos &&
+               std::isxdigit(static_cast<unsigned char>(text[at + 3]));
+    };
+    std::string readable;
+
+    for (size_t at = 0; at < text.size();) {
+        if (!is_escape(at, "cdef")) { // the first byte of a character
+            readable += text[at++];
+            continue;
+        }
+        const size_t size = text[at + 2] == 'f'   ? 4
+                            : text[at + 2] == 'e' ? 3
+                                                  : 2;
+        std::string escaped;
+
+        do {
+            escaped += text.substr(at, kEscapeSize);
+            at += kEscapeSize;
+        } while (escaped.size() < size * kEscapeSize && is_escape(at, "89ab"));
+        const std::string bytes = Unescaped(escaped);
+
+        if (Printable(bytes) == bytes && PlainText(bytes) == bytes)
+            readable += bytes;
+        else if (bytes.size() == size || text.compare(at, 3, "...") != 0)
+            readable += escaped;
+    }
+    return readable;
+}
+
 std::string DescribeOperationNumber(uint64_t number)
 {
     // Components often mark their numbers by setting a high bit.
@@ -528,7 +564,7 @@ std::string DescribeKey(const std::string &key)
     const bool bare =
         !key.empty() && key.find_first_of(" \",:;()[]") == std::string::npos;
 
-    return bare ? key : Quoted(key);
+    return bare ? Readable(key) : Quoted(key);
 }
 
 std::string DescribeStoredValue(const TraceRun &run, const std::string &value)
@@ -653,9 +689,11 @@ std::vector<uint64_t> ReferencesIn(const std::string &text,
 EventDescription DescribeEvent(const Trace &trace, const TraceLinks &links,
                                size_t index)
 {
-    return EventFormatter{trace, links, index, trace.events[index],
-                          links.events[index]}
-        .Format();
+    const EventFormatter formatter{trace, links, index, trace.events[index],
+                                   links.events[index]};
+    const auto [who, what] = formatter.Format();
+
+    return {Readable(who), Readable(what)};
 }
 
 std::string SummarizeEvent(const Trace &trace, const TraceLinks &links,

@@ -170,7 +170,7 @@ std::string InStoryTerms(const StoryScope &scope, const Story &story,
         }
     }
     out.erase(out.find_last_not_of(' ') + 1);
-    return out;
+    return Readable(out);
 }
 
 // Returns a step's text without any reference to a request that the story

@@ -15,8 +15,9 @@ namespace
 constexpr size_t kMaxPhraseColumns = 70;
 
 // Extracts the values from the text of a version set (encoding_text.h).
-std::string SetPhrase(const StoryScope &scope, const std::string &set)
+std::string SetPhrase(const StoryScope &scope, const std::string &escaped)
 {
+    const std::string set = Readable(escaped);
     const std::string whole = "{" + Shortened(set, kMaxPhraseColumns) + "}";
     const std::string versions = set.substr(0, set.rfind(" of <")) + " | ";
     std::vector<std::string> values;
@@ -51,7 +52,7 @@ std::string RecordPhrase(const StoryScope &scope, const std::string &version,
         return "nothing";
     // Single-node tests use arbitrary versions, so the order of the steps does
     // not show which value is newer.
-    return Abbreviated(quoted) +
+    return Abbreviated(Readable(quoted)) +
            (!version.empty() && (scope.shows_versions || scope.trace.run.tested)
                 ? " (version " + version + ")"
                 : "");
@@ -76,8 +77,9 @@ std::string BinaryRecordPhrase(const StoryScope &scope,
             bytes.substr(bytes.size() - value.size()) == value)
             longest = text;
     }
-    return longest.empty() ? "a new value"
-                           : "a record with \"" + Abbreviated(longest) + "\"";
+    return longest.empty()
+               ? "a new value"
+               : "a record with \"" + Abbreviated(Readable(longest)) + "\"";
 }
 
 // Returns whether to show a message's operation number. For violations that

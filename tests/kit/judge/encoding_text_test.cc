@@ -55,6 +55,16 @@ TEST(EncodingTextTest, DecodesEveryEncoding)
     EXPECT_EQ(ShowBytes(BigEndian(0, 4)), "4 bytes: no entries");
 }
 
+TEST(EncodingTextTest, MarksATruncatedValue)
+{
+    const std::string set = BigEndian(1, 4) + Sized(EncodedClock());
+    const std::string shown(40, 'a');
+
+    EXPECT_EQ(VersionSetText(set + Sized(shown)), "<5:4> " + shown);
+    EXPECT_EQ(VersionSetText(set + Sized(shown + "b")),
+              "<5:4> " + shown + "...");
+}
+
 TEST(EncodingTextTest, ShowsInvalidEncodingsInHex)
 {
     EXPECT_EQ(ShowBytes(EncodedClock().substr(0, 9)),

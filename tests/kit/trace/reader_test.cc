@@ -3,6 +3,8 @@
 // print on a terminal.
 #include "trace/reader.h"
 
+#include "trace/event_text.h"
+
 #include <gtest/gtest.h>
 #include <stdexcept>
 
@@ -178,6 +180,19 @@ TEST(TraceReader, EscapesControlCharacters)
               "a\\x0a\\x1b[31m\\u{9b}\\u{202e}\\u{2028}\xc3\xa9");
     EXPECT_EQ(PlainText("\xff\xc3z\xed"), "\\xff\\xc3z\\xed");
     EXPECT_EQ(PlainText("\x7f"), "\\x7f");
+}
+
+TEST(TraceReader, ShowsOnlyPrintableCharactersAsText)
+{
+    EXPECT_EQ(Readable(R"(Zo\xc3\xab \xe2\x82\xac\x80 \xf0\x9f\x9b\x92)"),
+              "Zoë €\\x80 🛒");
+    EXPECT_EQ(Readable(R"(\xc3\xab\xe2\x82...(70 bytes))"), "ë...(70 bytes)");
+    // Binary data, a literal backslash, a control character, a direction
+    // override, a surrogate and incomplete escapes.
+    for (const char *text :
+         {R"(\x00\xff\xc3z)", R"(\x5cxc3\x5cxab)", R"(\xc2\x9b...)",
+          R"(\xe2\x80\xae)", R"(\xed\xa0\x80)", R"(\xc3\xa)", R"(\xcz)"})
+        EXPECT_EQ(Readable(text), text);
 }
 
 } // namespace

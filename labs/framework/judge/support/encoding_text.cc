@@ -79,14 +79,18 @@ std::string HexByte(unsigned char byte)
     return {"0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15]};
 }
 
-// Formats the first 40 bytes of a key or value, escaped as in a trace.
+// Formats a key or value, escaped as in a trace. A long one is truncated, and
+// ends with "...".
 std::string EscapedPrefix(std::string_view bytes)
 {
+    constexpr size_t kShownBytes = 40;
     std::string text;
 
-    for (const char c : bytes.substr(0, 40))
+    for (const char c : bytes.substr(0, kShownBytes))
         text += c >= 0x20 && c < 0x7f && c != '\\' ? std::string(1, c)
                                                    : "\\x" + HexByte(c);
+    if (bytes.size() > kShownBytes)
+        text += "...";
     return text.empty() ? "''" : text;
 }
 

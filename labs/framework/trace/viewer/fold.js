@@ -77,6 +77,8 @@ function roleText({ tags }) {
   return roles.length > 0 ? ` [${roles.join(", ")}]` : "";
 }
 
+const lossText = ({ lost }) => (lost === "loss" ? " (lost)" : ` (lost: ${lost})`);
+
 const violatedRuleText = (rule) => `✖ This run violates the rule “${rule}”`;
 
 // Describes an event in full, with stored values decoded as on the rest of the page.
@@ -97,6 +99,8 @@ function clauseOf(event, row) {
   const operation = operations.get(fields.op);
   if (["request", "return", "lose", "copy"].includes(kind) && event !== row[0]) return "";
   if (kind === "recv" && message) return messageText(message) + roleText(event);
+  if (kind === "lose" && message) return messageText(message) + lossText(message);
+  if (kind === "copy" && message) return `${messageText(message)} (duplicated)`;
   if (kind === "fire" && event.tags.name) return `${event.tags.name} timer fires`;
   if (kind === "put") return `stores ${storeKeyText(fields.key)} = ${storedText(fields)}`;
   if (kind === "delete") return `deletes ${storeKeyText(fields.key)}`;
@@ -110,8 +114,7 @@ function clauseOf(event, row) {
 function receiverOf(message, row) {
   const isLost = message.lost !== null && row.includes(events[message.end]);
   const isCopied = row.some(({ kind, fields }) => kind === "copy" && fields.of === message.number);
-  const loss = message.lost === "loss" ? " (lost)" : ` (lost: ${message.lost})`;
-  return `n${message.to}${isLost ? loss : ""}${isCopied ? " (duplicated)" : ""}`;
+  return `n${message.to}${isLost ? lossText(message) : ""}${isCopied ? " (duplicated)" : ""}`;
 }
 
 // Describes a handler call. A broadcast is described once, with a list of its receivers.

@@ -17,12 +17,31 @@ function loadTrace(text, traceLinks) {
   findIntervals();
 }
 
+// Prepares text from a trace for display, like Readable in the judge's event_text.h.
+function readable(text) {
+  // A multi-byte character has two to four bytes, as its first byte specifies.
+  const character = /\\x[cd].(\\x[89ab].)?|\\xe.(\\x[89ab].){0,2}|\\xf.(\\x[89ab].){0,3}/g;
+  const invisible = /[\x80-\x9f\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]/;
+  const whole = text.replace(/\\x([cd].|e.(\\x[89ab].)?|f.(\\x[89ab].){0,2})(?=\.\.\.)/g, "");
+  return whole.replace(character, (escaped) => {
+    try {
+      const decoded = decodeURIComponent(escaped.replaceAll("\\x", "%"));
+      return invisible.test(decoded) ? escaped : decoded;
+    } catch {
+      return escaped; // not valid UTF-8
+    }
+  });
+}
+
+const readableField = (_, value) => (typeof value === "string" ? readable(value) : value);
+
 function readEvents(lines) {
   run = JSON.parse(lines[0]);
   events = links.events.map((link, index) => {
-    const [who, what, host, handler, op, key, causes, tags = {}] = link;
+    const [who, what, host, handler, op, escapedKey, causes, tags = {}] = link;
+    const key = escapedKey && readable(escapedKey);
     const line = lines[index + 1];
-    const fields = JSON.parse(line);
+    const fields = JSON.parse(line, line.includes("\\x") ? readableField : undefined);
     return { index, line, fields, kind: fields.e, who, what, host, handler, op, key, causes, tags };
   });
 

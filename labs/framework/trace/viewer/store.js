@@ -35,8 +35,8 @@ function storeAt(node, index) {
 // string was truncated.
 function bytesOf(text) {
   if (/\.\.\.\(\d+ bytes\)$/.test(text)) return null;
-  return [...text.matchAll(/\\x([0-9a-f]{2})|([^\\])/g)].map(([, hex, character]) =>
-    hex ? parseInt(hex, 16) : character.charCodeAt(0),
+  return [...text.matchAll(/\\x([0-9a-f]{2})|([^\\]+)/g)].flatMap(([, hex, characters]) =>
+    hex ? parseInt(hex, 16) : [...new TextEncoder().encode(characters)],
   );
 }
 
@@ -92,14 +92,14 @@ function reader(bytes) {
   };
 }
 
-const textOf = (bytes) =>
-  `"${bytes
-    .map((byte) =>
-      byte >= 0x20 && byte < 0x7f
-        ? String.fromCharCode(byte)
-        : "\\x" + byte.toString(16).padStart(2, "0"),
-    )
-    .join("")}"`;
+function textOf(bytes) {
+  const escaped = bytes.map((byte) =>
+    byte >= 0x20 && byte < 0x7f && byte !== 0x5c
+      ? String.fromCharCode(byte)
+      : "\\x" + byte.toString(16).padStart(2, "0"),
+  );
+  return `"${readable(escaped.join(""))}"`;
+}
 
 // Formats a clock encoded by vclock_encode. Each entry has an actor ID, a counter and a timestamp.
 function clockText(bytes) {
