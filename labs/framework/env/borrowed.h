@@ -4,7 +4,10 @@
  * env.h specifies how long they stay valid. Each key or value is copied into an
  * exactly sized allocation, which is freed as soon as it becomes invalid. As a
  * result, all storage engines behave the same, and AddressSanitizer can catch a
- * use after free or an out-of-bounds read in a handler. */
+ * use after free or an out-of-bounds read in a handler.
+ *
+ * Repeated reads of a key share one copy. A loop over the store that never ends
+ * therefore uses no more memory over time, and is reported as a hang. */
 #ifndef ENV_BORROWED_H
 #define ENV_BORROWED_H
 
@@ -12,9 +15,10 @@
 
 struct borrowed_value;
 
-/* A zero-initialized list is empty. */
+/* Two hash tables, which are empty if zero-initialized. */
 struct borrowed {
-    struct borrowed_value *latest;
+    struct borrowed_value *looked_up; /* the results of env_get */
+    struct borrowed_value *scanned;   /* the results of env_next */
 };
 
 /* Replaces *value, the value of `key`, with a tracked copy. If `key_copy` is

@@ -360,6 +360,28 @@ TEST_F(Env, BorrowedValuesSurviveWritesToOtherKeys)
     EXPECT_EQ(Get("a"), "first");
 }
 
+// Otherwise an endless loop over the store would exhaust the memory.
+TEST_F(Env, RepeatedReadsShareOneCopy)
+{
+    std::set<const void *> copies;
+    slice key, value;
+
+    ASSERT_EQ(Put("a", "1"), DYN_OK);
+    ASSERT_EQ(Put("b", "2"), DYN_OK);
+    for (int round = 0; round < 10; round++)
+        for (slice after = {}; env_next(env_, after, &key, &value) == DYN_OK;
+             after = key) {
+            copies.insert({key.data, value.data});
+            ASSERT_EQ(env_get(env_, key, &value), DYN_OK);
+            copies.insert(value.data);
+        }
+    EXPECT_EQ(copies.size(), 6u);
+    ASSERT_EQ(Put("a", "new"), DYN_OK);
+    EXPECT_EQ(Get("a"), "new");
+    ASSERT_EQ(env_next(env_, {}, &key, &value), DYN_OK);
+    EXPECT_EQ(Text(value), "new");
+}
+
 #if defined(__SANITIZE_ADDRESS__)
 extern "C" int __asan_address_is_poisoned(const volatile void *);
 

@@ -165,9 +165,9 @@ def committing(program: bytes, number: int, host: Path) -> Path:
     return host
 
 
-def copy_lab(path: Path, **limits: int) -> Path:
+def copy_lab(path: Path, original: Path = LAB, **limits: int) -> Path:
     """Writes a copy of lab.toml in which the given limits are replaced."""
-    text = LAB.read_text()
+    text = original.read_text()
     for name, value in limits.items():
         text, count = re.subn(rf"(?m)^{name} = \d+", f"{name} = {value}", text)
         assert count == 1, f"lab.toml has no limit {name}"

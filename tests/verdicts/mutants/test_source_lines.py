@@ -53,7 +53,7 @@ def test_a_checkoff_gets_the_story_without_the_answer(
     no_write_back: EditedSolution,
 ) -> None:
     report = no_write_back.result(CLUSTER)["report"]
-    assert ") 1. A client" in story(report) and "wrong step" not in story(report)
+    assert "\n1. A client" in story(report) and "wrong step" not in story(report)
     assert "N - R + 1" in report["rule"]  # the broken rule, rather than the test's
     for label in "Rule", "Event", "Seen", "Again":
         assert label.ljust(10) in summary(report, "")

@@ -452,13 +452,16 @@ class IsolatedNode : public NodeHost
         size_t count = 0;
 
         if (error != DYN_OK)
-            throw Violation{ViolationKind::Expectation,
-                            "a handler produces a bounded number of effects",
-                            "a handler's effects could not be recorded: " +
-                                CodeName(error) +
-                                ". The limits per handler are 65,536 effects "
-                                "and 32 MB; look for an infinite loop that "
-                                "sends messages or writes to the store"};
+            throw Violation{
+                ViolationKind::Expectation,
+                "a handler produces a bounded number of effects",
+                "a handler's effects could not be recorded: " +
+                    CodeName(error) +
+                    (error == DYN_ERANGE
+                         ? ". The limits per handler are 65,536 effects and "
+                           "32 MB; look for an infinite loop that sends "
+                           "messages or writes to the store"
+                         : "")};
         if (effects_decode(reader->Bytes(), &effects_, &count) != DYN_OK)
             ThrowMalformedReply();
         return {effects_.list, count};
