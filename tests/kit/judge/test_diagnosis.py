@@ -2,9 +2,14 @@
 
 from __future__ import annotations
 
+import os
 import re
+import signal
 import subprocess
+import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -12,7 +17,7 @@ import pytest
 
 from tests.kit.judge import bad_ring
 from tests.kit.judge.bad_ring import EFFICIENCY, LEAVE, Run
-from tests.support import ROOT
+from tests.support import ROOT, command_lines, wait_until
 
 BEHAVIOURS = {
     # ---- Memory ----
@@ -485,6 +490,31 @@ def test_a_killed_host_is_an_infrastructure_error(run: Judge) -> None:
     judged = run("kills_itself")
     assert (judged.result["verdict"], judged.kind) == ("infra-error", "infra")
     assert "a host process was killed externally: signal 9 (Killed)" in judged.message
+
+
+def looping_host(program: Path) -> tuple[int, int] | None:
+    """Returns the PIDs of a host that has run for 0.3 s, and of its fork server."""
+    for pid, line in command_lines().items():
+        with suppress(OSError):
+            stat = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+            seconds = int(stat[11]) / os.sysconf("SC_CLK_TCK")
+            if line.startswith(bytes(program)) and seconds > 0.3:
+                return pid, int(stat[1])
+    return None
+
+
+def test_a_late_exit_status_is_not_blamed_on_the_code(run: Judge, tmp_path: Path):
+    """Pauses the fork server while a host dies, as a busy machine would."""
+    with ThreadPoolExecutor(1) as pool:
+        judged = pool.submit(run, "endless_loop", hang_s=20)
+        wait_until(lambda: looping_host(tmp_path / "host"))
+        host, fork_server = looping_host(tmp_path / "host")
+        os.kill(fork_server, signal.SIGSTOP)
+        os.kill(host, signal.SIGKILL)
+        time.sleep(3)
+        with suppress(ProcessLookupError):
+            os.kill(fork_server, signal.SIGCONT)
+    assert "killed externally: signal 9" in judged.result().message
 
 
 @pytest.mark.parametrize(

@@ -268,9 +268,14 @@ void HostProcess::ThrowHang(const std::string &time)
 // status, and throws the diagnosis.
 void HostProcess::ThrowExitDiagnosis()
 {
-    const auto deadline = Clock::now() + std::chrono::seconds(2);
+    auto deadline = Clock::now() + std::chrono::seconds(2);
 
     ReadOutputUntilExit(deadline);
+    // A process releases its memory before its descriptors. On a busy machine,
+    // the fork server may then need much longer to report the exit status.
+    const ForkServer::Usage usage = server_->UsageOf(index_);
+    if (usage.pid == 0 || usage.resident_mb == 0)
+        deadline = Clock::now() + std::chrono::seconds(limits_.hang_s);
     std::optional<int> status;
     if (server_->IsAlive())
         status = server_->Wait(index_, deadline);
