@@ -18,12 +18,13 @@ from string import Template
 import pytest
 from selenium import webdriver
 
+from grader.decisions.marks import CHECKOFF, Mark
 from grader.report.pages import leaderboard, overview, similar_page
 from grader.report.pages.student_page import student_page
 from grader.results import file_store
 from grader.results.report_fields import Field
 from grader.scores.class_results import row, rows
-from grader.scores.entries import LabResults
+from grader.scores.entries import LabResults, Row
 from grader.tests.support.sample_results import REPORT, graded, lab_results, raced
 from handouts import build
 from handouts.tools import directives, quotes
@@ -212,7 +213,13 @@ def grader_pages() -> dict[str, str]:
     refused = replace(graded(lab, name="Bo"), status="refused", note="no client.c")
     entries = [raced(lab, "Ada", 8.5, 7000, "a"), raced(lab, "A" * 60, 6.25, 7500, "b")]
     boards = leaderboard.rank([row(lab, result) for result in entries])
+    (entry,) = row(lab, failed).entries
+    upcoming = replace(entry, marks=(Mark(CHECKOFF, 40, 0, upcoming=True),))
+    separate = replace(entry, separate_checkoff=True)
     return {
+        "before a check-off": student_page(Row(failed.student, (upcoming,))),
+        "separate check-off": student_page(Row(failed.student, (separate,))),
+        "two labs": student_page(Row(failed.student, (upcoming, separate))),
         "overview": overview.overview_page(
             [lab_results(lab, failed, refused)], ["Run make."]
         ),
@@ -222,7 +229,11 @@ def grader_pages() -> dict[str, str]:
     }
 
 
-@pytest.mark.parametrize("name", ["overview", "report", "refused", "leaderboard"])
+@pytest.mark.parametrize(
+    "name",
+    ["overview", "report", "refused", "leaderboard"]
+    + ["before a check-off", "separate check-off", "two labs"],
+)
 def test_grades(browser: webdriver.Chrome, tmp_path: Path, name: str) -> None:
     page = tmp_path / "page.html"
     page.write_text(grader_pages()[name], encoding="utf-8")

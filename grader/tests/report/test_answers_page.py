@@ -129,7 +129,7 @@ def test_the_command_on_the_page_applies_the_marks(course: Course) -> None:
     grade(course)
     marks = '[written.1]\npoints = 2\n"ada" = 1.5\n"bo" = ""\n'
     write_files(course.out, {"marks/ta.toml": marks.encode()})
-    command = html.unescape(re.search(r"run <code>(.*?)</code>", page(course))[1])
+    command = html.unescape(re.findall(r"run <code>(.*?)</code>", page(course))[0])
     assert main(shlex.split(command)[len(COMMAND) :]) == 0
     assert "71.50" in (course.out / "gradebook.csv").read_text()
     overview = text_of(course.out / "overview.html")

@@ -35,7 +35,7 @@ def part_means(page):
 
 
 def mean_score(page):
-    return float(re.search(r"mean ([\d.]+) of", text_of(page))[1])
+    return float(re.findall(r"mean ([\d.]+) of", text_of(page))[0])
 
 
 @pytest.mark.parametrize(
