@@ -106,6 +106,9 @@ class Search:
         own = self.reruns.hosts.files.compiled.intersection(self.lab.files)
         others = own.difference(part.files or own)
         examined: set[Test] = set()
+        if self._unexplained(part) and not self.reruns.hosts.can_affect(others, part):
+            # A rerun can only change the tests that ran out of time.
+            examined = {t for t, o in self.failures.items() if o.kind != Kind.TIME}
         while True:
             for files in sorted(self.causes, key=lambda f: (len(f), sorted(f))):
                 todo = [t for t in self._unexplained(part) if t not in examined]

@@ -7,12 +7,13 @@ from pathlib import Path
 
 from grader.results.result import Build
 from grader.results.statuses import Kind, Verdict
+from grader.run import call_graph
 from grader.run.build import listed_files
 from grader.run.builder import OUT, Builder
 from grader.run.host_tests import Bench, HostTests, InfraError
 from grader.run.judge_process import TestOutcome
 from grader.run.selection import Files, Selection
-from labs.course.lab import Test
+from labs.course.lab import Part, Test
 
 Predicate = Callable[[Test, TestOutcome], bool]
 
@@ -25,8 +26,17 @@ class Hosts:
         self.builder, self.files, self.build = builder, files, build
         used = set(listed_files(builder.slot, OUT, "sources")) - set(files.replaced)
         self.sources = [name for name in files.texts if name in used]
+        symbols = builder.slot.host_file(OUT).with_name("symbols")
+        self.symbols = call_graph.read_symbols(symbols)
         self.graded = builder.take_host()
         self.variants: dict[Files, tuple[Path | None, Files]] = {}
+
+    def can_affect(self, names: Files, part: Part) -> bool:
+        """Returns whether the part's tests might run any code of these files."""
+        if not part.standalone:
+            return True
+        roots = *part.files, *self.files.earlier
+        return bool(names & call_graph.reachable(self.symbols, self.files, roots))
 
     def get(self, names: Files) -> tuple[Path | None, Files]:
         """Replaces these files, and any that call their helpers. Returns the host's

@@ -35,7 +35,7 @@ HISTORY = "history.toml"
 # The keys of each table.
 _TOP_KEYS = """id slug title handout files needs store harm_share limits proof measures
     program part test""".split()
-_PART_KEYS = "id name title anchor points files core after optional".split()
+_PART_KEYS = "id name title anchor points files standalone core after optional".split()
 _TEST_KEYS = "name part suite weight points hint core robustness real".split()
 # Additional keys in the files that the kit generates for packages and the autograder.
 _GENERATED_TOP_KEYS = "track given self_study side_trips step".split()
@@ -269,7 +269,10 @@ def _parts(top: Reader, files: tuple[str, ...]) -> list[Part]:
             reader.flag("optional", False),
             reader.text("name", ""),
             reader.names("files", files),
+            reader.flag("standalone", False),
         )
+        if part.standalone and not part.files:
+            raise reader.error('is standalone, so it needs files = ["name.c", ...]')
         if any(part.id == other.id for other in parts):
             raise reader.error(f"reuses the id {part.id!r} of an earlier part")
         if part.name != part.id:

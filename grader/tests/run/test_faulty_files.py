@@ -30,6 +30,12 @@ OWN, EARLIER = ("a.c", "b.c", "c.c"), ("old.c", "older.c")
 ERRORS = {"syntax error": BuildStatus.COMPILE_ERROR, "asm": BuildStatus.REFUSED}
 
 
+def symbol_table(name, script):
+    symbols = [f"UND {used}" for used in re.findall(r"uses (\S+)", script)]
+    lines = [f" GLOBAL DEFAULT {each}" for each in (f"1 {name}", *symbols)]
+    return "\n".join([f"File: {name[:-2]}.o", *lines, ""])
+
+
 @dataclass(frozen=True)
 class JoinsScripts(FakeBackend):
     """Concatenates the files to form the fake judge's script. Lines from earlier labs
@@ -39,7 +45,8 @@ class JoinsScripts(FakeBackend):
     is used, like a bug that only one schedule reveals. "with NAME.o" is the opposite.
     A file that starts with a key of ERRORS does not build, and one that contains
     "requires NAME.c" links only with the student's version of that file. One that
-    contains "calls helper" lacks that symbol.
+    contains "calls helper" lacks that symbol, and one that contains "uses NAME.c" calls
+    a function of that file.
     """
 
     def build(self, slot, kit, target, names, files, out, incremental=False):
@@ -65,6 +72,8 @@ class JoinsScripts(FakeBackend):
             (kit.parent / "relinked").touch()
             if (kit.parent / "kill").exists():
                 os.kill(os.getpid(), signal.SIGKILL)
+        symbols = "".join(symbol_table(name, files[name].decode()) for name in names)
+        slot.host_file(out).with_name("symbols").write_text(symbols)
         return super().build(slot, kit, target, ["all"], {"all": script}, out)
 
 
@@ -282,6 +291,26 @@ def test_a_search_that_times_out_blames_no_file_and_says_so(grade):
 
 def test_a_correct_submission_needs_no_rerun(course, grade):
     assert grade().score == 100 and not (course.root / "relinked").exists()
+
+
+@pytest.mark.parametrize(
+    "scripts, cost, is_rerun",
+    [
+        (dict(c="C.2 fail; C.3 hang 0"), 31, False),
+        (dict(c="C.2 fail", b="uses c.c"), 17, False),
+        (dict(a="C.2 fail; C.3 fail", c="uses a.c"), 10, True),
+        (dict(a="C.2 fail; C.3 fail", b="uses a.c", c="uses b.c"), 10, True),
+        (dict(a="A.1 hang 0; C.1 hang 0; C.2 time", c="uses a.c"), 14, True),
+        (dict(c="C.2 time with a.c"), 17, True),
+    ],
+)
+def test_a_standalone_part_is_rerun_only_if_that_can_change_a_verdict(
+    course, grade, scripts, cost, is_rerun
+):
+    parts = (replace(part, standalone=True) for part in course.lab.parts)
+    course.lab = replace(course.lab, parts=tuple(parts))
+    assert grade(**scripts).score == 100 - cost
+    assert (course.root / "relinked").exists() == is_rerun
 
 
 @pytest.mark.usefixtures("workers")

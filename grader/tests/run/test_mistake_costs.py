@@ -3,6 +3,7 @@
 Only a few of the register's tests run, unless THOROUGH is set.
 """
 
+import re
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from functools import cache
@@ -37,14 +38,12 @@ if not is_thorough():
 @pytest.fixture(scope="module")
 def grade(tmp_path_factory):
     @cache
-    def run(*mistakes, lab=LAB):
+    def run(*mistakes, lab=LAB, backend=NeverBusyBackend()):
         folder = tmp_path_factory.mktemp("mistakes")
         write_files(folder / "in/ada", files_with(lab, mistakes))
         lab = replace(lab, limits=replace(lab.limits, shrink_s=0))
         options = Options(seed="0x0000000000000001")
-        plan = Plan(
-            lab, folder / "in", folder / "out", options, backend=NeverBusyBackend()
-        )
+        plan = Plan(lab, folder / "in", folder / "out", options, backend=backend)
         result = scheduler.grade(
             plan, find_submissions(folder / "in", PLATFORMS).sources
         ).results["ada"]
@@ -118,3 +117,31 @@ def test_a_part_lists_every_file_with_its_code(lab):
     for part in lab.parts:
         written = {name for name in lab.files if part.id in to_write(lab, name)}
         assert written <= set(part.files or lab.files), part.name
+
+
+def standalone_parts():
+    return [(lab, part) for lab in all_labs() for part in lab.parts if part.standalone]
+
+
+@pytest.mark.parametrize("lab, part", standalone_parts(), ids=lambda each: each.id)
+def test_a_standalone_part_reaches_no_stub_of_another_file(grade, lab, part):
+    tests = lab.of(part=part.id)
+    if not is_thorough():  # these replay whole sales days
+        tests = [t for t in tests if not re.search("Goal|Blackout|LossOfDisks", t.name)]
+    lab = lab.with_tests(tests)
+    result = grade(*(name for name in lab.files if name not in part.files), lab=lab)
+    assert len(result.tests) == len(tests) and all(t.passed for t in result.tests)
+
+
+class RefusesVariants(NeverBusyBackend):
+    """Fails the grading if it links a host with the reference's hedge.c."""
+
+    def build(self, slot, kit, target, names, *rest, **options):
+        assert "hedge.o" not in names
+        return super().build(slot, kit, target, names, *rest, **options)
+
+
+def test_a_failed_shop_is_not_rerun_without_files_that_it_never_calls(grade):
+    lab = chosen(lab_of("lab5"), Syllabus("core", ("A", "D", "I")))
+    lab = lab.with_tests([lab.by_name["Shop.TriesOtherNodesAfterTheReplicas"]])
+    assert grade("shop.c", lab=lab, backend=RefusesVariants()).score == 0
