@@ -39,7 +39,7 @@ HANDOUTS = Path(__file__).resolve().parents[1]
 TRACE_TOOL = Path(os.environ.get("TRACE_TOOL", ROOT / "build/judge/trace-tool"))
 TRACE = ROOT / "tests/kit/trace/stale-get.jsonl"
 CHECKS = Path(__file__).with_name("page_checks.js").read_text(encoding="utf-8")
-WIDTHS = (390, 1000, 1440)
+WIDTHS = (360, 1000, 1366)
 LABS = all_labs()
 
 pytestmark = pytest.mark.xdist_group("browser")
