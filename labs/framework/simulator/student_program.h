@@ -53,6 +53,9 @@ class StudentProgram
     // to a client, for at most give_up_ms. Clear `peers_reply` if the test
     // relays the messages to real peers.
     Served AwaitReply(bool peers_reply = true);
+    // Advances time by `ms` and fires the expired timers. The peers do not
+    // reply. If the node polls, its timers may fire late.
+    void Wait(uint64_t ms);
 
     // Starts `count` gets for the same key and leaves the node's requests to
     // its peers unanswered. Returns the (recipient, operation number) pair of

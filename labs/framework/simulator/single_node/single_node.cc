@@ -439,6 +439,23 @@ SentMessages SingleNode::DeliverMany(node_id from,
     return sent;
 }
 
+void SingleNode::Repeat(const std::string &line,
+                        const std::function<bool()> &step)
+{
+    const size_t effect_bytes = effect_bytes_;
+
+    Log("note", setup_.self).Whole("text", line).Number("request", 0);
+    trace_.Record(false);
+    try {
+        while (step())
+            effect_bytes_ = effect_bytes;
+    } catch (const Violation &) {
+        trace_.Record(t_.Tracing()); // the trace must end with the violation
+        throw;
+    }
+    trace_.Record(t_.Tracing());
+}
+
 void SingleNode::Close()
 {
     host_->Close();

@@ -371,6 +371,22 @@ StudentProgram::Serve(const std::string &key,
     return served;
 }
 
+void StudentProgram::Wait(uint64_t ms)
+{
+    constexpr int kLimit = 1000; // keeps long waits fast if the node polls
+    const uint64_t until_ms = now_ms_ + ms;
+    Served ignored;
+
+    for (int fired = 0; fired < kLimit; fired++) {
+        std::vector<Sent> sent;
+
+        if (!FireTimer(until_ms, &ignored, &sent))
+            break;
+        DeliverAll(std::move(sent), false, &ignored);
+    }
+    now_ms_ = until_ms;
+}
+
 StudentProgram::Served StudentProgram::AwaitReply(bool peers_reply)
 {
     constexpr int kLimit = 10 * 1000; // guards against infinite loops
