@@ -128,6 +128,7 @@ void ExpectGetReturnsMerge(Trial &t, const std::string &program,
                            const std::string &key,
                            const std::vector<VersionSet> &sets)
 {
+    constexpr size_t kMaxListedValues = 20;
     const auto n = static_cast<uint32_t>(sets.size());
     const Setup setup = StoreOf(program, /*nodes=*/n + 1, n, /*r=*/n, /*w=*/1);
     StudentProgram node(t, NodeOf(setup, RolesOf(setup, key).others[0]));
@@ -149,6 +150,9 @@ void ExpectGetReturnsMerge(Trial &t, const std::string &program,
     const std::multiset<std::string> values(served.values.begin(),
                                             served.values.end());
     t.Guards(HarmOfValues(values, merged.Values()));
+    if (values != merged.Values() && values.size() > kMaxListedValues)
+        FailWithDifference(t, "the result of " + get, "value",
+                           QuotedValues(merged.Values()), QuotedValues(values));
     t.Expect(values == merged.Values(),
              get + " returns " + ShowValues(merged.Values()),
              "the get returned " + Count(values.size(), "value") + " for the " +

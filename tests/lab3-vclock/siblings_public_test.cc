@@ -55,6 +55,12 @@ struct SetTwin {
         ExpectClock(t, made, context, "the context is unchanged");
     }
 
+    void Merge(const SetTwin &from)
+    {
+        t.ExpectCode(DYN_OK, set.Merge(from.set), "siblings_merge");
+        model.Merge(from.model);
+    }
+
     Trial &t;
     StudentSiblings set;
     SiblingsModel model;
@@ -121,14 +127,10 @@ GRADED_PROPERTY(SiblingsMerge, KeepsOnlyConcurrentVersions, /*cases=*/80,
             twin->Add(clock, value);
         }
     SetTwin left(t), right(t);
-    for (const SetTwin *from : {&a, &b, &c, &a}) {
-        t.ExpectCode(DYN_OK, left.set.Merge(from->set), "siblings_merge");
-        left.model.Merge(from->model);
-    }
-    for (const SetTwin *from : {&c, &a, &b}) {
-        t.ExpectCode(DYN_OK, right.set.Merge(from->set), "siblings_merge");
-        right.model.Merge(from->model);
-    }
+    for (const SetTwin *from : {&a, &b, &c, &a})
+        left.Merge(*from);
+    for (const SetTwin *from : {&c, &a, &b})
+        right.Merge(*from);
     ExpectSameVersions(t, left.set, left.model,
                        "the merge of the first, second and third sets");
     ExpectSameVersions(t, right.set, right.model,

@@ -99,13 +99,13 @@ std::string ShowValues(const std::multiset<std::string> &values)
     return values.empty() ? "no values" : text;
 }
 
-static std::vector<std::string> QuotedValues(const std::string &set)
+std::vector<std::string> QuotedValues(const std::multiset<std::string> &values)
 {
-    std::vector<std::string> values = SetValues(set);
+    std::vector<std::string> quoted;
 
-    for (std::string &value : values)
-        value = ShowValue(value);
-    return values;
+    for (const std::string &value : values)
+        quoted.push_back(ShowValue(value));
+    return quoted;
 }
 
 void ExpectSet(Trial &t, const std::string &seen, const std::string &expected,
@@ -114,8 +114,8 @@ void ExpectSet(Trial &t, const std::string &seen, const std::string &expected,
     if (seen == expected)
         return;
     if (ValuesOf(seen) != ValuesOf(expected))
-        FailWithDifference(t, what, "value", QuotedValues(expected),
-                           QuotedValues(seen));
+        FailWithDifference(t, what, "value", QuotedValues(ValuesOf(expected)),
+                           QuotedValues(ValuesOf(seen)));
     std::string text = ShowSet(seen);
     if (text == ShowSet(expected))
         text += seen.size() == expected.size()

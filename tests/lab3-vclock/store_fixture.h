@@ -71,6 +71,8 @@ class VersionSet
 std::string ShowSet(const std::string &bytes);
 std::multiset<std::string> ValuesOf(const std::string &bytes);
 std::string ShowValues(const std::multiset<std::string> &values);
+// Formats each value separately, for FailWithDifference.
+std::vector<std::string> QuotedValues(const std::multiset<std::string> &values);
 // Checks that two encoded sets are equal.
 void ExpectSet(Trial &t, const std::string &seen, const std::string &expected,
                const std::string &what);

@@ -50,7 +50,9 @@ SHORTCUTS = [
     Shortcut("clocks", "lab3-clock-compare-by-sum", "ClockOrder.*"),
     Shortcut("siblings", "lab3-siblings-last-write-wins", "Siblings*"),
     Shortcut(
-        "coordinator", "lab3-coordinator-never-replicates", "Store.[GKN]* Forw* Put.*"
+        "coordinator",
+        "lab3-coordinator-never-replicates",
+        "Store.[GKN]* Forw* Put.* Quorums.*",
     ),
     Shortcut("dvv", "lab3-dvv-put-drops-all", "DottedPut.* DottedMerge.*"),
     Shortcut("carts", "lab3-cart-reconcile-takes-the-first", "CartReconcile.*"),

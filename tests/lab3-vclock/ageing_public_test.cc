@@ -1,0 +1,273 @@
+// ageing_public_test.cc: public tests of nodes that have served many requests
+// or have restarted many times. They use the checks of the files that precede
+// this one in unit_public.cc.
+#include "judge/api/placement_model.h"
+#include "lab3-vclock/forward_fixture.h"
+#include "simulator/ageing.h"
+#include "simulator/student_program.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- The state of completed gets ----
+
+constexpr int kGetsPerBurst = 20, kMaxBursts = 250;
+
+struct GetLoad {
+    bool is_replica_down;
+    bool repeats_keys; // every burst reads the same keys
+};
+
+// Runs bursts of gets, with a long pause after each. Returns whether the node's
+// memory grows with every burst. Caches and pools of bounded size stop growing.
+bool MemoryKeepsGrowing(Trial &t, GetLoad load)
+{
+    constexpr node_id kSelf = 1, kDown = 2;
+    const NodeSetup setup =
+        NodeOf(StoreOf("vclock", /*nodes=*/4, kN3R2W2), kSelf);
+    const Placement placement(setup.ring, setup.members);
+    const std::string set =
+        VersionSet("vclock").Put({}, /*node=*/3, /*time_ms=*/5, "a").Bytes();
+    StudentProgram node(t, setup);
+    uint64_t keys = 0, held = 0;
+    const auto next_key = [&] {
+        for (;;) {
+            const std::string key = "key" + std::to_string(keys++);
+            const std::vector<node_id> owners = placement.Owners(key, setup.n);
+
+            if (std::count(owners.begin(), owners.end(), kDown) > 0)
+                return key;
+        }
+    };
+    bool grows = true;
+
+    t.ExpectCode(DYN_OK, node.Open(), "open");
+    for (uint64_t burst = 1; burst <= kMaxBursts && grows; burst++) {
+        keys = load.repeats_keys ? 0 : keys;
+        for (int i = 0; i < kGetsPerBurst; i++) {
+            const std::string key = next_key();
+            bool succeeded = false;
+
+            for (const auto &[to, operation] : node.BeginGets(key, /*count=*/1))
+                if (to != kDown || !load.is_replica_down)
+                    succeeded |=
+                        node.Tell(to, MessageOf(MESSAGE_VERSIONS, operation,
+                                                key, set)) == DYN_OK;
+            t.Expect(succeeded, "a get succeeds once R replicas have replied",
+                     "the get of " + Quoted(key) + " did not succeed");
+        }
+        node.Wait(burst * setup.give_up_ms);
+        const uint64_t before = std::exchange(held, t.HeldBytes());
+        grows = held > before;
+    }
+    node.Close();
+    return grows;
+}
+
+// Catches a coordinator that frees a get only when all replicas have replied to
+// it or to a later get. It runs out of memory while a replica is down.
+GRADED_TEST(ReadRepair, FreesGetsWhileAReplicaIsDown,
+            "A node eventually frees the state of every get, even if a replica "
+            "stays down.")
+{
+    if (!MemoryKeepsGrowing(t,
+                            {/*is_replica_down=*/true, /*repeats_keys=*/false}))
+        return;
+    // A cache with an entry for each key is not the state of a get. It stops
+    // growing if the keys repeat, and it also grows if all replicas are up.
+    if (!MemoryKeepsGrowing(
+            t, {/*is_replica_down=*/true, /*repeats_keys=*/true}) &&
+        MemoryKeepsGrowing(t,
+                           {/*is_replica_down=*/false, /*repeats_keys=*/false}))
+        return;
+    RunAged(t, "Node 2 never replied, and all gets succeeded without it.", [&] {
+        t.Fail(
+            "a node frees the state of a get even if a replica never replies",
+            "the node's memory was still growing after " +
+                std::to_string(kMaxBursts * kGetsPerBurst) +
+                " gets, although it had many times give_up_ms to free them");
+    });
+}
+
+// ---- Operation numbers ----
+
+void ExpectRepliesMatchedAtAnyAge(Trial &t)
+{
+    constexpr int kGets = 1030;
+    const Setup setup = StoreOf("vclock", /*nodes=*/2, kN1R1W1);
+    const Roles roles = RolesOf(setup, "x");
+    const node_id replica = roles.replicas[0];
+    SingleNode node(t, NodeOf(setup, roles.others[0]));
+    const auto begin_get = [&](const std::string &key) {
+        return RepliesToQueries(node.Get(key), replica, key);
+    };
+    const auto expect_success = [&](const std::vector<OwnedMessage> &replies,
+                                    const std::string &get) {
+        node.TellEach(replica, replies);
+        t.Expect(node.Replied() == DYN_OK,
+                 get + " succeeds once its replica has replied",
+                 node.Replied() ? CodeName(*node.Replied()) : "no reply");
+    };
+    std::string other_key = "y";
+
+    while (RolesOf(setup, other_key).replicas != roles.replicas)
+        other_key += "y";
+    const std::vector<OwnedMessage> delayed = begin_get(other_key),
+                                    first = begin_get("x");
+    expect_success(first, "a get");
+    for (int number = 2; number <= kGets; number++) {
+        const std::string get =
+            "get number " + std::to_string(number) + " of \"x\"";
+        const std::vector<OwnedMessage> replies = begin_get("x");
+
+        node.TellEach(replica, first);
+        t.Guards(Harm::Unsafe);
+        t.Expect(node.Replied() != DYN_OK,
+                 "a duplicate reply to an earlier get does not count for a "
+                 "later get",
+                 "the reply to the first get also completed " + get);
+        t.Guards(Harm::None);
+        expect_success(replies, get);
+    }
+    expect_success(delayed, "a get that has waited during " +
+                                std::to_string(kGets) + " other gets");
+    node.Close();
+}
+
+// Catches a table of operations that is indexed by the lower bits of their
+// numbers, and numbers that wrap around.
+GRADED_WORLD(Get, MatchesRepliesAtAnyAge, /*cases=*/0, /*explored=*/0,
+             "A reply counts for the get that caused it and for no later get, "
+             "however many other gets have started in between.")
+{
+    RunAged(
+        t,
+        "The node's first get waited throughout. After each later get began, "
+        "the node received a duplicate reply to the first get of \"x\".",
+        [&] { ExpectRepliesMatchedAtAnyAge(t); });
+}
+
+// Restarts a forwarding node more often than a byte can count.
+void ExpectNumbersOutlastRestarts(Trial &t)
+{
+    constexpr int kRestarts = 260;
+    Entries stored;
+    uint64_t highest = 0;
+
+    for (int restarts = 0; restarts <= kRestarts; restarts++) {
+        Forwarder forwarder(t, "vclock", stored);
+
+        forwarder.Put();
+        t.Guards(Harm::Unsafe);
+        t.Expect(forwarder.Highest() > highest,
+                 "successive puts are forwarded with increasing numbers, even "
+                 "across crashes",
+                 "after " + Count(restarts, "restart") +
+                     ", a put was forwarded as operation " +
+                     std::to_string(forwarder.Highest()) +
+                     ", but the previous put was forwarded as operation " +
+                     std::to_string(highest));
+        t.Guards(Harm::None);
+        highest = forwarder.Highest();
+        stored = forwarder.Node().Stored();
+        forwarder.Node().Close();
+    }
+}
+
+// A restart may advance a node's numbers by a large step, for example if their
+// upper bits count the restarts. Uses up more numbers than that, and then
+// restarts the node. ExpectNumbersOutlastABlock covers the small steps.
+void ExpectNumbersOutlastALargeBlock(Trial &t)
+{
+    constexpr uint64_t kMaxLargeBlock = 1 << 17; // larger blocks take too long
+    Forwarder forwarder(t, "vclock");
+
+    forwarder.Put();
+    const uint64_t first = forwarder.Highest(),
+                   block = forwarder.NumberAfterCrash() - first;
+    if (block > kMaxSmallBlock && block <= kMaxLargeBlock) {
+        forwarder.Get();
+        forwarder.Put();
+        // Gets are faster, but may be numbered separately.
+        const bool gets = forwarder.Highest() > first + 1;
+        uint64_t requests = 0;
+
+        forwarder.Node().Repeat(
+            "the node serves " + Count(block, gets ? "get" : "put"), [&] {
+                gets ? forwarder.Get() : forwarder.Put();
+                return ++requests < block;
+            });
+        forwarder.Put();
+        forwarder.Crash();
+        forwarder.Put();
+    }
+    forwarder.Node().Close();
+}
+
+// Catches numbers that consist of a restart count and a sequence number, if
+// either has too few bits. The coordinator then takes a new put for a duplicate,
+// and acknowledges it without applying it.
+GRADED_WORLD(Forward, NumbersIncreaseAtAnyAge, /*cases=*/0, /*explored=*/0,
+             "Forwarded puts get increasing numbers, however many requests the "
+             "node has served and however often it has restarted.")
+{
+    RunAged(t, "The node forwarded one put after each restart.",
+            [&] { ExpectNumbersOutlastRestarts(t); });
+    ExpectNumbersOutlastALargeBlock(t);
+}
+
+// Lets each sender's numbers pass a different power of two.
+void ExpectLargeNumbersDistinguished(Trial &t, const std::string &program,
+                                     HarmlessViolations *harmless)
+{
+    constexpr int kBits[] = {8, 16, 31, 32, 53, 62};
+    ForwardChecker checker(t, program, /*w=*/1, harmless,
+                           /*members=*/{1, 2, 3, 4, 5, 6, 7, 8, 9});
+
+    for (const uint64_t rounds : {1, 2}) {
+        for (size_t sender = 0; sender < std::size(kBits); sender++) {
+            const uint64_t limit = uint64_t{1} << kBits[sender];
+
+            for (const uint64_t number :
+                 {uint64_t{1}, limit - 1, limit + 1, limit, limit - 1,
+                  limit + 1, limit + 1 + rounds})
+                checker.Forward(sender, number);
+        }
+        if (rounds == 1)
+            checker.Crash();
+    }
+    checker.Close();
+}
+
+// Sends more puts than a byte can count. Each is followed by a duplicate of an
+// earlier put, which the coordinator must still remember.
+void ExpectLongRunDeduplicated(Trial &t, const std::string &program,
+                               HarmlessViolations *harmless)
+{
+    constexpr uint64_t kPuts = 270;
+    ForwardChecker checker(t, program, /*w=*/1, harmless);
+
+    for (uint64_t number = 1; number <= kPuts; number++) {
+        checker.Forward(kSender, number);
+        if (number > kPuts - FORWARDS_KEPT)
+            checker.Forward(kSender, number - FORWARDS_KEPT + 1);
+    }
+    checker.Forward(kSender, /*number=*/1);
+    checker.Close();
+}
+
+// Catches records of forwarded puts that keep only the lower bits of a number,
+// or whose own counters overflow.
+GRADED_WORLD(Forward, DeduplicatesAtAnyAge, /*cases=*/0, /*explored=*/0,
+             "A forwarded put is applied exactly once, however large its "
+             "number is and however many puts came before it.")
+{
+    RunForwardScenarios(
+        t, "vclock",
+        {ExpectLargeNumbersDistinguished, ExpectLongRunDeduplicated});
+}
+
+} // namespace
+} // namespace judge

@@ -1,0 +1,249 @@
+// keys_public_test.cc: public tests of nodes that handle many keys, including
+// keys that collide in a hash table.
+#include "lab3-vclock/harm_fixture.h"
+#include "simulator/ageing.h"
+#include "simulator/colliding_keys.h"
+
+namespace judge
+{
+namespace
+{
+
+// Returns a set whose only version was written through `node`.
+VersionSet SetOfOneValue(node_id node, const std::string &value)
+{
+    return VersionSet("vclock").Put({}, node, /*time_ms=*/5, value);
+}
+
+// Sends a replica one request for each key, and returns the sets in its replies.
+// The operation numbers need more than 32 bits.
+std::vector<std::string>
+AskForEachKey(Trial &t, SingleNode *node, message_kind kind,
+              const std::vector<std::string> &keys,
+              const std::function<std::string(size_t)> &set_of)
+{
+    constexpr node_id kPeer = 2;
+    const std::string label = Quoted(message_label(kind));
+    std::vector<OwnedMessage> requests;
+    std::map<std::string, SentMessages> sent; // by key
+    std::vector<std::string> sets;
+
+    for (size_t i = 0; i < keys.size(); i++)
+        requests.push_back(
+            MessageOf(kind, (t.NextMoment() << 32) + 1, keys[i], set_of(i)));
+    for (const auto &each : node->DeliverMany(
+             kPeer, requests,
+             "node 2 sends " + label + " for " + Count(keys.size(), "key")))
+        sent[each.second.key].push_back(each);
+    for (const OwnedMessage &request : requests) {
+        const auto reply = FindReply(sent[request.key], kPeer, request);
+
+        if (!reply)
+            t.Fail("a replica replies to " + label +
+                       ", and echoes the operation number and the key",
+                   "no such reply for operation " +
+                       std::to_string(request.operation) + " and key " +
+                       Quoted(request.key));
+        sets.push_back(reply->versions);
+    }
+    return sets;
+}
+
+void ExpectReplicaKeepsKeysApart(Trial &t)
+{
+    const std::vector<std::string> keys = CollidingKeys(/*count=*/700);
+    const std::string shared = SetOfOneValue(/*node=*/2, "shared").Bytes();
+    SingleNode node(t, NodeOf(StoreOf("vclock", /*nodes=*/3, kN3R2W2),
+                              /*self=*/1));
+
+    AskForEachKey(t, &node, MESSAGE_MERGE, keys,
+                  [&](size_t) { return shared; });
+    AskForEachKey(t, &node, MESSAGE_MERGE, keys, [](size_t i) {
+        return SetOfOneValue(/*node=*/3, ValueName(i)).Bytes();
+    });
+    const std::vector<std::string> sets = AskForEachKey(
+        t, &node, MESSAGE_ASK_VERSIONS, keys, [](size_t) { return ""; });
+    for (size_t i = 0; i < keys.size(); i++) {
+        const std::multiset<std::string> values = {"shared", ValueName(i)};
+
+        if (ValuesOf(sets[i]) == values)
+            continue;
+        t.Guards(Harm::Unsafe);
+        t.Fail("key " + Quoted(keys[i]) +
+                   " has the values that were merged for it: " +
+                   ShowValues(values),
+               "its set is " + ShowSet(sets[i]));
+    }
+    node.Close();
+}
+
+// Catches a cache or a store key that identifies a key by its hash or its first
+// bytes.
+GRADED_WORLD(Replica, KeepsManyKeysApart, /*cases=*/0, /*explored=*/0,
+             "A replica stores a separate set for each key, however many keys "
+             "there are and however similar they are.")
+{
+    RunAged(t,
+            "For each of hundreds of keys, the replica was sent one set that "
+            "all keys share, and then a concurrent version with its own value.",
+            [&] { ExpectReplicaKeepsKeysApart(t); });
+}
+
+void ExpectEveryKeyRepaired(Trial &t)
+{
+    const std::vector<std::string> keys = CollidingKeys(/*count=*/270);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/2, /*n=*/2, /*r=*/2, /*w=*/1);
+    const std::string set = SetOfOneValue(/*node=*/1, "a").Bytes();
+    constexpr node_id kStale = 2;
+    SingleNode node(t, NodeOf(setup, /*self=*/1));
+    std::vector<OwnedMessage> replies;
+    std::set<std::string> repaired;
+
+    AskForEachKey(t, &node, MESSAGE_MERGE, keys, [&](size_t) { return set; });
+    for (const std::string &key : keys)
+        for (const OwnedMessage &reply :
+             RepliesToQueries(node.Get(key), kStale, key))
+            replies.push_back(reply);
+    SentMessages sent =
+        node.DeliverMany(kStale, replies, "node 2 replies with empty sets");
+    Append(&sent, node.Wait(RepairMs(setup)));
+    for (const auto &[to, merge] : Carrying(sent, MESSAGE_MERGE, "a"))
+        if (to == kStale)
+            repaired.insert(merge.key);
+    for (const std::string &key : keys)
+        t.Expect(repaired.count(key) > 0,
+                 "read repair sends \"a\" to node 2 for each of the keys",
+                 "node 2 was not sent the set of " + Quoted(key));
+    node.Close();
+}
+
+// Catches a coordinator that skips a repair because it has just repaired
+// another key with the same hash, or that has room for only 256 gets.
+GRADED_WORLD(ReadRepair, RepairsManyKeys, /*cases=*/0, /*explored=*/0,
+             "Each get repairs its own key, even if many similar keys are read "
+             "at once.")
+{
+    RunAged(t,
+            "The node held \"a\" for hundreds of keys, and clients read them "
+            "all at once. Node 2 replied to each get with an empty set.",
+            [&] { ExpectEveryKeyRepaired(t); });
+}
+
+// Replies to a node's requests about `key` until its client gets a reply, and
+// returns the code of that reply. For a get, the peers hold `value`.
+std::optional<int> ServeKey(SingleNode *node, SentMessages sent,
+                            const std::string &key, const std::string &value)
+{
+    constexpr size_t kMaxMessages = 100; // guards against infinite loops
+
+    for (size_t i = 0; i < std::min(sent.size(), kMaxMessages); i++) {
+        const auto [to, request] = sent[i];
+        std::optional<OwnedMessage> reply = EmptyReplyTo(request);
+
+        if (!reply || request.key != key)
+            continue;
+        if (reply->kind == MESSAGE_VERSIONS && !value.empty())
+            reply->versions = SetOfOneValue(/*node=*/2, value).Bytes();
+        Append(&sent, node->TellEach(to, {*reply}));
+        if (node->Replied())
+            return node->Replied();
+    }
+    return std::nullopt;
+}
+
+// Loses the first messages of the requests for every second key, while the
+// requests for the other keys complete. The node is a replica of some keys only.
+void ExpectStalledKeysUnaffected(Trial &t, bool is_put)
+{
+    const std::vector<std::string> keys = CollidingKeys(/*count=*/140);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/3, /*n=*/2, /*r=*/2, /*w=*/2);
+    const std::string kind = is_put ? "put" : "get";
+    SingleNode node(t, NodeOf(setup, /*self=*/1));
+    std::map<std::string, SentMessages> retries; // by key
+    const auto begin = [&](size_t i) {
+        return is_put ? node.Put(keys[i], ValueName(i)) : node.Get(keys[i]);
+    };
+    const auto complete = [&](size_t i, const SentMessages &sent) {
+        const std::string value = is_put ? "" : ValueName(i);
+        const std::string request = "the " + kind + " of " + Quoted(keys[i]);
+        const std::optional<int> code = ServeKey(&node, sent, keys[i], value);
+
+        t.Expect(code == DYN_OK,
+                 request + " is sent to its replicas until they reply, and "
+                           "then succeeds",
+                 code ? CodeName(*code) : "it did not complete");
+        t.Guards(Harm::Unsafe);
+        t.Expect(is_put ||
+                     (node.RepliedCount() == 1 && node.RepliedValue() == value),
+                 request + " returns only " + Quoted(value),
+                 Count(node.RepliedCount(), "value") + ", starting with " +
+                     Quoted(node.RepliedValue()));
+        t.Guards(Harm::None);
+    };
+
+    for (size_t i = 0; i < keys.size(); i += 2)
+        begin(i);
+    for (size_t i = 1; i < keys.size(); i += 2)
+        complete(i, begin(i));
+    const SentMessages sent = node.Wait(4 * setup.retry_ms);
+    t.Guards(node.Replied() == DYN_OK ? Harm::Unsafe : Harm::None);
+    t.Expect(!node.Replied(),
+             "a " + kind + " waits for its own quorum, even if a " + kind +
+                 " of another key has completed",
+             "the node replied to a " + kind + " whose messages were all lost");
+    t.Guards(Harm::None);
+    for (const auto &each : sent)
+        retries[each.second.key].push_back(each);
+    for (size_t i = 0; i < keys.size(); i += 2)
+        complete(i, retries[keys[i]]);
+    node.Close();
+}
+
+// Catches a node that tracks the progress of requests by the hash of their
+// keys. A request then succeeds, or is no longer retried, because of another.
+GRADED_WORLD(Store, RetriesCollidingKeysSeparately, /*cases=*/0, /*explored=*/0,
+             "A request is retried until it has its own quorum, however many "
+             "requests for similar keys complete in the meantime.")
+{
+    for (const bool is_put : {true, false})
+        RunAged(t,
+                "The first messages for half of the keys were lost, while the "
+                "requests for the other keys completed.",
+                [&] { ExpectStalledKeysUnaffected(t, is_put); });
+}
+
+// Catches coordinators and forwarding nodes that find a request or a cached set
+// by the hash of its key.
+GRADED_WORLD(Store, KeepsCollidingKeysApart, /*cases=*/0, /*explored=*/0,
+             "Requests for different keys never affect each other, even if "
+             "they overlap and their keys are similar.")
+{
+    const std::vector<std::string> keys = CollidingKeys(/*count=*/40);
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/3, /*n=*/2, /*r=*/1, /*w=*/2);
+    const std::string rule = "a get returns only what was put for its key";
+
+    t.SetMonitored(false); // monitors are slow with this many keys
+    World world(t, setup);
+    for (const bool is_put : {true, false}) {
+        std::vector<int> ops;
+
+        for (size_t i = 0; i < keys.size(); i++)
+            ops.push_back(world.Invoke(Node(1), is_put, keys[i], ValueName(i)));
+        world.Quiet(2 * kSlackMs);
+        for (size_t i = 0; i < keys.size(); i++) {
+            ExpectReplyCode(&world, ops[i], DYN_OK,
+                            "a node handles any number of requests at once");
+            t.Guards(Harm::Unsafe);
+            if (!is_put)
+                ExpectFound(&world, ops[i], ValueName(i), rule);
+            t.Guards(Harm::None);
+        }
+    }
+    world.Close();
+}
+
+} // namespace
+} // namespace judge
