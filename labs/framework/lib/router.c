@@ -162,7 +162,11 @@ static int place(void *arg, struct env *env, struct pending *op)
     route->next = router->routes;
     router->routes = route;
     restart_timer(router, env, route);
-    enter(router, route);
+    /* A hint keeps its owner, even if its handler opens an operation. */
+    if (router->received == MESSAGE_HINT)
+        router->route = route;
+    else
+        enter(router, route);
     return DYN_OK;
 }
 
