@@ -32,6 +32,21 @@ static void call_detector_asked(struct reader *in, struct writer *out)
     answer_code(out, detector_asked(detector, node, read_uint(in)));
 }
 
+/* detector_asked_many(detector, node, now, count) -> [code]
+ *
+ * Stops at the first error. */
+static void call_detector_asked_many(struct reader *in, struct writer *out)
+{
+    struct detector *detector = read_detector(in);
+    node_id node = read_node(in);
+    uint64_t now = read_uint(in), count = read_uint(in);
+    int code = DYN_OK;
+
+    for (; count > 0 && code == DYN_OK; count--)
+        code = detector_asked(detector, node, now);
+    answer_code(out, code);
+}
+
 /* detector_heard(detector, node, now) -> [code] */
 static void call_detector_heard(struct reader *in, struct writer *out)
 {
@@ -93,6 +108,7 @@ const struct call detector_calls[] = {
     {"detector_open", 5, call_detector_open},
     {"detector_close", 1, call_detector_close},
     {"detector_asked", 3, call_detector_asked},
+    {"detector_asked_many", 4, call_detector_asked_many},
     {"detector_heard", 3, call_detector_heard},
     {"detector_suspects", 3, call_detector_suspects},
     {"detector_due", 4, call_detector_due},

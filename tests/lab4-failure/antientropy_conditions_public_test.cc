@@ -2,6 +2,7 @@
 // under generated conditions.
 #include "lab4-failure/antientropy_fixture.h"
 #include "lab4-failure/gossip_fixture.h"
+#include "lab4-failure/peers_fixture.h"
 #include "simulator/any_cluster.h"
 
 #include <numeric>
@@ -178,6 +179,18 @@ GRADED_WORLD(AntiEntropy, ConvergesInAnyCluster, /*cases=*/1, /*explored=*/0,
     ExpectChainsConverge(t);
 }
 
+void ExpectNoSuspects(Trial &t, SyncCluster *cluster, node_id node)
+{
+    const OwnedMessage status =
+        cluster->Node(node).Ask(kTestSender, MessageOf(MESSAGE_ASK_STATUS),
+                                "the node reports its status");
+    t.Expect(status.value.find("suspects:\n") != std::string::npos,
+             "a healthy peer is never suspected, because detector_asked is "
+             "called only for messages that get a reply",
+             "node " + std::to_string(node) +
+                 " suspects its peer, although no message was lost");
+}
+
 // Two replicas that are quiet except for one write at a time, so that no later
 // write can restart a repair that a fault has interrupted.
 class QuietPair
@@ -206,15 +219,7 @@ class QuietPair
         cluster_.Post({behind_, ahead_, MessageOf(MESSAGE_PONG)});
         for (uint32_t step = 0; step < 4 * kStepsPerRound; step++) {
             cluster_.Run(cluster_.step_ms);
-            const OwnedMessage status = cluster_.Node(ahead_).Ask(
-                kTestSender, MessageOf(MESSAGE_ASK_STATUS),
-                "the node reports its status");
-            t_.Expect(
-                status.value.find("suspects:\n") != std::string::npos,
-                "a healthy peer is never suspected, because detector_asked is "
-                "called only for messages that get a reply",
-                "node " + std::to_string(ahead_) +
-                    " suspects its peer, although no message was lost");
+            ExpectNoSuspects(t_, &cluster_, ahead_);
         }
     }
 
@@ -360,6 +365,70 @@ GRADED_WORLD(
             pair.ExpectLargeValueRepaired();
         pair.Close();
     }
+}
+
+// If the rounds of two nodes coincide, each node's own comparison hides a
+// request that it has wrongly reported to the detector.
+GRADED_WORLD(AntiEntropy, SuspectsNoHealthyPeer, /*cases=*/0, /*explored=*/0,
+             "A node calls detector_asked only for messages that get a reply, "
+             "so it never suspects a healthy peer.")
+{
+    const Setup setup = TimedStoreOf(/*nodes=*/2, /*n=*/2, /*round_ms=*/100);
+    SyncCluster cluster(t, setup);
+
+    cluster.step_ms = setup.sync_ms / kStepsPerRound;
+    cluster.Load(/*count=*/2);
+    cluster.Run(setup.sync_ms / 4);
+    cluster.Node(2).CrashAndRestart(); // shifts the node's rounds
+    cluster.Diverge(/*count=*/2);
+    // The messages that the nodes sent during those steps were lost.
+    cluster.Post({1, 2, MessageOf(MESSAGE_PONG)});
+    cluster.Post({2, 1, MessageOf(MESSAGE_PONG)});
+    for (uint32_t step = 0; step < 3 * kStepsPerRound; step++) {
+        cluster.Run(cluster.step_ms);
+        for (const node_id node : {1, 2})
+            ExpectNoSuspects(t, &cluster, node);
+    }
+    cluster.Close();
+}
+
+// Sends a node two successive versions of a key, as a peer's anti-entropy would.
+// Returns the requests with low operation numbers that the node sends in turn.
+SentMessages LowRequestsAfterRepairs(Trial &t, uint32_t sync_ms)
+{
+    Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);
+    SentMessages requests;
+
+    setup.sync_ms = sync_ms;
+    SingleNode node(t, NodeOf(setup, /*self=*/1));
+
+    for (const uint64_t counter : {1, 2})
+        for (const auto &[to, message] : node.Tell(
+                 /*from=*/2,
+                 MessageOf(MESSAGE_MERGE, uint64_t{1} << 63 | counter, "x",
+                           SetOf({{7, counter, "a"}}))))
+            if ((IsQuery(message.kind) || IsWrite(message)) &&
+                !IsBackground(message))
+                requests.emplace_back(to, message);
+    node.Close();
+    return requests;
+}
+
+// A coordinator may react to a "merge" too, so this test compares the node with
+// one that has no anti-entropy.
+GRADED_WORLD(AntiEntropy, UsesItsOwnOperationNumbers, /*cases=*/0,
+             /*explored=*/0,
+             "Anti-entropy sets the highest bit of its operation numbers, even "
+             "in a request that a peer's \"merge\" has triggered.")
+{
+    const bool coordinator_reacts =
+        !LowRequestsAfterRepairs(t, /*sync_ms=*/0).empty();
+    const SentMessages requests = LowRequestsAfterRepairs(t, /*sync_ms=*/100);
+
+    t.Expect(requests.empty() || coordinator_reacts,
+             "anti-entropy sets the highest bit of its operation numbers, so "
+             "that no reply counts towards a client's quorum",
+             DescribeSent(requests));
 }
 
 // Comparing all ranges of this pair takes many rounds, even if none differs.

@@ -35,14 +35,17 @@ std::string MergedSets(Trial &t, const std::string &a, const std::string &b)
     // the earlier ones of its own actor.
     std::map<node_id, DottedValue> latest;
     std::vector<DottedValue> versions;
+    std::vector<node_id> actors = ActorsOf(a);
 
+    for (const node_id actor : ActorsOf(b))
+        actors.push_back(actor);
     for (const std::string *set : {&a, &b})
         for (const DottedValue &version : VersionsOf(t, *set))
             if (version.counter >= latest[version.name].counter)
                 latest[version.name] = version;
     for (const auto &[actor, version] : latest)
         versions.push_back(version);
-    return SetOf(versions);
+    return SetOf(versions, actors);
 }
 
 // ---- Nodes ----
@@ -209,6 +212,19 @@ void SyncCluster::Post(const Packet &packet, uint64_t latency_ms)
     in_flight_.emplace(now_ms_ + latency_ms, packet);
 }
 
+void SyncCluster::RecordRoot(node_id from, const OwnedMessage &message,
+                             PairTraffic *pair)
+{
+    if (!message.path.empty())
+        return;
+    if (message.kind == MESSAGE_ASK_TREE)
+        pair->root_hashes[message.range][from] = message.hash;
+    else if (message.kind == MESSAGE_TREE && message.tree.empty())
+        pair->matched_by[message.range] = from;
+    else if (message.kind == MESSAGE_TREE)
+        pair->matched_by.erase(message.range);
+}
+
 void SyncCluster::Send(node_id from, const SentMessages &sent)
 {
     constexpr uint64_t kMaxMessages = 100 * 1000; // stops infinite loops
@@ -222,6 +238,7 @@ void SyncCluster::Send(node_id from, const SentMessages &sent)
 
         pair.messages++;
         pair.last_round = round_;
+        RecordRoot(from, message, &pair);
         if (differing_.count(message.key) > 0)
             pair.latest[message.key] = {from, message.kind};
         for (Traffic *sum : {&total_, &traffic_[message.kind]}) {
@@ -355,6 +372,28 @@ std::optional<node_id> SyncCluster::FindStaleReplica()
     return std::nullopt;
 }
 
+// Returns an empty string unless the latest comparison of the key's range ended
+// at the root.
+std::string SyncCluster::DescribeMatchingRoots(const std::string &key,
+                                               const PairTraffic &pair) const
+{
+    std::string range;
+
+    for (const node_id owner : OwnersOf(key))
+        range += BigEndian(owner, 4);
+    const auto replier = pair.matched_by.find(range);
+    const auto hashes = pair.root_hashes.find(range);
+
+    if (replier == pair.matched_by.end())
+        return "";
+    if (hashes != pair.root_hashes.end() && hashes->second.size() == 2 &&
+        hashes->second.begin()->second == hashes->second.rbegin()->second)
+        return "The two root hashes are equal although the sets differ. Check "
+               "that the hash covers every byte of the latest set";
+    return "The last \"tree\" from " + NodeName(replier->second) +
+           " reported that the root hashes match, although the sets differ";
+}
+
 // Describes how far two nodes got in repairing a key.
 std::string SyncCluster::DescribeExchange(const std::string &key, node_id a,
                                           node_id b)
@@ -364,6 +403,9 @@ std::string SyncCluster::DescribeExchange(const std::string &key, node_id a,
 
     if (pair.messages == 0)
         return "The two nodes sent each other nothing in those rounds";
+    if (const std::string roots = DescribeMatchingRoots(key, pair);
+        !roots.empty())
+        return roots;
     const std::string text =
         "The two nodes sent each other " + Count(pair.messages, "message") +
         (2 * pair.last_round < round_

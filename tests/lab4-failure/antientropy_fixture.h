@@ -99,16 +99,25 @@ class SyncCluster
         uint64_t messages = 0, last_round = 0;
         // The sender and kind of the latest message about each differing key.
         std::map<std::string, std::pair<node_id, message_kind>> latest;
+        // Each node's latest root hash in a "tree?", by the range's name.
+        std::map<std::string, std::map<node_id, std::string>> root_hashes;
+        // The sender of the latest "tree" for each range's root, if that reply
+        // reported matching hashes.
+        std::map<std::string, node_id> matched_by;
     };
 
     void Start(node_id node);
     bool IsReachable(node_id node) const;
     void Send(node_id from, const SentMessages &sent);
+    static void RecordRoot(node_id from, const OwnedMessage &message,
+                           PairTraffic *pair);
     void DeliverDuePackets();
     void Require(const std::string &key, const std::string &set);
     // Returns a node whose replica of the first key in differing_ is stale.
     std::optional<node_id> FindStaleReplica();
     std::string DescribeStuckKey(const std::string &key, node_id node);
+    std::string DescribeMatchingRoots(const std::string &key,
+                                      const PairTraffic &pair) const;
     std::string DescribeExchange(const std::string &key, node_id a, node_id b);
     void ExpectOnlyOnOwners(const std::string &key);
     std::string TrafficText() const;
@@ -139,7 +148,7 @@ class SyncCluster
 // Returns a distinct single-version set for each number.
 std::string SetNumber(uint64_t number);
 // Merges two sets. In each set, a version may supersede only the earlier
-// versions of its own actor.
+// versions of its own actor, and versions that neither set holds.
 std::string MergedSets(Trial &t, const std::string &a, const std::string &b);
 
 // Checks that anti-entropy does not consume the replies to a client's get.

@@ -18,6 +18,12 @@ void CheckedDetector::Asked(node_id node, uint64_t now_ms)
          {now_ms, now_ms + config_.patience_ms * DETECTOR_PATIENCE_MOST}});
 }
 
+void CheckedDetector::AskedAgain(node_id node, uint64_t now_ms, uint64_t count)
+{
+    t_.ExpectCode(DYN_OK, student.AskedMany(node, now_ms, count),
+                  "detector_asked");
+}
+
 void CheckedDetector::Heard(node_id node, uint64_t now_ms)
 {
     t_.ExpectCode(DYN_OK, student.Heard(node, now_ms), "detector_heard");

@@ -1,5 +1,6 @@
 // detector_public_test.cc: public graded tests for detector.h.
 #include "lab4-failure/detector_model.h"
+#include "lab4-failure/similar_inputs_fixture.h"
 
 namespace judge
 {
@@ -166,6 +167,56 @@ GRADED_PROPERTY(Detector, HandlesRandomCallSequences, /*cases=*/40,
         }
         detector.Check(nodes, now);
     }
+}
+
+// Catches a table in which nodes share a slot, or in which removing one node
+// hides another.
+GRADED_TEST(Detector, KeepsManyNodesApart,
+            "The detector tracks hundreds of nodes independently, even if "
+            "their IDs are similar.")
+{
+    CheckedDetector detector(
+        t, {/*patience_ms=*/100, /*probe_ms=*/50, /*probe_most_ms=*/400});
+    const std::vector<node_id> nodes = SimilarNodeIds(/*count=*/260);
+
+    for (const node_id node : nodes)
+        detector.Asked(node, /*now_ms=*/0);
+    detector.Due(/*now_ms=*/800, /*capacity=*/300);
+    for (size_t i = 0; i < nodes.size(); i += 3)
+        detector.Heard(nodes[i], /*now_ms=*/800);
+    detector.Check(nodes, /*now_ms=*/800);
+    detector.Due(/*now_ms=*/1200, /*capacity=*/300);
+}
+
+// Catches a count of requests, or a duration, that wraps around.
+GRADED_TEST(Detector, KeepsSuspectingAtAnyAge,
+            "A silent node stays suspected, however many requests it is sent "
+            "and however long the outage lasts. One message clears the "
+            "suspicion.")
+{
+    CheckedDetector detector(
+        t, {/*patience_ms=*/100, /*probe_ms=*/50, /*probe_most_ms=*/400});
+    uint64_t requests = 1, now = 400;
+
+    detector.Asked(/*node=*/1, /*now_ms=*/0);
+    for (const int bits : {7, 8, 15, 16}) {
+        // Check at the power of two, and just after it.
+        for (const uint64_t total : {1 << bits, (1 << bits) + 1}) {
+            detector.AskedAgain(/*node=*/1, now, total - requests);
+            requests = total;
+            detector.Check({1}, now);
+        }
+    }
+    // 2^32 ms is about 50 days.
+    for (const int bits : {15, 16, 31, 32}) {
+        now = uint64_t{1} << bits;
+        detector.Check({1}, now - 1);
+        detector.Due(now - 1);
+        detector.Check({1}, now + 1);
+        now = detector.Probe(/*times=*/2, now + 1);
+    }
+    detector.Heard(/*node=*/1, now);
+    detector.Check({1}, now + 400);
 }
 
 GRADED_TEST(BadInput, DetectorRejectsInvalidArguments,

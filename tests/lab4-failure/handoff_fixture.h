@@ -62,7 +62,8 @@ class HintHolder
     void CheckForgotten(const Hint &hint, const stores::VersionSet &old);
 
     Trial &t_;
-    stores::SetDecoder decoder_{"", true};
+    stores::SetDecoder decoder_{"", /*dotted=*/true,
+                                /*max_clock_entries=*/SIZE_MAX};
     // The node's state before the current event.
     Entries hints_;
     uint64_t generation_;

@@ -396,6 +396,26 @@ GRADED_TEST(AntiEntropy, HandlesAllocationFailure,
     node.Close();
 }
 
+// Catches a node that stops comparing after an error, until it restarts.
+GRADED_TEST(AntiEntropy, ContinuesAfterAllocationFailure,
+            "After an allocation has failed, a node still repairs later "
+            "differences.")
+{
+    Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);
+
+    setup.retry_ms = setup.sync_ms / 4;
+    setup.give_up_ms = setup.sync_ms / 2;
+    StudentProgram node(t, NodeOf(setup, /*self=*/2));
+    const OwnedMessage merge =
+        MessageOf(MESSAGE_MERGE, /*operation=*/1, "a", SetNumber(1));
+
+    t.ExpectCode(DYN_OK, node.Open(), "open");
+    FailEachAllocation(
+        t, [&] { (void)node.Deliver(/*from=*/1, merge); }, [] {});
+    ExpectConvergesWithPeer(t, setup, &node, SetNumber(2));
+    node.Close();
+}
+
 // ---- Part F ----
 
 GRADED_TEST(

@@ -1,6 +1,8 @@
 // merkle_public_test.cc: public graded tests for merkle.h.
 #include "judge/api/contract_checks.h"
 #include "lab4-failure/merkle_model.h"
+#include "lab4-failure/similar_inputs_fixture.h"
+#include "simulator/colliding_keys.h"
 
 #include <algorithm>
 #include <set>
@@ -144,6 +146,50 @@ GRADED_PROPERTY(MerkleHash, HashesArbitrarySubtrees, /*cases=*/60,
         twin.ExpectHash(node, Show(node));
         if (t.Choose(2) == 1)
             twin.PutMany(t.Choose(keys + 1), /*count=*/1, /*revision=*/2);
+    }
+}
+
+// Catches a tree that hashes or compares only a part of each value.
+GRADED_TEST(MerkleHash, CoversTheWholeValue,
+            "A hash changes with any byte of a stored value, however long the "
+            "value is.")
+{
+    MerkleTwin twin(t);
+
+    for (const size_t size : {17, 257, 4097, 65537}) {
+        std::string value(size, 'v');
+
+        // The last put restores the first value.
+        for (const char last : {'a', 'b', 'a'}) {
+            value.back() = last;
+            twin.Put("tea", value);
+            twin.ExpectRoot("after changing the last of " +
+                            std::to_string(size) + " bytes");
+        }
+    }
+}
+
+// Catches a count of updates that wraps around, so that a cached hash looks
+// current.
+GRADED_TEST(MerkleHash, StaysCurrentAtAnyAge,
+            "A hash reflects every update, however many updates there were "
+            "since the last merkle_hash.")
+{
+    constexpr uint64_t kKeys = 256;
+    MerkleTwin twin(t);
+    uint64_t revision = 1;
+
+    twin.PutMany(/*first=*/0, kKeys, revision);
+    twin.ExpectRoot("after 256 insertions");
+    for (const uint64_t passes : {1, 256}) {
+        // The model needs only the last pass.
+        for (uint64_t pass = 1; pass < passes; pass++)
+            t.ExpectCode(DYN_OK,
+                         twin.tree.PutMany(/*first=*/0, kKeys, ++revision),
+                         "merkle_put");
+        twin.PutMany(/*first=*/0, kKeys, ++revision);
+        twin.ExpectRoot("after " + std::to_string(passes * kKeys) +
+                        " more updates");
     }
 }
 
@@ -358,6 +404,50 @@ GRADED_PROPERTY(
                      " differing keys are found, each exactly once",
                  std::to_string(exchange.keys.size()) + " keys were reported");
     }
+}
+
+// Catches a tree that compares only a part of a key or a digest, or that has a
+// maximum depth.
+GRADED_TEST(MerkleExchange, KeepsSimilarKeysApart,
+            "Keys and values stay distinct even if they, or their digests, "
+            "differ in only a few bytes.")
+{
+    const auto expect_exchange = [](MerkleTwin *ours, MerkleTwin *theirs) {
+        ours->ExpectRoot("after the last step");
+        (void)ExchangeAll(
+            [&](const MerkleNode &node) {
+                return theirs->ExpectDescription(node);
+            },
+            ours);
+    };
+    std::vector<std::pair<std::string, std::string>> pairs = CollidingPairs();
+    MerkleTwin ours(t), theirs(t);
+
+    // Their MD5 digests share five bytes, or both start with a zero byte.
+    pairs.emplace_back(ManyKey(628527), ManyKey(1210466));
+    pairs.emplace_back(ManyKey(243), ManyKey(895));
+    for (const auto &[first, second] : pairs) {
+        ours.Put(first, "v");
+        theirs.Put(second, "v");
+    }
+    expect_exchange(&ours, &theirs);
+    // The pairs also serve as values, which overwrite each other.
+    for (const auto &[first, second] : pairs) {
+        ours.Put(second, second);
+        ours.Put(second, first);
+        theirs.Put(first, "v");
+        theirs.Put(second, second);
+    }
+    expect_exchange(&ours, &theirs);
+    for (const auto &[first, second] : pairs) {
+        ours.Remove(first);
+        ours.Remove(first);
+    }
+    for (const std::string &key : KeysOfADeepSubtree()) {
+        ours.Put(key, "v");
+        theirs.Put(key, "w");
+    }
+    expect_exchange(&ours, &theirs);
 }
 
 // A replica that missed one write out of 100,000 must not be sent the entire

@@ -65,6 +65,19 @@ std::vector<DottedValue> VersionsOf(Trial &t, const std::string &set)
     return *versions;
 }
 
+std::vector<node_id> ActorsOf(const std::string &set)
+{
+    constexpr size_t kFirstEntry = 4 + 4, kEntrySize = 4 + 8 + 8;
+    const size_t end = std::min<size_t>(
+        set.size(), set.empty() ? 0 : 4 + FromBigEndian(set.substr(0, 4)));
+    std::vector<node_id> actors;
+
+    for (size_t at = kFirstEntry; at < end; at += kEntrySize)
+        actors.push_back(
+            static_cast<node_id>(FromBigEndian(set.substr(at, 4))));
+    return actors;
+}
+
 bool IsEmptySet(const std::string &set)
 {
     const auto versions = ReadSet(set);

@@ -27,6 +27,8 @@ std::optional<std::vector<DottedValue>> ReadSet(const std::string &set);
 // Decodes the versions of a set that the student's code encoded. Fails the test
 // if the encoding is truncated.
 std::vector<DottedValue> VersionsOf(Trial &t, const std::string &set);
+// Returns the actors in the clock of a valid encoded set.
+std::vector<node_id> ActorsOf(const std::string &set);
 // Returns whether a set is zero bytes or an encoded empty set.
 bool IsEmptySet(const std::string &set);
 // Returns whether an encoded set has a version with this value.

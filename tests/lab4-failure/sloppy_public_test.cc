@@ -1,6 +1,7 @@
 // sloppy_public_test.cc: public graded tests for sloppy quorums.
 #include "judge/api/contract_checks.h"
 #include "lab4-failure/peers_fixture.h"
+#include "lab4-failure/similar_inputs_fixture.h"
 #include "lab4-failure/sloppy_model.h"
 #include "lab4-failure/store_fixture.h"
 #include "simulator/single_node.h"
@@ -67,6 +68,27 @@ GRADED_PROPERTY(SloppyTargets, HandlesRandomFailures, /*cases=*/60,
         suspected.push_back(t.Choose(2) == 1);
     }
     ExpectTargets(t, list, suspected, n);
+}
+
+// Catches a set of nodes that is a bitmap of their IDs or of their positions in
+// the list.
+GRADED_TEST(SloppyTargets, KeepsManyNodesApart,
+            "The targets are correct for any N, even if the preference list "
+            "has dozens of nodes with similar IDs.")
+{
+    const std::vector<node_id> list = SimilarNodeIds(/*count=*/40);
+
+    for (const size_t n : {3, 9, 17, 34}) {
+        std::vector<bool> owners, most, scattered;
+
+        for (size_t i = 0; i < list.size(); i++) {
+            owners.push_back(i < n);
+            most.push_back(i + 3 < list.size());
+            scattered.push_back(i % 3 == 1);
+        }
+        for (const std::vector<bool> &suspected : {owners, most, scattered})
+            ExpectTargets(t, list, suspected, n);
+    }
 }
 
 GRADED_TEST(BadInput, SloppyTargetsRejectsInvalidArguments,

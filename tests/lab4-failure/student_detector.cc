@@ -47,6 +47,20 @@ int StudentDetector::Asked(node_id node, uint64_t now_ms)
     return Code("detector_asked({}, node {}, at {})", {*this, node, now_ms});
 }
 
+int StudentDetector::AskedMany(node_id node, uint64_t now_ms, uint64_t count)
+{
+    const json &answer = t_->Host().Call(
+        "detector_asked(" + Name() + ", node " + std::to_string(node) +
+            ", at " + std::to_string(now_ms) + ")" +
+            (count > 1 ? ", " + std::to_string(count) + " times" : ""),
+        "detector_asked_many", json::array({handle_, node, now_ms, count}),
+        "detector_asked");
+    const int code = AnswerCode(answer, 0);
+
+    t_->Host().Answered(CodeText(code));
+    return code;
+}
+
 int StudentDetector::Heard(node_id node, uint64_t now_ms)
 {
     return Code("detector_heard({}, node {}, at {})", {*this, node, now_ms});

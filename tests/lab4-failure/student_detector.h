@@ -29,6 +29,9 @@ class StudentDetector : public StudentObject
     static int Refused(Trial &t, const detector_config &config);
 
     int Asked(node_id node, uint64_t now_ms);
+    // Calls detector_asked `count` times. Stops at the first error and returns
+    // it.
+    int AskedMany(node_id node, uint64_t now_ms, uint64_t count);
     int Heard(node_id node, uint64_t now_ms);
     bool Suspects(node_id node, uint64_t now_ms) const;
     // Sets *nodes only if the call succeeds.

@@ -96,12 +96,15 @@ std::string Show(const Change &change)
 
 std::string Show(const Changes &changes)
 {
+    // Long views usually differ in their newest changes, so show those.
+    constexpr size_t kMaxChanges = 24, kFirst = 2, kLast = 4;
     std::string text;
 
     for (size_t i = 0; i < changes.size(); i++) {
-        if (i == 20 && changes.size() > 24)
-            return "[" + text + "; ... " + std::to_string(changes.size()) +
-                   " changes]";
+        if (i == kFirst && changes.size() > kMaxChanges) {
+            i = changes.size() - kLast;
+            text += "; (" + std::to_string(i - kFirst) + " more)";
+        }
         text += (i > 0 ? "; " : "") + Show(changes[i]);
     }
     return changes.empty() ? "no changes" : "[" + text + "]";

@@ -107,6 +107,14 @@ def test_lab3_coordinator_passes_lab4(name: str, tmp_path: Path) -> None:
     check_passed(workbench.judge(lab, tmp_path, tests), tests)
 
 
+def test_a_hint_keeps_its_owner_if_its_handler_opens_an_operation(
+    tmp_path: Path,
+) -> None:
+    lab, tests = lab_of("lab4"), ["Handoff.DeliversTheSameSetAgain"]
+    build_edited(ALTERNATIVES / "lab3-extra-messages.toml", lab, tmp_path)
+    check_passed(workbench.judge(lab, tmp_path, tests), tests)
+
+
 def test_a_put_completed_by_a_gets_reply_leaves_hints(tmp_path: Path) -> None:
     lab, scenario = lab_of("lab4"), tmp_path / "lost-ack.scenario"
     build_edited(ALTERNATIVES / "lab3-opportunistic.toml", lab, tmp_path)

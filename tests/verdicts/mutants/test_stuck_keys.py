@@ -52,3 +52,18 @@ def test_the_violation_names_the_stale_node(
     found = re.search(pattern, violation["text"])
     assert found and int(found[1]) == violation["n"], violation
     assert len(violation["text"]) <= 3 * 88
+
+
+@pytest.mark.parametrize(
+    "name, test, roots_match",
+    [
+        ("hashes-the-start-of-a-set", "FindsSmallDifferencesInLargeSets", True),
+        ("paths-of-four-digits", "KeepsManyKeysApart", False),
+    ],
+)
+def test_equal_root_hashes_are_reported_only_if_they_were_seen(
+    name: str, test: str, roots_match: bool, tmp_path: Path
+) -> None:
+    text = failure(f"lab4-sync-{name}", f"AntiEntropy.{test}", tmp_path)[-1]["text"]
+    assert ("root hashes" in text) == roots_match, text
+    assert ("are equal although the sets differ" in text) == roots_match, text

@@ -166,11 +166,18 @@ SetRef AfterPut(const SetRef &set, const Counters &context,
 
 std::string Text(const Counters &clock)
 {
+    // Only the two ends of a very long clock are shown.
+    constexpr size_t kMaxEntries = 30, kEnd = 2;
     std::string text;
 
-    for (const auto &[actor, counter] : clock)
-        text += (text.empty() ? "" : " ") + ActorText(actor) + ":" +
-                std::to_string(counter);
+    for (size_t i = 0; i < clock.size(); i++) {
+        if (clock.size() > kMaxEntries && i == kEnd) {
+            i = clock.size() - kEnd;
+            text += " (" + std::to_string(i - kEnd) + " more)";
+        }
+        text += (text.empty() ? "" : " ") + ActorText(clock[i].first) + ":" +
+                std::to_string(clock[i].second);
+    }
     return "<" + text + ">";
 }
 
@@ -198,8 +205,9 @@ std::string Text(const VersionSet &set)
            (set.dotted ? " of " + Text(set.clock) : "") + "}";
 }
 
-SetDecoder::SetDecoder(std::string_view key, bool dotted)
-    : key_(key),
+SetDecoder::SetDecoder(std::string_view key, bool dotted,
+                       size_t max_clock_entries)
+    : key_(key), max_clock_entries_(max_clock_entries),
       empty_(std::make_shared<VersionSet>(VersionSet{dotted, {}, {}}))
 {
 }
@@ -224,7 +232,7 @@ SetRef SetDecoder::Parse(std::string_view bytes)
     if (set->dotted) {
         auto clock = ParseClock(in.Take(in.Number(4)));
 
-        if (!clock || clock->size() > kMaxClockEntries)
+        if (!clock || clock->size() > max_clock_entries_)
             return nullptr;
         set->clock = std::move(*clock);
     }
@@ -243,7 +251,7 @@ SetRef SetDecoder::Parse(std::string_view bytes)
             clock = ParseClock(in.Take(in.Number(4)));
         }
         const std::string_view value = in.Take(in.Number(4));
-        if (!clock || in.failed || clock->size() > kMaxClockEntries ||
+        if (!clock || in.failed || clock->size() > max_clock_entries_ ||
             (set->dotted && !Descends(set->clock, *clock)))
             return nullptr;
         if (!set->dotted)

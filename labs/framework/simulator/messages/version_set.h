@@ -62,7 +62,8 @@ std::string Text(const VersionSet &set); // {(1, 2) "a" | (3, 1) "b"} of <...>
 class SetDecoder
 {
   public:
-    SetDecoder(std::string_view key, bool dotted);
+    SetDecoder(std::string_view key, bool dotted,
+               size_t max_clock_entries = kMaxClockEntries);
 
     const SetRef &Empty() const
     {
@@ -87,6 +88,7 @@ class SetDecoder
     SetRef Parse(std::string_view bytes);
 
     std::string key_;
+    size_t max_clock_entries_;
     SetRef empty_;
     // These caches are indexed by hash, because values can be large.
     std::unordered_map<size_t, SetRef> sets_;

@@ -40,7 +40,7 @@ StaleReplica DescribeStaleReplica(const std::string &key, bool dotted,
                                   const std::map<node_id, std::string> &sets,
                                   node_id suspect)
 {
-    stores::SetDecoder decoder(key, dotted);
+    stores::SetDecoder decoder(key, dotted, /*max_clock_entries=*/SIZE_MAX);
     std::vector<node_id> candidates = {suspect};
 
     for (const auto &[node, bytes] : sets)
