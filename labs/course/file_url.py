@@ -45,22 +45,23 @@ def _laptop_url(path: Path) -> str | None:
 
 def file_url(path: Path) -> str:
     """Under WSL, the browser runs on Windows, which sees Linux files on a network
-    share."""
-    path = path.resolve()
+    share. Symbolic links are resolved only for a browser on another system, because
+    resolving a link to build/ would break the page's relative links."""
+    resolved = path.resolve()
     if in_container():
-        return _laptop_url(path) or path.as_uri()
-    url = path.as_uri()
+        return _laptop_url(resolved) or resolved.as_uri()
     if distribution := os.environ.get("WSL_DISTRO_NAME"):
-        return url.replace("file://", f"file://wsl.localhost/{distribution}", 1)
-    return url
+        share = f"file://wsl.localhost/{distribution}"
+        return resolved.as_uri().replace("file://", share, 1)
+    return (resolved if ".." in path.parts else path.absolute()).as_uri()
 
 
 def page_link(path: Path, root: Path = ROOT) -> str:
     """Returns a page's URL for printing. If the user's browser cannot open it, returns
     its path and how to serve it. `root` is the folder in which to run make."""
-    path, root = path.resolve(), root.resolve()
-    if not in_container() or _laptop_url(path):
+    if not in_container() or _laptop_url(path.resolve()):
         return file_url(path)
+    path, root = path.resolve(), root.resolve()
     serve = "run make serve" + ("" if root == Path.cwd() else f" in {root}")
     if any(path.is_relative_to(root / name) for name in _SERVED):
         return f"{path.relative_to(root)} (to open it, {serve})"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import html
+import mimetypes
 import re
 import time
 from pathlib import Path
@@ -19,12 +20,15 @@ CONTENT_TYPES = {
     ".png": "image/png",
     ".svg": "image/svg+xml",
 }
+# The grader's page of written answers links to these inert copies of students' files.
+ATTACHMENTS = "grades/*/attachments/*/*"
 HANDOUTS = ("*.html", "handouts/*.html", "my-labs/handouts/*.html")
 GENERATED = (
     "build/**/*.html",
     "courses/*/*/*.html",
     "courses/*/grades/*/*.html",
     "courses/*/grades/*/checkoffs/*.html",
+    "courses/*/grades/*/failures/*/*.html",
 )
 
 
@@ -39,13 +43,20 @@ def render(template: str, **values: str) -> str:
     return re.sub(r"\{\{(.+?)\}\}", expand, (HERE / template).read_text("utf-8"))
 
 
+def content_type(path: Path) -> str:
+    """Returns "" for a file that must not be served."""
+    if path.suffix not in CONTENT_TYPES and path.match(ATTACHMENTS):
+        return mimetypes.guess_type(path.name)[0] or "application/octet-stream"
+    return CONTENT_TYPES.get(path.suffix, "")
+
+
 def find(root: Path, name: str) -> Path | None:
     """Returns the file `name` below `root`, if it exists and may be served."""
     try:
         path = (root / name).resolve()
         # build/ may be a link to another disk.
         inside = {root.resolve(), (root / "build").resolve()} & set(path.parents)
-        if inside and path.suffix in CONTENT_TYPES and path.is_file():
+        if inside and content_type(path) and path.is_file():
             return path
     except (OSError, ValueError, RuntimeError):
         pass

@@ -63,8 +63,7 @@ class Handler(BaseHTTPRequestHandler):
         elif name == "pages/":
             self._reply(HTTPStatus.OK, pages.index(root), html)
         elif folder == "pages" and (path := pages.find(root, file)):
-            content_type = pages.CONTENT_TYPES[path.suffix]
-            self._reply(HTTPStatus.OK, path.read_bytes(), content_type)
+            self._reply(HTTPStatus.OK, path.read_bytes(), pages.content_type(path))
         else:
             self._reply(HTTPStatus.NOT_FOUND, "There is no such page.")
 

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from labs.course.file_url import page_link
+from labs.course.file_url import file_url, page_link
 from labs.framework.step import pages
 from tests.support import ROOT, make, minimal_environment, run, write_files
 
@@ -56,13 +56,20 @@ def test_all_languages_print_the_same_links(tmp_path):
         assert link(page, in_container(kit, outside)) == expected
     laptop = in_container(kit, "/Users/me")
     assert "copy it to" in link(tmp_path / "kit2/build/a.html", laptop)
-    assert link(page, laptop | {"DYNAMO_CONTAINER": ""}) == f"file://{page}"
+    native = laptop | {"DYNAMO_CONTAINER": ""}
+    assert link(page, native) == page.as_uri()
+    (kit / "link").symlink_to("build")
+    linked = kit / "link" / page.name
+    assert link(linked, native) == file_url(linked) == linked.as_uri()
+    share = page.as_uri().replace("//", "//wsl.localhost/Debian")
+    assert link(linked, native | {"WSL_DISTRO_NAME": "Debian"}) == share
 
 
 def test_make_serve_lists_the_pages_that_refer_to_it(tmp_path, monkeypatch):
     monkeypatch.setenv("DYNAMO_CONTAINER", "1")
     monkeypatch.delenv("DYNAMO_HOST_WORKSPACE", raising=False)
     names = "grades/lab1/overview grades/lab2/checkoffs/keys handout/index".split()
+    names.append("grades/lab2/failures/ada/picture")
     files = {f"fall/{name}.html": b"" for name in names} | {"fall/course.toml": b""}
     advice = page_link(write_files(tmp_path, files) / "fall/grades/a.html", tmp_path)
     assert f"move {tmp_path}/fall into {tmp_path}/courses/ and run make serve" in advice
@@ -70,8 +77,15 @@ def test_make_serve_lists_the_pages_that_refer_to_it(tmp_path, monkeypatch):
     for name in (f"courses/fall/{name}.html" for name in names):
         assert page_link(tmp_path / name, tmp_path).startswith(f"{name} (to open it")
         assert f'href="{name}"' in pages.index(tmp_path)
-    # The overview links to the failure reports.
-    assert pages.find(write_files(tmp_path, {"logs/a.log": b""}), "logs/a.log")
+    # The grader's pages link to logs and attachments.
+    for name, is_served in (
+        ("logs/a.log", True),
+        ("attachments/0f/a.jpg", True),
+        ("attachments/0f/notes.txt", True),
+        ("extracted/ada/notes.txt", False),
+    ):
+        path = f"courses/fall/grades/lab1/{name}"
+        assert bool(pages.find(write_files(tmp_path, {path: b""}), path)) == is_served
 
 
 @pytest.mark.parametrize("container", ["1", ""])

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cctype>
+#include <climits>
 #include <cstdlib>
 #include <string>
 #include <string_view>
@@ -39,6 +40,13 @@ inline std::string PercentEncoded(const std::string &path)
         else
             encoded += {'%', hex[c / 16], hex[c % 16]};
     return encoded;
+}
+
+inline std::string Resolved(const std::string &path)
+{
+    char buffer[PATH_MAX];
+
+    return realpath(path.c_str(), buffer) != nullptr ? buffer : path;
 }
 
 // Returns the URL of a file of the development container's workspace on a Mac
@@ -82,19 +90,22 @@ inline std::string ServedPage(const std::string &path)
 
 // Returns the URL of an absolute path for printing, or instructions if the
 // user's browser cannot open the file. Under WSL, the browser runs on Windows,
-// which sees Linux files on a network share.
+// which sees Linux files on a network share. Symbolic links are resolved only
+// for a browser on another system, because resolving a link to build/ would
+// break the page's relative links.
 inline std::string FileUrl(const std::string &path)
 {
     const std::string distribution = file_url::Variable("WSL_DISTRO_NAME");
 
     if (!file_url::Variable("DYNAMO_CONTAINER").empty()) {
-        const std::string url = file_url::LaptopUrl(path);
+        const std::string url = file_url::LaptopUrl(file_url::Resolved(path));
 
         return url.empty() ? file_url::ServedPage(path) : url;
     }
     if (distribution.empty())
-        return "file://" + path;
-    return "file://wsl.localhost/" + distribution + path;
+        return "file://" + file_url::PercentEncoded(path);
+    return "file://wsl.localhost/" + distribution +
+           file_url::PercentEncoded(file_url::Resolved(path));
 }
 
 } // namespace judge
