@@ -141,9 +141,8 @@ def test_a_handout_shows_its_author_and_date(tmp_path: Path) -> None:
 
 def test_the_sample_run_is_up_to_date(tmp_path: Path) -> None:
     """If this fails, regenerate sample-run.json as described in ../README.md."""
-    (tmp_path / "run.jsonl").write_text(sample_run.trace(), "utf-8")
     (tmp_path / "site.html").write_text(sample_run.render(), "utf-8")
-    run("build/judge/trace-tool", "page", tmp_path / "run.jsonl", tmp_path / "run.html")
+    run("build/judge/trace-tool", "page", sample_run.TRACE, tmp_path / "run.html")
     run("cmp", tmp_path / "run.html", tmp_path / "site.html")
 
 

@@ -18,11 +18,6 @@ LINKS = ROOT / "handouts/examples/sample-run.json"
 VIEWER = ROOT / "labs/framework/trace/viewer"
 
 
-def trace() -> str:
-    """Returns the trace without the link to its handout, which may be unreleased."""
-    return re.sub(r'"page":"[^"]*",', "", TRACE.read_text("utf-8"), count=1)
-
-
 def for_script(json_text: str) -> str:
     return re.sub("[<>&]", lambda match: f"\\u{ord(match[0]):04x}", json_text)
 
@@ -32,8 +27,8 @@ def render() -> str:
     values = {path.name: path.read_text("utf-8") for path in VIEWER.glob("[a-z]*")}
     values |= {
         "title": escape(json.loads(links)["test"]),
-        "root": "",
-        "trace": for_script(json.dumps(trace())),
+        "handout": "",  # the handout may be unreleased
+        "trace": for_script(json.dumps(TRACE.read_text("utf-8"))),
         "links": for_script(links),
     }
     return re.sub(r"\{\{(.+?)\}\}", lambda match: values[match[1]], values["page.html"])

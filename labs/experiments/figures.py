@@ -11,7 +11,6 @@ plots. With --check, it only compares the results with their expected values.
 from __future__ import annotations
 
 import argparse
-import os
 import subprocess
 import sys
 from collections.abc import Callable, Collection
@@ -53,14 +52,7 @@ def write_trace_page(lab: str, program: Path, run: str, out: Path) -> Path:
     trace, page = out / f"{run}.jsonl", out / f"{run}.html"
     events = run_program(program, [f"--run={run}"], f"test-{lab}")
     trace.write_text(events, encoding="utf-8")
-    root = os.path.relpath(ROOT, out) + "/"
-    command: list[str | Path] = [
-        trace_tool(program),
-        "page",
-        f"--root={root}",
-        trace,
-        page,
-    ]
+    command: list[str | Path] = [trace_tool(program), "page", trace, page]
     if subprocess.run(command, check=False).returncode != 0:
         raise ValueError(f"{trace} is not a valid trace")
     return page

@@ -62,10 +62,10 @@ std::string WriteTracePage(const std::string &trace, const std::string &path,
     // Quotes inside JSON strings are escaped, so only a field can match.
     if (events <= max_events ||
         trace.find("\"e\":\"violation\"") != trace.npos) {
-        WriteFile(page, TracePage(trace, folder));
+        WriteFile(page, TracePage(trace, page, folder));
         return FileUrl(page);
     }
-    WriteFile(page, TracePage(trace.substr(0, end), folder));
+    WriteFile(page, TracePage(trace.substr(0, end), page, folder));
     return FileUrl(page) + "\nThe page shows only the first " +
            Count(max_events, "event") + ". To see all of them, add " +
            FormatOption("events", std::to_string(events)) + " to the command.";

@@ -6,14 +6,14 @@
 namespace judge
 {
 
-// Renders the trace `jsonl` as HTML. `folder` contains page.html and the files
-// that it includes. The handout link is `to_root` followed by the trace's
-// `page` field. `to_root` is therefore the relative path from the output page
-// to that field's base directory, and must be empty or end with a slash. Throws
-// std::runtime_error if the trace is invalid or a template file is missing.
-std::string TracePage(const std::string &jsonl,
-                      const std::string &folder = "labs/framework/trace/viewer",
-                      const std::string &to_root = "");
+// Renders the trace `jsonl` as the HTML page that will be saved at `path`. The
+// page links to the handout that the trace names, if that file exists in the
+// working directory and `path` is not empty. `folder` contains page.html and
+// the files that it includes. Throws std::runtime_error if the trace is invalid
+// or a template file is missing.
+std::string
+TracePage(const std::string &jsonl, const std::string &path,
+          const std::string &folder = "labs/framework/trace/viewer");
 
 // Returns the JSON that the page's scripts need in addition to the trace: the
 // descriptions, handlers and causes of its events.

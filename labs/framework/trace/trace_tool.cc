@@ -1,7 +1,7 @@
 // trace_tool.cc: converts a trace to an HTML page, a text timeline or a ShiViz
 // log, and prepares the replay of a recorded run.
 //
-//     trace-tool page [--template=DIR] [--root=../] IN.jsonl OUT.html
+//     trace-tool page [--template=DIR] IN.jsonl OUT.html
 //     trace-tool narrative [--most=60] [--key=x] IN.jsonl OUT.txt
 //     trace-tool links IN.jsonl OUT.json
 //     trace-tool shiviz IN.jsonl OUT.log
@@ -39,7 +39,7 @@ struct Usage : std::runtime_error {
 
 struct Command {
     std::string format, in, out;
-    std::string folder = "labs/framework/trace/viewer", root;
+    std::string folder = "labs/framework/trace/viewer";
     NarrativeOptions narrative;
     std::optional<uint64_t> event;
 };
@@ -73,8 +73,6 @@ Command Parse(const std::vector<std::string> &arguments)
     for (const std::string &argument : arguments)
         if (Flag(argument, "template", &value))
             command.folder = value;
-        else if (Flag(argument, "root", &value))
-            command.root = value;
         else if (Flag(argument, "most", &value))
             command.narrative.max_events = Count("--most", value);
         else if (Flag(argument, "event", &value))
@@ -136,7 +134,8 @@ std::string Convert(const Command &command)
 
     try {
         if (command.format == "page")
-            return TracePage(jsonl, command.folder, command.root);
+            return TracePage(jsonl, command.out == "-" ? "" : command.out,
+                             command.folder);
         if (command.format == "narrative")
             return Narrative(jsonl, command.narrative);
         if (command.format == "links")
@@ -186,8 +185,7 @@ int Main(const std::vector<std::string> &arguments)
         std::cerr
             << "trace-tool: " << error.what()
             << "\n"
-               "usage: trace-tool page [--template=FOLDER] [--root=PATH] "
-               "IN.jsonl OUT.html\n"
+               "usage: trace-tool page [--template=FOLDER] IN.jsonl OUT.html\n"
                "       trace-tool narrative [--most=EVENTS] [--key=KEY] "
                "IN.jsonl OUT.txt\n"
                "       trace-tool links IN.jsonl OUT.json\n"

@@ -3,9 +3,14 @@
 // child process.
 #include "judge/support/options.h"
 
+#include "runner/output/failure_report.h"
+
+#include <cstdio>
 #include <cstdlib>
+#include <fstream>
 #include <functional>
 #include <gtest/gtest.h>
+#include <unistd.h>
 
 namespace judge
 {
@@ -60,6 +65,25 @@ TEST(OptionsDeathTest, AreParsed)
                    std::string(argv[1]) == "--gtest_color=no" &&
                    argv[2] == nullptr;
         });
+}
+
+TEST(OptionsDeathTest, KeepTheSecretSeedOutOfTraces)
+{
+    const std::string file =
+        testing::TempDir() + "secret-seed-" + std::to_string(getpid());
+    const auto shows_seed = [](bool is_race) {
+        TrialInfo info = {"Suite", "Test", "A rule.", 0};
+
+        info.race = is_race;
+        return FailureReport(info, 0x5ec).TraceHead(0).find("0x5ec") !=
+               std::string::npos;
+    };
+
+    std::ofstream(file) << "0x5ec";
+    ExpectParsed({"--race=" + file}, [&](int, char **) {
+        return shows_seed(false) && !shows_seed(true);
+    });
+    std::remove(file.c_str());
 }
 
 TEST(OptionsDeathTest, HaveDefaults)

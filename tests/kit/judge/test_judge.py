@@ -312,6 +312,13 @@ def test_next_links_to_the_step(
     assert f"\nNext: {text} (handouts/lab1.html#{step})\n" in run.stdout
 
 
+def test_the_repository_has_no_handout_to_link_to(starter: Path) -> None:
+    command = [str(JUDGE), f"--host={starter}", f"--lab={LAB}", "--steps="]
+    command.append(f"--gtest_filter={POSITION}")
+    output = subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout
+    assert "  Rule  " in output and "handouts/" not in output
+
+
 def test_a_passing_case_suggests_the_other_cases(starter: Path, results: Path) -> None:
     run = bad_ring.judge(starter, EFFICIENCY, "--case=1", results=results)
     assert run.stdout.splitlines()[-1].startswith("Next: omit CASE=")

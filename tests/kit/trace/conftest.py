@@ -18,7 +18,7 @@ def make_page(tmp_path: Path) -> MakePage:
         source = tmp_path / "trace.jsonl"
         source.write_text(trace, encoding="utf-8")
         page = tmp_path / "trace.html"
-        result = run_tool("page", "--root=../", source, page)
+        result = run_tool("page", source, page)
         assert result.returncode == 0, result.stderr
         return page
 

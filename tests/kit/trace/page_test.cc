@@ -5,6 +5,7 @@
 
 #include "kit/trace/sample.h"
 
+#include <filesystem>
 #include <fstream>
 #include <gtest/gtest.h>
 #include <stdexcept>
@@ -22,16 +23,13 @@ class TracePageTest : public testing::Test
     void SetUp() override
     {
         mkdir(folder_.c_str(), 0700);
-        Write("page.html", "<title>{{title}}</title><i>{{root}}</i>"
-                           "<script>{{trace}}</script>"
+        Write("page.html", "<title>{{title}}</title><script>{{trace}}</script>"
                            "<script>{{links}}</script>{{part.js}}");
         Write("part.js", "let a = {{title}};");
     }
     void TearDown() override
     {
-        unlink((folder_ + "/page.html").c_str());
-        unlink((folder_ + "/part.js").c_str());
-        rmdir(folder_.c_str());
+        std::filesystem::remove_all(folder_);
     }
     void Write(const std::string &name, const std::string &text)
     {
@@ -44,11 +42,27 @@ class TracePageTest : public testing::Test
 
 TEST_F(TracePageTest, ExpandsPlaceholdersOnce)
 {
-    const std::string page = TracePage(kStaleGet, folder_, "../");
+    const std::string page = TracePage(kStaleGet, "", folder_);
 
     EXPECT_EQ(page.find("<title>Register.Sees, seed 0x2a, case 3</title>"), 0u);
-    EXPECT_NE(page.find("<i>../</i>"), std::string::npos);
     EXPECT_NE(page.find("let a = {{title}};"), std::string::npos);
+}
+
+TEST_F(TracePageTest, LinksToTheHandoutOnlyIfItExists)
+{
+    const auto link = [&](const std::string &handout, const std::string &path) {
+        return TracePage("{\"trace\":1,\"page\":\"" + handout + "\"}\n", path,
+                         folder_);
+    };
+    const std::string path = folder_ + "/build/failures/run.html";
+
+    Write("page.html", "{{handout}}");
+    Write("lab 2.html", "");
+    EXPECT_EQ(link(folder_ + "/lab 2.html#b", path), "./../../lab%202.html#b");
+    EXPECT_EQ(link(folder_ + "/lab 2.html#b", ""), "");
+    EXPECT_EQ(link(folder_ + "/lab3.html#b", path), "");
+    EXPECT_EQ(link("#b", path), "");
+    EXPECT_EQ(link("javascript:alert(1)", path), "");
 }
 
 TEST_F(TracePageTest, EscapesMarkup)
@@ -58,7 +72,7 @@ TEST_F(TracePageTest, EscapesMarkup)
         "{\"i\":0,\"t\":0,\"e\":\"note\",\"n\":1,\"text\":"
         "\"</script><script>alert(1)</script><!-- & \xe2\x80\xa8 "
         "{{title}}\"}\n";
-    const std::string page = TracePage(hostile, folder_);
+    const std::string page = TracePage(hostile, "", folder_);
 
     EXPECT_EQ(Times(page, "</script"), 2u); // only the tags from the template
     EXPECT_EQ(Times(page, "<script"), 2u);
@@ -71,7 +85,7 @@ TEST_F(TracePageTest, NamesAFileThatIsMissing)
 {
     unlink((folder_ + "/part.js").c_str());
     try {
-        TracePage(kStaleGet, folder_);
+        TracePage(kStaleGet, "", folder_);
         ADD_FAILURE() << "the page was generated although part.js is missing";
     } catch (const std::runtime_error &error) {
         EXPECT_NE(std::string(error.what()).find(folder_ + "/part.js"),
@@ -82,7 +96,7 @@ TEST_F(TracePageTest, NamesAFileThatIsMissing)
 
 TEST_F(TracePageTest, RejectsAnInvalidTrace)
 {
-    EXPECT_THROW(TracePage("{}", folder_), std::runtime_error);
+    EXPECT_THROW(TracePage("{}", "", folder_), std::runtime_error);
 }
 
 TEST(JsonForScript, EscapesMarkupAndLineSeparators)

@@ -101,7 +101,7 @@ def test_marks_the_violation_and_its_operations(small: Page) -> None:
 def test_shows_the_test_and_its_configuration(small: Page) -> None:
     assert "ReadsSeeTheLastAcknowledgedWrite, seed 0x2a" in small.browser.title
     assert small.text("#setup") == "register on 3 nodes, N=3, R=2, W=2"
-    assert small.values("#handout", "href") == ["../handouts/lab2.html#part-b"]
+    assert small.count("#handout:not([hidden]), #owner:not([hidden])") == 0
 
 
 def test_shades_a_node_that_is_cut_off(small: Page) -> None:

@@ -44,6 +44,7 @@ Used by the grader:
   --symbolizer=WORD        one word of the symbolizer's command (repeatable)
   --race=FILE              read the secret seed of races from this file
   --classify-minor-errors  after a minor error, check whether the rest passes
+  --all-traces             add the traces of simulated failures to --results
 
 Used between the judge's own processes:
   --explore, --first=N, --ignore-minor-errors
@@ -164,6 +165,8 @@ void ParseOptions(int *argc, char **argv)
             options.standard_cases = true;
         else if (flag == "--classify-minor-errors")
             options.classify_minor_errors = true;
+        else if (flag == "--all-traces")
+            options.all_traces = true;
         else if (flag == "--ignore-minor-errors")
             options.ignore_minor_errors = true;
         else if (flag == "--verdicts-only")

@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
-#include <cstdlib>
 #include <cstring>
+#include <filesystem>
 #include <fstream>
 #include <sstream>
 #include <sys/stat.h>
@@ -120,15 +120,12 @@ std::string FailureFiles::SaveTrace(const std::string &trace) const
     CreateParentDirectories(page);
     try {
         WriteFile(Path(".jsonl"), trace);
-        WriteFile(page, TracePage(trace));
+        WriteFile(page, TracePage(trace, page));
     } catch (const std::runtime_error &error) {
         Remove(".html"); // it would show an earlier failure
         return std::string("could not be generated: ") + error.what();
     }
-    char *resolved = realpath(page.c_str(), nullptr);
-    const std::string path = resolved != nullptr ? resolved : page;
-    std::free(resolved);
-    return FileUrl(path);
+    return FileUrl(std::filesystem::absolute(page).lexically_normal());
 }
 
 bool FailureFiles::SaveFaults(const Outcome &outcome, const std::string &origin,

@@ -7,6 +7,7 @@
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
 #include "runner/output/full_report.h"
+#include "runner/output/handout_link.h"
 #include "runner/output/relevant_steps.h"
 #include "runner/output/source_lines.h"
 #include "scenario/fault_script.h"
@@ -57,17 +58,6 @@ bool IsSameRule(const std::string &rule, const std::string &phrase)
     return rule.size() == phrase.size() + 1 && !phrase.empty() &&
            std::tolower(static_cast<unsigned char>(rule[0])) == phrase[0] &&
            rule.compare(1, phrase.size() - 1, phrase, 1) == 0;
-}
-
-// Returns the path of the HTML version of the handout, which is the version
-// that students read.
-std::string HandoutPage()
-{
-    std::string path = TheLab().handout;
-
-    if (path.size() > 3 && path.compare(path.size() - 3, 3, ".md") == 0)
-        path.replace(path.size() - 3, 3, ".html");
-    return path;
 }
 
 // Sanitizes a step's call or result, and truncates its long lines.
@@ -166,9 +156,8 @@ ReportFields FailureReport::Full(uint64_t number, int shrink_steps,
          {".gdb", ".steps", ".calls", ".jsonl", ".html", ".txt"})
         files_.Remove(extension);
     fields.rule = general_rule.empty() ? info_.rule : general_rule;
-    fields.link =
-        HandoutPage() + "#" +
-        (general_rule.empty() ? Anchor(violation.rule) : "rules-of-the-house");
+    fields.link = HandoutLink(general_rule.empty() ? Anchor(violation.rule)
+                                                   : "rules-of-the-house");
     fields.expected = violation.expected;
     if (violation.kind == ViolationKind::Expectation)
         fields.printed = Tail(outcome.session->Printed(), 12);
@@ -199,7 +188,7 @@ ReportFields FailureReport::NothingFound(uint64_t runs) const
 
     fields.is_run = true;
     fields.rule = info_.rule;
-    fields.link = HandoutPage() + "#" + Anchor();
+    fields.link = HandoutLink(Anchor());
     fields.seen = "none of the " + std::to_string(runs) +
                   " runs violated this rule. Try another SEED to search "
                   "different runs. The handout explains whether a correct "
@@ -215,11 +204,12 @@ std::string FailureReport::TraceHead(uint64_t number) const
     const auto field = [](const std::string &key, const nlohmann::json &value) {
         return ",\"" + key + "\":" + JsonText(value);
     };
+    const bool is_seed_secret = info_.race && TheOptions().race;
 
     return field("test", name_) + field("rule", info_.rule) +
-           field("seed", Hex(seed_)) + field("case", number) +
-           field("lab", TheLab().id) +
-           field("page", HandoutPage() + "#" + Anchor());
+           (is_seed_secret ? "" : field("seed", Hex(seed_))) +
+           field("case", number) + field("lab", TheLab().id) +
+           field("page", HandoutSection(Anchor()));
 }
 
 // Adds the relevant calls. If that omits any, the whole list is saved to a
@@ -281,8 +271,15 @@ void FailureReport::AddRun(uint64_t number, int shrink_steps,
         fields->found = Found(number, shrink_steps) + ". " + timeline.length;
     if (!info_.real && FailedInNode(outcome))
         fields->debug_hint = DebugHint(violation, timeline);
-    fields->picture = files_.SaveTrace(
-        WithWhere(outcome.trace, WhereSentence(fields->where)));
+    const std::string trace =
+        WithWhere(outcome.trace, WhereSentence(fields->where));
+
+    fields->picture = files_.SaveTrace(trace);
+    // A run on real processes cannot be replayed, so its trace is the only
+    // record of it.
+    if (!TheOptions().results.empty() &&
+        (info_.real || TheOptions().all_traces))
+        fields->trace = trace;
 }
 
 // Returns the anchor of the handout section that teaches a monitor's `rule`, or
@@ -343,7 +340,9 @@ void FailureReport::AddCommands(uint64_t number, const Outcome &outcome,
 
     fields->again = Command("test", number);
     if (info_.real || !FailedInNode(outcome)) {
-        if (files_.SaveCalls(*outcome.session))
+        // If no files are saved, the command runs the test again to save them.
+        if (!outcome.session->Script().empty() &&
+            (TheOptions().steps.empty() || files_.SaveCalls(*outcome.session)))
             fields->debug = Command("debug", number);
         return;
     }

@@ -41,6 +41,7 @@ static void VisitMembers(Fields &fields, Visitor visit)
     visit("debug", fields.debug);
     visit("debug_hint", fields.debug_hint);
     visit("picture", fields.picture);
+    visit("trace", fields.trace);
     visit("error", fields.error);
 }
 

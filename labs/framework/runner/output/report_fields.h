@@ -50,6 +50,7 @@ struct ReportFields {
     std::string again, fault_replay, step, debug;
     std::string debug_hint; // where the debugger stops
     std::string picture;    // the URL of the trace's page, or why there is none
+    std::string trace;      // set only if the results file includes it
 
     std::string error; // why the report is incomplete
 

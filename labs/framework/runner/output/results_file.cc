@@ -90,6 +90,10 @@ bool WriteResult(const Verdict &v)
         line["report"] = Findings(*v.report);
         for (const FormattedField &each : FormatReport(*v.report))
             line["fields"].push_back({each.name, each.label, each.text});
+        if (v.report->is_run)
+            line["has_run"] = true;
+        if (!v.report->trace.empty())
+            line["trace"] = v.report->trace;
     }
     if (v.shrinkable)
         line["shrinkable"] = true;

@@ -2,6 +2,7 @@
 
 #include "judge/support/columns.h"
 #include "judge/support/options.h"
+#include "runner/output/handout_link.h"
 
 #include <algorithm>
 
@@ -17,11 +18,11 @@ static std::string NextLine(const std::string &task, const std::string &detail,
                             const std::string &step)
 {
     const std::string start = "Next: " + task;
+    const std::string section = step.empty() ? "" : HandoutLink(step);
 
-    if (step.empty())
+    if (section.empty())
         return start + detail + "\n";
-    const std::string link =
-        " (handouts/" + TheLab().id + ".html#" + step + ")";
+    const std::string link = " (" + section + ")";
 
     for (const std::string &line : {start + detail + link, start + link})
         if (line.size() <= TerminalColumns())

@@ -241,12 +241,16 @@ function buildFilters() {
 
 function buildHeader() {
   element("setup").textContent = links.setup;
-  const page = typeof run.page === "string" ? run.page : "";
-  if (page !== "" && !/^[a-z]+:/i.test(page)) {
-    // allow only relative paths, never URLs
-    element("handout").href = document.body.dataset.root + page;
+  if (typeof run.owner === "string") {
+    element("owner").textContent = run.owner;
+    element("owner").hidden = false;
+    document.title = `${run.owner} – ${document.title}`;
+  }
+  const handout = document.body.dataset.handout;
+  if (handout !== "") {
+    element("handout").href = handout;
     element("handout").hidden = false;
-    element("handout").textContent = `Handout: ${page.replace(/^.*\//, "")}`;
+    element("handout").textContent = `Handout: ${handout.replace(/^.*\//, "")}`;
   }
   for (const event of violations) element("violations").append(brokenBox(event));
 }
