@@ -19,6 +19,7 @@ survey          infers which lab and track one submission is for
 grade           the grade command
 one_student     turns an emailed archive or file into a student's attempt
 stored_files    the regrade, test and extract commands
+rerun_output    prints and draws the failures that the test command finds
 collect         the collect command
 import_files    the part of collect that fills in a platform's export
 checkoffs       the checkoffs command

@@ -6,6 +6,7 @@ import argparse
 import shlex
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 
 from grader import migrations
@@ -214,7 +215,9 @@ def run(plan: Plan, sources: list[Source], args: argparse.Namespace) -> Tally:
         plan,
         score=score,
         inputs=(*plan.inputs, *([Path(args.roster)] if args.roster else [])),
-        class_flags=tuple(class_results.flags(plan.course, [plan.lab], plan.out)),
+        test_command=partial(
+            class_results.test_command, plan.course, plan.lab, plan.out
+        ),
     )
     with out_folder(plan.out, plan.shared):
         migrations.rename_results(plan.out, students, registry.PLATFORMS)

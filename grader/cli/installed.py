@@ -100,6 +100,13 @@ def build(
         _make(target, *_puzzle_tools(labs), _lab_variable(labs))
 
 
+def trace_tool(options: Options) -> Path:
+    """Builds the program that draws traces, and returns its path."""
+    if options.judges == Options.judges:
+        _make("build/judge/trace-tool")
+    return options.judges / "trace-tool"
+
+
 def _puzzle_tools(labs: Sequence[Lab], build: str = "build") -> list[str]:
     names = (name for lab in labs for name in puzzles.grading_tools(lab))
     return [f"{build}/judge/{name}" for name in names]

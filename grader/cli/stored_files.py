@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import shlex
 import tempfile
 from dataclasses import replace
 from pathlib import Path
@@ -12,8 +11,8 @@ from grader import migrations
 from grader.cli import arguments, class_setup, installed, kit_check, output, rules_guard
 from grader.cli.constants import FAILED, RULES, TESTS
 from grader.cli.grade import run
+from grader.cli.rerun_output import RerunPrinter
 from grader.common.errors import GraderError
-from grader.common.paths import COMMAND
 from grader.common.students import Source
 from grader.common.text import counted, format_names, one_line, visible
 from grader.intake.find_submissions import find_by_file_name, find_submissions
@@ -23,13 +22,11 @@ from grader.results import file_store, input_paths
 from grader.results import result as results
 from grader.results import seeds, unfinished
 from grader.results.reader import results_in, with_tests
-from grader.results.report_fields import render
 from grader.results.result import Result
-from grader.results.statuses import BuildStatus, Status
+from grader.results.statuses import Status
 from grader.rosters.directory import Directory
 from grader.run import scheduler
 from grader.run.plan import Plan
-from grader.run.staff_report import with_sandboxed_command
 from grader.scores import class_results
 from grader.scores.entries import LabResults
 from grader.scores.running_score import scorer
@@ -197,6 +194,11 @@ def _find(args: argparse.Namespace) -> tuple[LabResults, Result]:
     return lab_results, result
 
 
+def _test_command(lab_results: LabResults, result: Result) -> str:
+    course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
+    return class_results.test_command(course, lab, out, result.student.file)
+
+
 def extract(args: argparse.Namespace) -> int:
     lab_results, result = _find(args)
     files = file_store.files_of(lab_results.folder, result)
@@ -220,8 +222,7 @@ def extract(args: argparse.Namespace) -> int:
         output.write(target / Path(name).name, data)
     print(f"{output.relative(target)}: {names}")
     if lab_results.lab.has_current_rules:
-        flags = class_results.flags(args.course, [lab_results.lab], lab_results.folder)
-        command = shlex.join([*COMMAND, "test", result.student.file, *flags])
+        command = _test_command(lab_results, result)
         print(f"To test the submitted files in the sandbox, run: {command}")
     return 0
 
@@ -252,22 +253,14 @@ def test(args: argparse.Namespace) -> int:
             previous={result.student.file: result},
             exceptions=migrations.reference_exceptions(out),
             inputs=tuple(input_paths.load(out)),
-            class_flags=tuple(class_results.flags(args.course, [lab], out)),
+            is_replay=True,
             score=scorer(args.course, lab, out, registry.PLATFORMS, [result.student]),
         )
         tally = scheduler.grade(plan, [_stored_source(out.resolve(), result)])
     outcome = tally.results[result.student.file]
     failed = [each for each in outcome.tests if not each.passed]
-    if outcome.build is not None and outcome.build.status != BuildStatus.OK:
-        print(f"\n{visible(outcome.build.log)}")
-    else:
-        for each in failed:
-            label = lab.student_facing_name(lab.by_name[each.name])
-            names = ", ".join(dict.fromkeys((each.name, label)))
-            command = plan.test_command(result.student)
-            fields = with_sandboxed_command(each.fields, each.name, command)
-            message = render(fields, each.message)
-            print(f"\nFAILED {names}\n{visible(message).rstrip()}")
+    command = _test_command(lab_results, result)
+    RerunPrinter(lab_results, result, options, command).show(outcome)
     print(
         f"\n{counted(len(outcome.tests) - len(failed), 'test')} passed, {len(failed)} "
         "failed. The grade is unchanged."

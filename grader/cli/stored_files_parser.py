@@ -41,10 +41,11 @@ def _test(commands: Commands) -> None:
         commands,
         "test",
         "stored_files:test",
-        "test one student's stored files and print the failures",
+        "test one student's stored files and show the failures",
         "The tests run in the sandbox, with the same random inputs as during grading. "
-        "The grade does not change. Arguments after -- are passed to pytest, for "
-        "example: -- -k Placement",
+        "The grade does not change. Failed cluster runs are drawn as pages in the "
+        "results folder, under failures/STUDENT. Arguments after -- are passed to "
+        "pytest, for example: -- -k Placement",
         out=True,
     )
     add_student(sub)

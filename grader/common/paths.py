@@ -17,7 +17,8 @@ from labs.course.lab import ROOT, Lab
 
 FOLDER = os.environ.get("DYNAMO_LABS_CALLER")  # set by grader/packaging/dynamo-labs
 INSTALLED = FOLDER is not None
-COMMAND = ["dynamo-labs"] if INSTALLED else ["python3", "-m", "grader"]
+INSTALLED_COMMAND = "dynamo-labs"
+COMMAND = [INSTALLED_COMMAND] if INSTALLED else ["python3", "-m", "grader"]
 IMPLICIT_COURSE = Course(
     Path(ROOT / "build" if FOLDER is None else FOLDER, course_file.NAME),
     labs={},

@@ -1,5 +1,9 @@
 """Recovers the fields of a failure report that was stored as text, by version 2.7.0 or
-earlier. Results of 2.4.0 and earlier also lack the broken rule and the source line."""
+earlier. Results of 2.4.0 and earlier also lack the broken rule and the source line.
+
+Those reports also name files in the grading machine's kit, which the next submission
+replaced. The fields with such addresses are removed.
+"""
 
 from __future__ import annotations
 
@@ -60,9 +64,21 @@ def _with_rule_and_site(test: TestResult) -> TestResult:
     return replace(test, violated=" ".join(rule.split()), site=site[1] if site else "")
 
 
+def _has_address(field: Field) -> bool:
+    if field.name == "faults":  # a line count only introduced the command after it
+        return bool(re.fullmatch(r"\d+ lines", field.text))
+    return field.name in ("picture", "fault_replay")
+
+
+def _without_addresses(test: TestResult) -> TestResult:
+    kept = tuple(field for field in test.fields if not _has_address(field))
+    has_run = any(field.name == "picture" for field in test.fields)
+    return replace(test, fields=kept, has_run=has_run)
+
+
 def completed(test: TestResult) -> TestResult:
     # Other messages, such as a puzzle's, may quote the student's text.
     if test.fields or not _TITLED.match(test.message):
         return test
-    test = _with_fields(test)
+    test = _without_addresses(_with_fields(test))
     return test if test.violated else _with_rule_and_site(test)

@@ -4,6 +4,7 @@ statuses    enums for verdicts, kinds, statuses and faults
 score       turns verdicts, points and decisions into a score
 grouping    groups failed tests by their rule and source line
 report_fields the fields of a failure report
+traces      compresses the trace of a failed run for the result file
 result      the JSON format, and atomic updates of a result file
 attempts    orders the attempts of one student
 attempt_log lists those attempts, and stores the instructor's choice

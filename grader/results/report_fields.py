@@ -12,7 +12,7 @@ from typing import NamedTuple
 # The names that the grader uses. report_layout.h lists all of them.
 EXPECTED, SEEN, WHERE = "expected", "seen", "where"
 STORY, STORY_STEP = "story", "story_step"
-AGAIN = "again"
+LINK, AGAIN, PICTURE = "link", "again", "picture"
 COMMANDS = (AGAIN, "fault_replay", "step", "debug")
 
 

@@ -55,9 +55,8 @@ RULE = re.compile(
     r"(?m)^[^\s:][^:\n]*:(?:\d+:)? "
     r"(?!In function |At top level|Assembler messages|Warning: ).+"
 )
-_OPTIONAL_TEST_KEYS = (
-    "harm unimplemented cause rule minor rerun shrinkable violated site fields".split()
-)
+_OPTIONAL_TEST_KEYS = """harm unimplemented cause rule minor rerun shrinkable violated
+    site fields has_run trace""".split()
 # The fields of a Result that are known before any test runs.
 METADATA_FIELDS = (
     "student",
@@ -110,6 +109,8 @@ class TestResult:
     violated: str = ""  # the broken rule, which may not be the test's own
     site: str = ""  # the source line of an error, such as "take at coordinator.c:737"
     fields: tuple[Field, ...] = ()  # the judge's failure report
+    has_run: bool = False  # whether the report shows a cluster run, which can be drawn
+    trace: str = ""  # of that run, if it was kept; see traces.py
 
     __test__ = False
 

@@ -23,6 +23,7 @@ _NOT_HASHED = (
     "cli/",
     "common/options.py",
     "common/paths.py",
+    "common/working_folder.py",
     "decisions/",
     "exports/",
     "platforms/__init__.py",

@@ -10,7 +10,7 @@ worker           the entry point of that process, which runs pytest
 pytest_hooks     the options and hooks of the pytest plugin
 pytest_items     pytest items for the build and the graded tests
 recorder         stores outcomes in the result file
-staff_report     replaces a report's make commands with a sandboxed one
+staff_report     adapts a report's commands and links for the staff
 kit_watch        detects that the kit changed during grading
 written_work     stores written answers with the result
 submission_run   builds one submission and runs its tests

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from functools import cached_property
 
-from grader.results.result import Build
+from grader.results.result import Build, Need
 from grader.results.statuses import BuildStatus
 from grader.run.build import Built
 from grader.run.lost_helpers import dependency_of
@@ -81,6 +81,13 @@ class Gradings:
             if self.build(_omit(best, name)).ok:
                 best = _omit(best, name)
         return best
+
+    def as_graded(self, needs: Sequence[Need]) -> Selection:
+        """Selects the files of a stored grade with these `needs`. That grade may come
+        from a second grading."""
+        own = {need.file for need in needs if need.whose == "own"}
+        omitted = [name for name in self.submitted.earlier if name not in own]
+        return repaired(self.submitted, self.build, omitted) or self.first()
 
 
 def _omit(files: Selection, *names: str) -> Selection:

@@ -72,4 +72,5 @@ def _shrink_shown_failures(run: SubmissionRun, result: Result, budget: Budget) -
         if (outcome.kind, severity(outcome)) == (old.kind, severity(old)):
             stored = replace(shown[test], shrinkable=False)
             stored.fields, stored.message = outcome.fields, outcome.message
+            stored.has_run, stored.trace = outcome.has_run, outcome.trace
             result.add(stored, run.lab)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from grader.common.errors import GraderError
+from grader.results import traces
 from grader.results.report_fields import SEEN, Field
 from grader.results.statuses import Fault, Kind, Verdict
 from grader.run import machine_faults
@@ -176,7 +177,9 @@ class HostTests:
     def _wait_for(self, judge: Judge, test: Test) -> TestOutcome:
         while True:
             try:
-                return judge.wait(test.name, self.budget.until, self.park_after_s)
+                outcome = judge.wait(test.name, self.budget.until, self.park_after_s)
+                is_kept = self.job.replayed or len(outcome.trace) <= traces.MAX_PACKED
+                return outcome if is_kept else replace(outcome, trace="")
             except JudgeTimeout:
                 if not self.budget.is_over():
                     judge.stop()

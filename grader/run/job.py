@@ -35,7 +35,11 @@ class Job:
     pytest_args: tuple[str, ...] = ()
     backend: Backend = Backend()
     kit_watch: KitWatch = KitWatch()
-    test_command: tuple[str, ...] = ()  # reruns the stored files; see staff_report.py
+    test_command: str = ""  # reruns the stored files; see staff_report.py
+    command_folder: str = ""  # describes the folder in which to run that command
+    # The stored grade, if the test command is repeating it. The job then builds the
+    # files that this grade is based on, and keeps the traces of all failures.
+    replayed: Result | None = None
 
     @property
     def total_s(self) -> float:

@@ -47,6 +47,7 @@ class JudgeLauncher:
             *cases,
             f"--shrink-s={lab.limits.shrink_s if shrink else 0}",
             f"--race={race}",
+            *(["--all-traces"] if job.replayed else []),
         ]
         memory_mb = judge_memory_mb(lab.limits.heap_mb)
         return Judge(

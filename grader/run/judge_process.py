@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any, Sequence
 from grader.common import disk, toolchain
 from grader.run import machine_faults
 from grader.run.time_budget import cpu_time_s
+from grader.results import traces
 from grader.results.report_fields import Field, parse_fields
 from grader.results.result import Measure, TestResult
 from grader.results.statuses import Fault, Kind, Verdict
@@ -57,6 +58,8 @@ class TestOutcome:
     violated: str = ""  # see TestResult
     site: str = ""
     fields: tuple[Field, ...] = ()
+    has_run: bool = False
+    trace: str = ""
     report: Report | None = None  # the unformatted findings, for check-offs
 
     __test__ = False
@@ -111,6 +114,8 @@ def _parse_outcome(table: dict[str, Any]) -> TestOutcome:
         str(table.get("report", {}).get("rule") or ""),
         str(table.get("site") or ""),
         parse_fields(table.get("fields", ())),
+        bool(table.get("has_run")),
+        traces.packed(str(table.get("trace") or "")),
         table.get("report"),
     )
 
@@ -185,6 +190,7 @@ class Judge:
                     *command,
                     f"--results={self.file}",
                     "--quiet",
+                    "--steps=",  # save no files, which other submissions would replace
                     "--gtest_filter=" + ":".join(tests),
                 ],
                 stdin=subprocess.DEVNULL,

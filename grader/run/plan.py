@@ -7,8 +7,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from grader.common.options import Options
-from grader.common.paths import COMMAND, IMPLICIT_COURSE
-from grader.common.students import Student
+from grader.common.paths import IMPLICIT_COURSE
 from grader.results import input_paths
 from grader.results.result import Result
 from grader.results.score import Breakdown
@@ -39,8 +38,9 @@ class Plan:
     keeps_grades: bool = False
     has_new_options: bool = False  # the command line sets an option that affects grades
     inputs: tuple[Path, ...] = ()  # the download's files and the roster
-    # The options of the test command that select this class; see staff_report.py.
-    class_flags: tuple[str, ...] = ()
+    # Returns the command that reruns a student's stored files, given the file name.
+    test_command: Callable[[str], str] | None = None
+    is_replay: bool = False  # the test command is repeating the results in `previous`
     is_packaged: bool = False  # the lab comes from an autograder's package
     # Maps result names to LogEntry.horizon, for results that may compete with another
     # attempt by the same student.
@@ -49,11 +49,6 @@ class Plan:
     exceptions: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
     # Scores a grade with the instructor's decisions, for the progress lines.
     score: Callable[[Result], Breakdown] | None = None
-
-    def test_command(self, student: Student) -> tuple[str, ...]:
-        """Returns the command that reruns a student's stored files, if it is known."""
-        flags = self.class_flags
-        return (*COMMAND, "test", student.file, *flags) if flags else ()
 
     def secrets(self) -> list[Path]:
         """Returns the files and folders that student code must not read."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 from weakref import WeakKeyDictionary
@@ -13,9 +13,9 @@ from grader.common.text import visible
 from grader.run.host_tests import Parked
 from grader.run.judge_process import TestOutcome
 from grader.run.recorder import PARKED, ItemRecord
-from grader.run.staff_report import with_sandboxed_command
+from grader.run.staff_report import picture_note, rerun_command, staff_fields
 from grader.run.submission_run import SubmissionRun
-from grader.results.report_fields import render
+from grader.results.report_fields import Field, render
 from grader.results.statuses import Verdict
 from labs.course.lab import Test
 
@@ -66,9 +66,11 @@ class LabItem(pytest.Item):
     def runtest(self) -> None:
         assert self.outcome is not None
         if self.outcome.verdict != Verdict.PASSED:
-            command = self.run.job.test_command
-            fields = with_sandboxed_command(self.outcome.fields, self.name, command)
-            pytest.fail(visible(render(fields, self.outcome.message)), pytrace=False)
+            report = render(self.fields(self.outcome), self.outcome.message)
+            pytest.fail(visible(report), pytrace=False)
+
+    def fields(self, failure: TestOutcome) -> Sequence[Field]:
+        return failure.fields
 
     def reportinfo(self) -> tuple[Path, None, str]:
         return self.run.lab.path, None, self.name
@@ -102,6 +104,13 @@ class GradedItem(LabItem):
 
     def evaluate(self) -> TestOutcome:
         return self.run.outcome(self.test)
+
+    def fields(self, failure: TestOutcome) -> Sequence[Field]:
+        test, command = self.test, self.run.job.test_command
+        if not command:
+            return failure.fields
+        picture = picture_note(test, failure.result_for(test))
+        return staff_fields(failure.fields, rerun_command(command, test), picture)
 
 
 def remaining_tests(session: pytest.Session) -> list[Test]:

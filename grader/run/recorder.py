@@ -66,12 +66,15 @@ class Recorder:
             self.attempt.result.reason = level.reason
         self._save()
 
-    def pytest_report_collectionfinish(self) -> str:
+    def pytest_report_collectionfinish(self) -> list[str]:
         job = self.run.job
         level = job.slot_config.level
-        return (
+        lines = [
             f"seed: {job.fresh.seed}  sandbox: {level.name} ({one_line(level.reason)})"
-        )
+        ]
+        if job.test_command:
+            lines.append(f"Run commands in {one_line(job.command_folder)}.")
+        return lines
 
     def pytest_runtest_logreport(self, report: Any) -> None:
         if not hasattr(report, "graded"):

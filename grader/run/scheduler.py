@@ -28,6 +28,7 @@ from grader.common.students import Source
 from grader.common.submission import Submission
 from grader.common.text import counted, one_line
 from grader.common.toolchain import require_recent_compiler
+from grader.common.working_folder import WorkingFolder
 from grader.run import reference_files, written_work
 from grader.run.fork_server import ForkServer
 from grader.run.job import ADVICE_SHARE, Job
@@ -399,7 +400,9 @@ class Grading:
         fresh: Result,
     ) -> bool:
         """Runs the tests of a submission. Returns True if it was parked."""
-        log = self.plan.out / "logs" / f"{task.source.student.file}.log"
+        file, base = task.source.student.file, WorkingFolder.of(self.plan.course)
+        log = self.plan.out / "logs" / f"{file}.log"
+        test_command = self.plan.test_command(file) if self.plan.test_command else ""
         park_after_s = self.options.park_after or self.lab.limits.park_s
         job = Job(
             self.lab,
@@ -414,11 +417,13 @@ class Grading:
             self.plan.pytest_args,
             self.plan.backend,
             self.kit_watch,
-            self.plan.test_command(task.source.student),
+            str(base.relative(test_command)),
+            base.description,
+            self.plan.previous[file] if self.plan.is_replay else None,
         )
         # The tests and their reruns each get twice the time limit on a busy machine.
         limit = (4 + ADVICE_SHARE) * job.total_s + 120
-        marker = unfinished.report_marker(self.plan.out, task.source.student.file)
+        marker = unfinished.report_marker(self.plan.out, file)
         marker.touch()
         job_exit = self.servers[slot_config.slot].run(job, log, limit)
         if job_exit.store_error:
@@ -437,7 +442,8 @@ class Grading:
             return job_exit.parked
         if crashed or not self.plan.pytest_args:
             outcome.status = Status.INFRA_ERROR
-            outcome.note = f"pytest exited with status {job_exit.status}; see {log}"
+            note = f"pytest exited with status {job_exit.status}; see {log}"
+            outcome.note = str(base.relative(note))
         elif not outcome.note:
             outcome.note = "the arguments after -- selected only some of the tests"
         attempt.save()

@@ -145,7 +145,10 @@ class SubmissionRun:
         submitted = Selection.of(self.lab, self.job.submission)
         self.gradings = Gradings(submitted, self.builder.build)
         with budget.paused():
-            files = self.gradings.first()
+            if self.job.replayed:
+                files = self.gradings.as_graded(self.job.replayed.needs)
+            else:
+                files = self.gradings.first()
             built, self.needs = self.builder.build(files), files.needs
             if not built.ok:
                 return Build(built.status, built.log)

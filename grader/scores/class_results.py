@@ -67,6 +67,11 @@ def command(course: Course, lab: Lab, out: Path, name: str, *options: str) -> st
     return shlex.join([*COMMAND, name, *flags(course, [lab], out), *options])
 
 
+def test_command(course: Course, lab: Lab, out: Path, student: str) -> str:
+    """Returns the command line that reruns a student's stored files."""
+    return shlex.join([*COMMAND, "test", student, *flags(course, [lab], out)])
+
+
 def regrade_command(course: Course, lab: Lab, out: Path, *options: str) -> str:
     """Returns the command line that regrades a lab. It includes --update rules if this
     kit does not support the class's rules."""

@@ -20,6 +20,7 @@ from selenium import webdriver
 
 from grader.decisions.marks import CHECKOFF, Mark
 from grader.report.pages import leaderboard, overview, similar_page
+from grader.report.pages.failures_page import FailurePages
 from grader.report.pages.student_page import student_page
 from grader.results import file_store
 from grader.results.report_fields import Field
@@ -185,7 +186,7 @@ def test_trace_viewer(browser: webdriver.Chrome, tmp_path: Path) -> None:
     if not TRACE_TOOL.exists():
         pytest.skip(f"{TRACE_TOOL} is not built")
     page = tmp_path / "run.html"
-    subprocess.run([TRACE_TOOL, "page", "--root=../", TRACE, page], check=True)
+    subprocess.run([TRACE_TOOL, "page", TRACE, page], check=True)
     assert page_problems(browser, page) == []
     browser.find_element("id", "switch").click()
     browser.find_element("css selector", "#bars .bar").click()  # dims the other events
@@ -216,7 +217,10 @@ def grader_pages() -> dict[str, str]:
     (entry,) = row(lab, failed).entries
     upcoming = replace(entry, marks=(Mark(CHECKOFF, 40, 0, upcoming=True),))
     separate = replace(entry, separate_checkoff=True)
+    stored = replace(failed, stored={"shop.c": ""})
+    staff = FailurePages(lab_results(lab, stored), [row(lab, stored)], 0, Path())
     return {
+        "failures": staff.page(stored),
         "before a check-off": student_page(Row(failed.student, (upcoming,))),
         "separate check-off": student_page(Row(failed.student, (separate,))),
         "two labs": student_page(Row(failed.student, (upcoming, separate))),
@@ -232,7 +236,7 @@ def grader_pages() -> dict[str, str]:
 @pytest.mark.parametrize(
     "name",
     ["overview", "report", "refused", "leaderboard"]
-    + ["before a check-off", "separate check-off", "two labs"],
+    + ["failures", "before a check-off", "separate check-off", "two labs"],
 )
 def test_grades(browser: webdriver.Chrome, tmp_path: Path, name: str) -> None:
     page = tmp_path / "page.html"

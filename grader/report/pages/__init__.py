@@ -2,6 +2,7 @@
 
 report            writes all student pages and the overview
 student_page      the page for one student
+failures_page     one student's full failure reports, for the staff
 feedback          packs the student pages for a platform's bulk upload
 report_formats    converts a student page to plain text or an archive
 similar_page      shows similar submissions side by side
@@ -12,6 +13,5 @@ overview          the instructor's overview of the class
 lab_summary       the overview's figures for one lab
 class_statistics  per-test and per-submission statistics for the overview
 leaderboard       ranks students by their measurements
-working_folder    the folder in which the commands on a page run
 templating        the Jinja environment and its filters
 """

@@ -15,11 +15,11 @@ from markupsafe import Markup, escape
 
 from grader.common.errors import StoreError
 from grader.common.text import format_names, visible
+from grader.common.working_folder import WorkingFolder
 from grader.decisions import marks
 from grader.intake.answers_file import NOT_KEPT_HASH
 from grader.report.pages.marks_table import table_to_paste
 from grader.report.pages.templating import render
-from grader.report.pages.working_folder import WorkingFolder
 from grader.results import file_store
 from grader.results.result import Result, write_shared
 from grader.scores import class_results, stale_marks

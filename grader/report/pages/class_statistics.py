@@ -12,6 +12,7 @@ from typing import Iterable, Sequence
 from markupsafe import Markup
 
 from grader.common.text import number
+from grader.report.pages.failures_page import FailurePages
 from grader.report.pages.student_page import LabView, StudentView
 from grader.report.pages.templating import render
 from grader.results.result import Result, TestResult
@@ -168,16 +169,27 @@ class TableContext:
 
     slowest: int  # the longest grading time, in ms
     logs: dict[str, Logs]  # by lab ID
+    failures: dict[str, FailurePages]  # by lab ID
+
+    def failures_link(self, entry: Entry) -> str:
+        """Returns the path of an entry's page of failures, or "" if there is none."""
+        pages = self.failures.get(entry.lab.id)
+        return pages.link(entry.result) if pages and entry.result else ""
 
 
 def table_context(
     students: Sequence[Row], course_results: Sequence[LabResults], out: Path | None
 ) -> TableContext:
-    """Builds the context. If the output folder `out` is given, rows link to logs."""
+    """Builds the context. If the output folder `out` is given, rows link to files."""
     slowest = max((row.spent_ms for row in students), default=0) or 1
-    return TableContext(
-        slowest, {b.lab.id: logs_of(b.lab, out) for b in course_results} if out else {}
-    )
+    if out is None:
+        return TableContext(slowest, {}, {})
+    logs = {each.lab.id: logs_of(each.lab, out) for each in course_results}
+    failures = {
+        each.lab.id: FailurePages(each, students, index, out)
+        for index, each in enumerate(course_results)
+    }
+    return TableContext(slowest, logs, failures)
 
 
 @dataclass

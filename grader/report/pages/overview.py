@@ -6,27 +6,24 @@ from dataclasses import dataclass, replace
 from typing import Sequence
 
 from grader.common.text import format_names
+from grader.common.working_folder import WorkingFolder
 from grader.report import attention
 from grader.report.pages.answers_page import AnswersLink
 from grader.report.pages.class_statistics import (
     Statistics,
+    TableContext,
     collect_statistics,
     table_context,
 )
+from grader.report.pages.failures_page import test_command
 from grader.report.pages.lab_summary import lab_summary
 from grader.report.pages.similar_page import Similar
 from grader.report.pages.student_page import StudentView
 from grader.report.pages.templating import environment
-from grader.report.pages.working_folder import WorkingFolder
 from grader.results.result import Result
 from grader.results.statuses import Status
-from grader.scores.class_results import label, rows
+from grader.scores.class_results import command, label, rows
 from grader.scores.entries import Entry, LabResults, Row
-from labs.course.file_url import file_url
-from labs.course.lab import ROOT
-
-# The manual's instructions for grading a corrected file.
-FIX_MANUAL, FIX_SECTION = ROOT / "grader/README.md", "#an-emailed-fix"
 
 
 def _missing_grade_reason(result: Result) -> str:
@@ -98,6 +95,19 @@ def _to_review(rows: list[Row], statistics: Statistics) -> list[ReviewItem]:
     return found
 
 
+def _commands(lab_results: LabResults) -> dict[str, str]:
+    """Returns the commands that run a student's code, with placeholders. There are none
+    for a class whose rules this kit does not support."""
+    course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
+    if not lab.has_current_rules:
+        return {}
+    fix = command(course, lab, out.resolve(), "grade", "FILE", "--only", "STUDENT")
+    return {
+        "test": f"{test_command(lab_results, 'STUDENT')} -- -k TEST",
+        "fix": WorkingFolder.of(course).relative(fix),
+    }
+
+
 def overview_page(
     course_results: Sequence[LabResults],
     warnings: Sequence[str] = (),
@@ -106,13 +116,14 @@ def overview_page(
     statistics: Statistics | None = None,
     similar: Sequence[Similar] = (),
     answers: Sequence[AnswersLink] = (),
+    table: TableContext | None = None,
 ) -> str:
     """Renders the overview. `instructions` are the last steps under "What to do next".
-    The rows and statistics are computed unless the caller provides them."""
+    The rows, the statistics and `table` are computed unless the caller has them."""
     students = rows(course_results) if students is None else students
+    table = table or table_context(students, course_results, None)
     statistics = statistics or collect_statistics(
-        [StudentView.of(row) for row in students],
-        table_context(students, course_results, None),
+        [StudentView.of(row) for row in students], table
     )
     course = course_results[0].course
     base = WorkingFolder.of(course)
@@ -123,6 +134,9 @@ def overview_page(
             title=label([lab_results.lab for lab_results in course_results]),
             course=course,
             base=base.description,
+            installed=not base.is_kit,
+            table=table,
+            commands={each.lab.id: _commands(each) for each in course_results},
             classes=[
                 lab_summary(each, students, i, statistics)
                 for i, each in enumerate(course_results)
@@ -139,7 +153,6 @@ def overview_page(
             ),
             ungraded=_ungraded(students),
             to_review=_to_review(students, statistics),
-            fix_manual=file_url(FIX_MANUAL) + FIX_SECTION,
             warnings=[base.relative(each) for each in warnings],
             instructions=[base.relative(each) for each in instructions],
         )

@@ -4,7 +4,7 @@
     OUT/overview.html       for instructors only (overview.py)
 
 Each lab's results folder also gets similar.html (similar_page.py), answers.html
-(answers_page.py) and feedback.zip (feedback.py).
+(answers_page.py), feedback.zip (feedback.py) and failures/NAME.html (failures_page.py).
 """
 
 from __future__ import annotations
@@ -19,7 +19,7 @@ from typing import Collection, Sequence
 from grader.common.errors import GraderError, StoreError
 from grader.common.text import counted
 from grader.exports import freshness
-from grader.report import attention
+from grader.report import attention, failure_folder
 from grader.report.pages import answers_page, feedback, similar_page
 from grader.report.pages.class_statistics import (
     Statistics,
@@ -40,12 +40,12 @@ from labs.course.jobs import default_jobs
 BATCH_SIZE = 50  # the number of students per batch of work for a worker process
 
 
-def _write(shown: StudentView, folder: Path) -> None:
-    page = shown.render().encode("utf-8")
-    target = folder / f"{shown.row.student.file}.html"
+def _write(target: Path, text: str) -> None:
+    page = text.encode("utf-8")
     if not _same(target, page):
-        # no need to sync; pages can be regenerated
-        write_atomically(target, page, wait=False)
+        # Pages can be regenerated, so they are not synced. Two workers may write the
+        # page of a team at the same time.
+        write_atomically(target, page, wait=False, shared=True)
 
 
 _worker_state: tuple[
@@ -64,7 +64,11 @@ def _write_batch(start: int) -> Statistics:
         StudentView.of(row.with_tests()) for row in students[start : start + BATCH_SIZE]
     ]
     for shown in batch:
-        _write(shown, folder)
+        _write(folder / f"{shown.row.student.file}.html", shown.render())
+        for entry in shown.row.entries:
+            pages, result = table.failures[entry.lab.id], entry.result
+            if result and result.student.file in pages.files:
+                _write(pages.path(result), pages.page(result))
     return collect_statistics(batch, table)
 
 
@@ -82,8 +86,13 @@ def write_all(
     except OSError as error:
         raise StoreError(f"cannot write to {folder}: {error.strerror}") from None
     students = rows(course_results)
-    _remove_obsolete(folder, students)
-    state = students, folder, table_context(students, course_results, out)
+    _remove_obsolete(folder, {row.student.file for row in students})
+    table = table_context(students, course_results, out)
+    for failures in table.failures.values():
+        _remove_obsolete(failures.folder, failures.files)
+        if failures.files:
+            failure_folder.create(failures.lab_results.folder)
+    state = students, folder, table
     batches = range(0, len(students), BATCH_SIZE)
     jobs = min(default_jobs(), len(batches))
     if jobs < 2:
@@ -130,16 +139,16 @@ def write_all(
         statistics,
         similar,
         answers,
+        table,
     )
     overview = out / "overview.html"
     write_atomically(overview, page.encode("utf-8"))
     return overview
 
 
-def _remove_obsolete(folder: Path, students: Sequence[Row]) -> None:
+def _remove_obsolete(folder: Path, current: Collection[str]) -> None:
     """Deletes pages whose student now has another file name or nothing to report. The
     first lines of the template distinguish our pages from other files."""
-    current = {row.student.file for row in students}
     start = (TEMPLATES / "base.html").read_bytes().partition(b"{")[0]
     for path in folder.glob("*.html"):
         if path.stem not in current and path.read_bytes().startswith(start):

@@ -8,7 +8,6 @@ from typing import Any
 import jinja2
 import markupsafe
 
-from grader.common.paths import INSTALLED
 from grader.common.text import Advice, number, visible
 from grader.platforms import registry
 
@@ -51,7 +50,6 @@ def environment() -> jinja2.Environment:
         visible=visible, number=number, commands=commands, breakable=breakable
     )
     environment.tests.update(using_folder_names=using_folder_names)
-    environment.globals.update(installed=INSTALLED)
     return environment
 
 

@@ -1,6 +1,7 @@
 """Tests the recovery of fields from failure reports that were stored as text."""
 
 import json
+import re
 import tarfile
 
 import pytest
@@ -10,7 +11,7 @@ from grader.results.result import TestResult
 from grader.results.statuses import Verdict
 from tests.support import ROOT
 
-REPORT = """\
+KEPT = """\
   Expected  a get writes
             back
   Seen      an overflow
@@ -27,12 +28,19 @@ REPORT = """\
        a value. [#51]
          | node 1 prints: hello
    10. A get misses it. [#58]
-  Faults    9 lines
-            (make test-lab2 NEMESIS=a
-             replays these faults)
   Again     make test-lab2
 
 The reruns timed out."""
+REPORT = KEPT.replace(
+    "  Again     make test-lab2\n",
+    """\
+  Faults    9 lines
+            (make test-lab2 NEMESIS=build/failures/A.B.nemesis
+             replays these faults)
+  Again     make test-lab2
+  Picture   file:///opt/dynamo-labs/build/failures/A.B.html
+""",
+)
 
 
 def migrated(message: str, violated: str = "") -> TestResult:
@@ -45,11 +53,11 @@ def test_a_stored_report_gets_its_fields_rule_and_site() -> None:
     test = migrated(REPORT)
     assert " ".join(field.name for field in test.fields) == (
         "expected seen test_rule link printed other story story_step story_note "
-        "story_step faults fault_replay again other"
+        "story_step again other"
     )
     assert test.fields[7].text == "A client puts\na value. [#51]"
     assert (test.violated, test.site) == ("a get writes back", "find at ring.c:7")
-    assert test.text == REPORT and completed(test) == test
+    assert test.text == KEPT and test.has_run and completed(test) == test
     assert migrated(REPORT, violated="stored").violated == "stored"
 
 
@@ -59,7 +67,7 @@ def test_other_messages_get_no_fields(message: str) -> None:
     assert (test.fields, test.message, test.violated) == ((), message, "")
 
 
-def test_the_reports_of_earlier_releases_keep_their_text() -> None:
+def test_the_reports_of_earlier_releases_lose_only_their_addresses() -> None:
     messages = set()
     for path in (ROOT / "grader/tests/golden").glob("*.tar.xz"):
         with tarfile.open(path) as archive:
@@ -70,5 +78,9 @@ def test_the_reports_of_earlier_releases_keep_their_text() -> None:
     assert len(reports) > 20
     for report in reports:
         test = migrated(report)
-        assert test.text == report and test.violated
+        lost = [line for line in report.split("\n") if line not in test.text]
+        # Each command is followed by a line that ends its parenthesis.
+        assert all(re.search(r"build/failures|Faults +\d|\)$", each) for each in lost)
+        assert "build/failures" not in test.text and test.violated
+        assert test.has_run == ("  Picture   " in report)
         assert {"link", "seen", "again"} <= {field.name for field in test.fields}

@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from grader.common.students import Student
 from grader.report import attention
-from grader.report.pages import overview, working_folder
+from grader.report.pages import overview
 from grader.report.pages.report_formats import converted
 from grader.report.pages.student_page import student_page
 from grader.results.report_fields import Field
@@ -121,15 +121,9 @@ def test_each_rule_and_source_line_has_its_own_cost(course: Course) -> None:
     ]
     assert "a.c:2" not in "".join(student_outputs(result, course.lab))
     text = text_of(overview.overview_page([lab_results(course.lab, result)]))
-    assert (
-        "one error, in f at a.c:1, costs 30 points; you can grade a corrected" in text
-    )
+    assert "one error, in f at a.c:1, costs 30 points" in text
+    assert re.search("corrected file, run python3 -m grader grade .* FILE --only", text)
     assert "one error, in g at a.c:2, costs 20 points" in text
-
-
-def test_the_overview_links_to_a_section_of_the_manual() -> None:
-    heading = overview.FIX_SECTION.lstrip("#").replace("-", " ").capitalize()
-    assert f"### {heading}\n" in overview.FIX_MANUAL.read_text()
 
 
 def test_a_report_does_not_reveal_a_rule_that_only_hidden_tests_broke(course) -> None:
@@ -231,9 +225,8 @@ def test_the_overview_says_what_happened(course: Course) -> None:
 
 @pytest.mark.parametrize("name", ["fall", "fall 2030"])
 def test_the_next_steps_have_paths_relative_to_the_course(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, name: str
+    tmp_path: Path, name: str
 ) -> None:
-    monkeypatch.setattr(working_folder, "INSTALLED", True)
     lab, course = lab_of("lab1"), CourseFile(tmp_path / name / "course.toml", labs={})
     out, result = course.results(lab.id), graded(lab)
     result.student = Student("ada", "ada", canvas="501")
@@ -242,7 +235,7 @@ def test_the_next_steps_have_paths_relative_to_the_course(
     steps = attention.instructions(results, out)
     page = overview.overview_page(results, [f"{out} is full"], steps)
     assert ">grades/lab1 is full" in page
-    assert "collect --lab lab1 --roster canvas.csv</code>" in page
+    assert ">dynamo-labs collect --lab lab1 --roster canvas.csv</code>" in page
     assert "upload grades/lab1/feedback.zip" in page and str(tmp_path) not in page
     assert f"Run commands in the course folder '{name}'" in text_of(page)
 

@@ -200,6 +200,20 @@ def test_the_better_grading_counts(grade, starters, case):
     assert (result.needs[-2].whose, replaced(result)) == (whose, unusable)
 
 
+def test_a_replay_runs_the_files_of_the_grading_that_counts(course, grade):
+    graded = grade(b="B.2 fail with old.o", c="C.1 fail with old.c")
+    assert [test.name for test in graded.tests if not test.passed] == ["C.1"]
+    replay = course.grade(
+        reference=course.root,
+        backend=JoinsScripts(),
+        out=course.root / "replay",
+        pytest_args=("-k", "C.1"),
+        previous={"ada": graded},
+        is_replay=True,
+    ).results["ada"]
+    assert [test.name for test in replay.tests if not test.passed] == ["C.1"]
+
+
 @pytest.mark.parametrize("old", ["B.2 time", "C.2 time", "C.2 infra", "C.2 die"])
 def test_the_first_grading_stands_if_the_second_does_not_finish(grade, old):
     result = grade(b="B.2 fail with old.o", old=old)

@@ -7,6 +7,8 @@ from pathlib import Path
 from grader.results.report_fields import (
     AGAIN,
     COMMANDS,
+    LINK,
+    PICTURE,
     STORY_STEP,
     parse_fields,
     render,
@@ -22,7 +24,7 @@ from tests.verdicts.workbench import reference_text
 
 def test_the_judge_has_every_field_that_the_grader_names() -> None:
     layout = (ROOT / "labs/framework/runner/output/report_layout.h").read_text()
-    names = {*SHOWN_FIELDS, STORY_STEP, *COMMANDS}
+    names = {*SHOWN_FIELDS, STORY_STEP, LINK, PICTURE, *COMMANDS}
     assert names <= set(re.findall(r'{"(\w+)"', layout))
 
 

@@ -6,7 +6,6 @@ import re
 import shutil
 from pathlib import Path
 from typing import Any
-from urllib.parse import unquote
 
 import pytest
 
@@ -282,16 +281,12 @@ def test_submissions_without_any_lab_files_are_reported(
 
 
 def test_identical_submissions_are_reported(course: Course) -> None:
-    """Also checks that the links to logs work for names with special characters."""
     for name in ("ada", "bob o'neil", "cyd"):
         course.add_submission(name, f"# {name[-1] == 'd'}")
     call(course, "grade", str(course.submissions))
     page = (course.out / "overview.html").read_text()
     assert "submitted the same files as bob o&#39;neil" in page
     assert page.count("submitted the same files as") == 2
-    links = re.findall('href="(logs/[^"]*)"', page)
-    assert len(links) == 3
-    assert all((course.out / unquote(link)).is_file() for link in links)
 
 
 def test_only_option_suggests_names(course: Course, capsys: Any) -> None:

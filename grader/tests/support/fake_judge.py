@@ -7,6 +7,9 @@ NAME.tests, next to the judge. The actions are:
 
   fail [MESSAGE]  fails the test
   report FIELDS   fails the test with a report, whose fields are given as JSON
+  run BYTES       fails the test in a simulated run, whose trace has a random note
+  real BYTES      the same on real processes
+  real-once FILE  acts like real if FILE does not exist, and creates FILE
   harm HARM       fails the test with a harm, such as "lost write"
   cause RULE      fails the test only because a monitor saw a safety rule broken
   rule RULE       the same, but the test also fails without monitors
@@ -43,6 +46,13 @@ def emit(file, test, verdict, kind="", message="", fault="student", **more):
     file.flush()
 
 
+def emit_run(file, test, note_bytes, has_trace):
+    note = {"i": 0, "t": 0, "e": "note", "n": 1, "text": os.urandom(note_bytes).hex()}
+    more = {"trace": '{"trace":1}\n' + json.dumps(note) + "\n"} if has_trace else {}
+    fields = [["seen", "  Seen      ", "3"], ["again", "  Again     ", "make test"]]
+    emit(file, test, "failed", "expectation", fields=fields, has_run=True, **more)
+
+
 def main():
     with open(os.path.realpath(sys.argv[0]) + ".tests") as file:
         tests = file.read().split()
@@ -59,6 +69,8 @@ def main():
                 script[words[0]] = words[1:]
     if os.environ.get("HOME"):
         return 9  # the grader must start the judge with a minimal environment
+    if flags.get("steps") != "":
+        return 9  # a real judge would save its failures in the kit
     failed = 0
     with open(flags["results"], "a") as out:
         for test in tests:
@@ -78,6 +90,10 @@ def main():
                 first = "ended" if action == "once" else "fail"
                 action = "pass" if os.path.exists(argument) else first
                 open(argument, "w").close()
+            if action == "real-once":
+                action = "pass" if os.path.exists(argument) else "real"
+                open(argument, "w").close()
+                argument = "9"
             if action == "knows":
                 action = "pass" if argument == flags["seed"] else "fail"
             if action == "race":
@@ -117,6 +133,9 @@ def main():
             elif action == "measure":
                 one = dict(name="Time", unit="ms", value=int(argument), best="least")
                 emit(out, test, "passed", measures=[one])
+            elif action in ("run", "real"):
+                has_trace = action == "real" or "all-traces" in flags
+                emit_run(out, test, int(argument), has_trace)
             elif action == "report":
                 fields = json.loads(argument)
                 emit(out, test, "failed", "expectation", "as text", fields=fields)

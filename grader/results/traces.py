@@ -1,0 +1,27 @@
+"""Compresses the trace of a failed run, so that it can be stored in the result file.
+
+A trace thereby stays with its verdict through regrades, merges and shards.
+"""
+
+from __future__ import annotations
+
+import base64
+import gzip
+import zlib
+
+from grader.common.errors import GraderError
+
+MAX_PACKED = 64 * 1024  # grading keeps no trace that is longer when packed
+
+
+def packed(trace: str) -> str:
+    if not trace:
+        return ""
+    return base64.b64encode(gzip.compress(trace.encode(), 6, mtime=0)).decode()
+
+
+def unpacked(text: str) -> str:
+    try:
+        return gzip.decompress(base64.b64decode(text)).decode()
+    except (ValueError, OSError, EOFError, zlib.error):
+        raise GraderError("the stored trace is damaged") from None
