@@ -138,9 +138,9 @@ void ExpectRepliesMatchedAtAnyAge(Trial &t)
 
 // Catches a table of operations that is indexed by the lower bits of their
 // numbers, and numbers that wrap around.
-GRADED_WORLD(Get, MatchesRepliesAtAnyAge, /*cases=*/0, /*explored=*/0,
-             "A reply counts for the get that caused it and for no later get, "
-             "however many other gets have started in between.")
+GRADED_TEST(Get, MatchesRepliesAtAnyAge,
+            "A reply counts for the get that caused it and for no later get, "
+            "however many other gets have started in between.")
 {
     RunAged(
         t,
@@ -207,11 +207,11 @@ void ExpectNumbersOutlastALargeBlock(Trial &t)
 }
 
 // Catches numbers that consist of a restart count and a sequence number, if
-// either has too few bits. The coordinator then takes a new put for a duplicate,
-// and acknowledges it without applying it.
-GRADED_WORLD(Forward, NumbersIncreaseAtAnyAge, /*cases=*/0, /*explored=*/0,
-             "Forwarded puts get increasing numbers, however many requests the "
-             "node has served and however often it has restarted.")
+// either has too few bits. The coordinator then mistakes a new put for a
+// duplicate, and acknowledges it without applying it.
+GRADED_TEST(Forward, NumbersIncreaseAtAnyAge,
+            "Forwarded puts get increasing numbers, however many requests the "
+            "node has served and however often it has restarted.")
 {
     RunAged(t, "The node forwarded one put after each restart.",
             [&] { ExpectNumbersOutlastRestarts(t); });
@@ -241,8 +241,8 @@ void ExpectLargeNumbersDistinguished(Trial &t, const std::string &program,
     checker.Close();
 }
 
-// Sends more puts than a byte can count. Each is followed by a duplicate of an
-// earlier put, which the coordinator must still remember.
+// Sends more puts than a byte can count. Each of the last ones is followed by a
+// duplicate of the oldest put that the coordinator must still remember.
 void ExpectLongRunDeduplicated(Trial &t, const std::string &program,
                                HarmlessViolations *harmless)
 {
@@ -260,9 +260,9 @@ void ExpectLongRunDeduplicated(Trial &t, const std::string &program,
 
 // Catches records of forwarded puts that keep only the lower bits of a number,
 // or whose own counters overflow.
-GRADED_WORLD(Forward, DeduplicatesAtAnyAge, /*cases=*/0, /*explored=*/0,
-             "A forwarded put is applied exactly once, however large its "
-             "number is and however many puts came before it.")
+GRADED_TEST(Forward, DeduplicatesAtAnyAge,
+            "A forwarded put is applied exactly once, however large its "
+            "number is and however many puts came before it.")
 {
     RunForwardScenarios(
         t, "vclock",

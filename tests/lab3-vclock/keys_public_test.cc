@@ -15,8 +15,8 @@ VersionSet SetOfOneValue(node_id node, const std::string &value)
     return VersionSet("vclock").Put({}, node, /*time_ms=*/5, value);
 }
 
-// Sends a replica one request for each key, and returns the sets in its replies.
-// The operation numbers need more than 32 bits.
+// Sends a replica one request for each key, and returns the sets in its
+// replies. The operation numbers need more than 32 bits.
 std::vector<std::string>
 AskForEachKey(Trial &t, SingleNode *node, message_kind kind,
               const std::vector<std::string> &keys,
@@ -79,9 +79,9 @@ void ExpectReplicaKeepsKeysApart(Trial &t)
 
 // Catches a cache or a store key that identifies a key by its hash or its first
 // bytes.
-GRADED_WORLD(Replica, KeepsManyKeysApart, /*cases=*/0, /*explored=*/0,
-             "A replica stores a separate set for each key, however many keys "
-             "there are and however similar they are.")
+GRADED_TEST(Replica, KeepsManyKeysApart,
+            "A replica stores a separate set for each key, however many keys "
+            "there are and however similar they are.")
 {
     RunAged(t,
             "For each of hundreds of keys, the replica was sent one set that "
@@ -120,9 +120,9 @@ void ExpectEveryKeyRepaired(Trial &t)
 
 // Catches a coordinator that skips a repair because it has just repaired
 // another key with the same hash, or that has room for only 256 gets.
-GRADED_WORLD(ReadRepair, RepairsManyKeys, /*cases=*/0, /*explored=*/0,
-             "Each get repairs its own key, even if many similar keys are read "
-             "at once.")
+GRADED_TEST(ReadRepair, RepairsManyKeys,
+            "Each get repairs its own key, even if many similar keys are read "
+            "at once.")
 {
     RunAged(t,
             "The node held \"a\" for hundreds of keys, and clients read them "
@@ -153,7 +153,7 @@ std::optional<int> ServeKey(SingleNode *node, SentMessages sent,
 }
 
 // Loses the first messages of the requests for every second key, while the
-// requests for the other keys complete. The node is a replica of some keys only.
+// requests for the other keys complete. The node replicates only some keys.
 void ExpectStalledKeysUnaffected(Trial &t, bool is_put)
 {
     const std::vector<std::string> keys = CollidingKeys(/*count=*/140);
@@ -203,9 +203,9 @@ void ExpectStalledKeysUnaffected(Trial &t, bool is_put)
 
 // Catches a node that tracks the progress of requests by the hash of their
 // keys. A request then succeeds, or is no longer retried, because of another.
-GRADED_WORLD(Store, RetriesCollidingKeysSeparately, /*cases=*/0, /*explored=*/0,
-             "A request is retried until it has its own quorum, however many "
-             "requests for similar keys complete in the meantime.")
+GRADED_TEST(Store, RetriesCollidingKeysSeparately,
+            "A request is retried until it has its own quorum, however many "
+            "requests for similar keys complete in the meantime.")
 {
     for (const bool is_put : {true, false})
         RunAged(t,

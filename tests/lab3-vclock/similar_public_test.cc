@@ -142,7 +142,7 @@ void ExpectLargeSet(const Twin &twin, const std::string &what)
         ExpectSameVersions(twin.t, twin.set, twin.model, what);
 }
 
-// Catches a merge that takes two sets or two clocks for equal because they
+// Catches a merge that treats two sets or two clocks as equal because they
 // start alike, and loops that cover only the first versions.
 GRADED_TEST(Siblings, DistinguishesSimilarSets,
             "Every version and every clock entry counts, even in large sets "
@@ -204,7 +204,7 @@ GRADED_TEST(Dotted, DistinguishesVersionsWithEqualValues,
     replicate("one version that supersedes both siblings");
 }
 
-// Catches a merge that takes two sets for equal because they start alike, and
+// Catches a merge that treats two sets as equal because they start alike, and
 // tables or bit masks that are indexed by position or by node ID.
 GRADED_TEST(Dotted, DistinguishesSimilarSets,
             "Every version and every clock entry counts, even in large sets "

@@ -69,9 +69,9 @@ void ExpectReplicaMergesSimilarSets(Trial &t, const std::string &program)
 
 // Catches a replica that skips a merge or a write because the size, the start,
 // the values or a checksum of the set are unchanged.
-GRADED_WORLD(Replica, MergesSimilarSets, /*cases=*/0, /*explored=*/0,
-             "A replica stores every new version, even if the received set is "
-             "almost identical to its own.")
+GRADED_TEST(Replica, MergesSimilarSets,
+            "A replica stores every new version, even if the received set is "
+            "almost identical to its own.")
 {
     ExpectReplicaMergesSimilarSets(t, "vclock");
 }
@@ -90,8 +90,8 @@ GRADED_TEST(Get, MergesSimilarReplies,
     ExpectGetMergesSimilarSets(t, "vclock");
 }
 
-// Runs a get at a coordinator that holds the first set, as does one of the other
-// two replicas. The third replica holds the second set.
+// Runs a get at a coordinator that holds the first set, as does one other
+// replica. The third replica holds the second set.
 void ExpectSimilarSetRepaired(Trial &t, const SimilarSets &sets)
 {
     constexpr node_id kSelf = 1, kStale = 2, kFresh = 3;
@@ -127,18 +127,18 @@ void ExpectSimilarSetRepaired(Trial &t, const SimilarSets &sets)
 
 // Catches a coordinator that compares sets by their values, their start or a
 // checksum. The replicas then never converge.
-GRADED_WORLD(ReadRepair, DistinguishesSimilarSets, /*cases=*/0, /*explored=*/0,
-             "Read repair updates every replica that lacks a version, even if "
-             "its set is almost identical to the merged set.")
+GRADED_TEST(ReadRepair, DistinguishesSimilarSets,
+            "Read repair updates every replica that lacks a version, even if "
+            "its set is almost identical to the merged set.")
 {
     for (const SimilarSets &sets : SimilarSetsOf("vclock"))
         ExpectSimilarSetRepaired(t, sets);
 }
 
 // Catches the same mistakes in the code that connects dvv.h to the coordinator.
-GRADED_WORLD(DottedStore, MergesSimilarSets, /*cases=*/0, /*explored=*/0,
-             "Replicas and gets of dvv_program merge sets that are almost "
-             "identical.")
+GRADED_TEST(DottedStore, MergesSimilarSets,
+            "Replicas and gets of dvv_program merge sets that are almost "
+            "identical.")
 {
     ExpectReplicaMergesSimilarSets(t, "dvv");
     ExpectGetMergesSimilarSets(t, "dvv");
@@ -262,9 +262,9 @@ void ExpectRepeatedValueForwarded(Trial &t)
 
 // Catches nodes that recognize a duplicate, or a reply, by its value instead of
 // its operation number.
-GRADED_WORLD(Forward, AppliesARepeatedValue, /*cases=*/0, /*explored=*/0,
-             "Forwarded puts with different operation numbers are different "
-             "puts, even if they have the same value.")
+GRADED_TEST(Forward, AppliesARepeatedValue,
+            "Forwarded puts with different operation numbers are different "
+            "puts, even if they have the same value.")
 {
     ExpectRepeatedValueCoordinated(t);
     ExpectRepeatedValueForwarded(t);
@@ -298,7 +298,7 @@ void ExpectIdenticalPutsKept(Trial &t, bool through_replica)
     world.Close();
 }
 
-// Catches a node that takes a put for a client's retry of an identical put.
+// Catches a node that mistakes a put for a client's retry of an identical put.
 GRADED_WORLD(DottedStore, KeepsIdenticalPuts, /*cases=*/0, /*explored=*/0,
              "Two puts create two versions, even if they overlap and have the "
              "same key, value and context.")
@@ -310,8 +310,8 @@ GRADED_WORLD(DottedStore, KeepsIdenticalPuts, /*cases=*/0, /*explored=*/0,
 // ---- Similar node IDs ----
 
 // Catches a table or a bit mask of replicas that is indexed by node ID.
-GRADED_WORLD(Quorums, DistinguishesSimilarNodeIds, /*cases=*/0, /*explored=*/0,
-             "Every replica counts once towards a quorum, whatever its ID is.")
+GRADED_TEST(Quorums, DistinguishesSimilarNodeIds,
+            "Every replica counts once towards a quorum, whatever its ID is.")
 {
     NodeSetup setup = NodeOf(
         StoreOf("vclock", /*nodes=*/4, /*n=*/4, /*r=*/4, /*w=*/4), /*self=*/1);
