@@ -24,18 +24,6 @@ void EndStalled(World *world, const Setup &setup, uint32_t node, int op,
     JoinAll(world);
 }
 
-// Runs an operation that can reach a quorum, and checks that it succeeds.
-void ExpectCompletes(World *world, const Setup &setup,
-                     const ClientOperation &next)
-{
-    const int op = world->Invoke(next.node, next.is_put, next.key, next.value);
-
-    Await(world, op, 5 * setup.retry_ms);
-    ExpectReplyCode(
-        world, op, DYN_OK,
-        "an operation completes if it can reach max(R, W) replicas");
-}
-
 // Starts a put and stalls it after it has reached at most one other replica.
 // `ending` selects what then happens to the stalled put.
 void InterruptPut(Trial &t, World *world, const Setup &setup, uint32_t node,

@@ -14,6 +14,11 @@ static bool IsHigher(version a, version b)
     return std::tie(a.counter, a.writer) > std::tie(b.counter, b.writer);
 }
 
+bool IsSame(version a, version b)
+{
+    return a.counter == b.counter && a.writer == b.writer;
+}
+
 std::string VersionText(version stamp)
 {
     return Shown({stamp.counter, stamp.writer});
@@ -44,26 +49,26 @@ OwnedMessage ScriptedReplicas::Reply(node_id replica,
     return ReplyTo(request, copies_[replica]);
 }
 
-bool IsRegisterRequest(const OwnedMessage &message)
+bool IsRegisterRequest(const OwnedMessage &message, const std::string &key)
 {
-    return message.key == "x" &&
+    return message.key == key &&
            (message.kind == MESSAGE_ASK_VERSION ||
             message.kind == MESSAGE_READ || message.kind == MESSAGE_STORE);
 }
 
 ScriptedOperation::ScriptedOperation(SingleNode *node, bool is_put,
-                                     std::string value)
-    : node_(node)
+                                     std::string value, std::string key)
+    : node_(node), key_(std::move(key))
 {
     if (is_put)
         value_ = std::move(value);
-    Collect(is_put ? node->Put("x", *value_) : node->Get("x"));
+    Collect(is_put ? node->Put(key_, *value_) : node->Get(key_));
 }
 
 void ScriptedOperation::Collect(const SentMessages &sent)
 {
     for (const auto &[to, message] : sent) {
-        if (IsRegisterRequest(message))
+        if (IsRegisterRequest(message, key_))
             in_flight_[{to, BytesOf(message)}] = message;
         if (IsOwnWrite(message))
             stored = message.version;
@@ -77,6 +82,15 @@ void ScriptedOperation::Collect(const SentMessages &sent)
 void ScriptedOperation::Deliver(node_id from, const OwnedMessage &message)
 {
     Collect(node_->Tell(from, message));
+}
+
+void ScriptedOperation::Drain(const Script &script)
+{
+    constexpr int kMaxRounds = 10; // a node may answer replies with requests
+
+    for (int round = 0; !result && round < kMaxRounds; round++)
+        for (const auto &[address, request] : std::exchange(in_flight_, {}))
+            script(address.first, request);
 }
 
 void ScriptedOperation::Run(uint64_t until_ms, const Script &script,
@@ -106,6 +120,20 @@ void ScriptedOperation::ExpectResult(Trial &t, int code,
                  CodeName(code));
 }
 
+void ScriptedOperation::ExpectLatest(Trial &t, const std::string &value,
+                                     const std::string &cause) const
+{
+    ExpectResult(t, DYN_OK, "a get that reaches max(R, W) replicas succeeds");
+    t.Guards(Harm::Unsafe);
+    t.Expect(node_->RepliedCount() == 1 && node_->RepliedValue() == value,
+             "a get returns the latest value, " + Quoted(value),
+             "it returned " +
+                 (node_->RepliedCount() == 0 ? "no value"
+                                             : Quoted(node_->RepliedValue())) +
+                 ". " + cause);
+    t.Guards(Harm::None);
+}
+
 void ScriptedOperation::ExpectVersionAbove(Trial &t, version held) const
 {
     if (!stored || IsHigher(*stored, held))
@@ -126,14 +154,86 @@ void ScriptedOperation::ExpectValueSent(Trial &t) const
 
 void ScriptedOperation::ExpectWriteBackOf(Trial &t, const Copy &chosen) const
 {
-    if (!last_store_ || IsHigher(chosen.stamp, last_store_->stamp) ||
-        IsHigher(last_store_->stamp, chosen.stamp))
+    if (!last_store_ || !IsSame(chosen.stamp, last_store_->stamp))
         return;
     t.Expect(last_store_->value == chosen.value,
              "a get writes back the value that belongs to the chosen version",
              "it wrote back " + Quoted(last_store_->value) + " as version " +
                  VersionText(chosen.stamp) + ", whose value is " +
                  Quoted(chosen.value));
+}
+
+version RunScriptedPut(Trial &t, SingleNode *node, const Setup &setup,
+                       const std::string &key, const std::string &value,
+                       const Copy &held, bool is_lost)
+{
+    ScriptedOperation put(node, /*is_put=*/true, value, key);
+    ScriptedReplicas replicas;
+    const auto script = [&](node_id to, const OwnedMessage &request) {
+        replicas.Store(to, held);
+        if (!is_lost || request.kind != MESSAGE_STORE)
+            put.Deliver(to, replicas.Reply(to, request));
+        put.ExpectVersionAbove(t, held.stamp);
+    };
+
+    t.Concerns(key);
+    put.Drain(script);
+    if (is_lost && put.stored)
+        return *put.stored;
+    put.Run(BudgetMs(setup), script);
+    if (!is_lost || !put.stored)
+        put.ExpectResult(t, DYN_OK, kHealthyPutRule);
+    put.ExpectValueSent(t);
+    return *put.stored;
+}
+
+void Restart(SingleNode *node)
+{
+    node->Close();
+    node->CrashAndRestart();
+}
+
+void ExpectNewVersion(Trial &t, version earlier, version later,
+                      const std::string &cause)
+{
+    if (!IsSame(earlier, later))
+        return;
+    t.Guards(Harm::LostWrite);
+    t.Fail("a node never uses a version twice, even after a crash",
+           "two puts of different values got version " + VersionText(later) +
+               ". A replica that receives the first put's \"store\" late would "
+               "acknowledge the second put, and discard it. " +
+               cause);
+}
+
+void ExpectReports(Trial &t, const OwnedMessage &reply, const Copy &expected)
+{
+    const bool has_value = reply.kind == MESSAGE_VALUE;
+    const auto describe = [&](version stamp, const std::string &value) {
+        return "version " + VersionText(stamp) +
+               (has_value ? " with the value " + Quoted(value) : "");
+    };
+
+    if (IsSame(reply.version, expected.stamp) &&
+        (!has_value || reply.value == expected.value))
+        return;
+    t.Concerns(reply.key);
+    t.Guards(Harm::Unsafe);
+    t.Fail("a replica keeps the highest version that it has acknowledged or "
+           "reported, even across a crash",
+           "for the key " + Quoted(reply.key) + ", the node reported " +
+               describe(reply.version, reply.value) + "; expected " +
+               describe(expected.stamp, expected.value));
+}
+
+void ExpectHolds(Trial &t, SingleNode *node, node_id from,
+                 const std::string &key, const Copy &expected)
+{
+    for (const message_kind kind : {MESSAGE_READ, MESSAGE_ASK_VERSION})
+        ExpectReports(t,
+                      node->Ask(from, {kind, t.NextMoment(), key},
+                                "a replica replies to a request immediately"),
+                      expected);
 }
 
 } // namespace judge

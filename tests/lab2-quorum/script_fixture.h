@@ -14,18 +14,19 @@
 namespace judge
 {
 
-// A replica's version and value of "x".
+// A replica's version and value of a key.
 struct Copy {
     version stamp = {};
     std::string value = {};
 };
 
+bool IsSame(version a, version b);
 std::string VersionText(version stamp);
 
 // Returns the reply of a replica that holds `copy`, without storing anything.
 OwnedMessage ReplyTo(const OwnedMessage &request, const Copy &copy = {});
 
-// Correct replicas of "x", which initially hold nothing.
+// Correct replicas of one key, which initially hold nothing.
 class ScriptedReplicas
 {
   public:
@@ -42,8 +43,9 @@ class ScriptedReplicas
     std::map<node_id, Copy> copies_;
 };
 
-// Returns whether a replica would reply to this message about "x".
-bool IsRegisterRequest(const OwnedMessage &message);
+// Returns whether a replica would reply to this message about `key`.
+bool IsRegisterRequest(const OwnedMessage &message,
+                       const std::string &key = "x");
 
 // One of the two phases of a get or a put.
 struct Phase {
@@ -68,8 +70,8 @@ constexpr Phase kPutQuery = {/*is_put=*/true, /*is_second=*/false};
 constexpr Phase kGetWriteBack = {/*is_put=*/false, /*is_second=*/true};
 constexpr Phase kPutWrite = {/*is_put=*/true, /*is_second=*/true};
 
-// A put or get of "x". The script receives the coordinator's requests to other
-// nodes, in whatever order the coordinator contacts them.
+// A put or a get. The script receives the coordinator's requests for the key,
+// in whatever order the coordinator contacts them.
 class ScriptedOperation
 {
   public:
@@ -78,9 +80,13 @@ class ScriptedOperation
 
     // Successive puts at one node need different values, because the node may
     // still be sending an earlier put.
-    ScriptedOperation(SingleNode *node, bool is_put, std::string value = "a");
+    ScriptedOperation(SingleNode *node, bool is_put, std::string value = "a",
+                      std::string key = "x");
 
     void Deliver(node_id from, const OwnedMessage &message);
+    // Runs until the client gets a reply or no request is in flight. No time
+    // passes, so the node does not retry.
+    void Drain(const Script &script);
     // Runs until the client gets a reply or the operation is `until_ms` old.
     // `each_step` is called every few milliseconds.
     void Run(
@@ -89,6 +95,10 @@ class ScriptedOperation
     // Returns whether a request stores this put's value.
     bool IsOwnWrite(const OwnedMessage &request) const;
     void ExpectResult(Trial &t, int code, const std::string &rule) const;
+    // Checks that the get has returned `value`, which has the highest version.
+    // `cause` describes the situation for the report.
+    void ExpectLatest(Trial &t, const std::string &value,
+                      const std::string &cause) const;
     // If the put has chosen its version, checks that it is higher than `held`.
     void ExpectVersionAbove(Trial &t, version held) const;
     void ExpectValueSent(Trial &t) const;
@@ -104,10 +114,34 @@ class ScriptedOperation
     void Collect(const SentMessages &sent);
 
     SingleNode *node_;
+    std::string key_;
     std::optional<std::string> value_; // nullopt for a get
     std::optional<Copy> last_store_;
     // Keyed by recipient and encoding, which drops duplicates.
     std::map<std::pair<node_id, std::string>, OwnedMessage> in_flight_;
 };
+
+// Runs a put of `key` while the replicas that it queries hold `held`, and
+// returns the put's version, which must be higher. If `is_lost`, the put's
+// "store" messages are lost, and the put remains pending. The node must not
+// be a replica of the key.
+version RunScriptedPut(Trial &t, SingleNode *node, const Setup &setup,
+                       const std::string &key, const std::string &value,
+                       const Copy &held, bool is_lost);
+
+// Restarts a node on its store. The node cannot tell this from a crash, but it
+// is faster than CrashAndRestart, because the node's process is reused.
+void Restart(SingleNode *node);
+
+// Fails if a put has reused the version of an earlier, unfinished put. `cause`
+// describes what happened between the two.
+void ExpectNewVersion(Trial &t, version earlier, version later,
+                      const std::string &cause);
+
+// Checks a replica's reply to "read?" or "version?".
+void ExpectReports(Trial &t, const OwnedMessage &reply, const Copy &expected);
+// Sends both queries to a replica, and checks the replies.
+void ExpectHolds(Trial &t, SingleNode *node, node_id from,
+                 const std::string &key, const Copy &expected);
 
 } // namespace judge

@@ -120,6 +120,28 @@ GRADED_TEST(
     twin.CompareSilent();
 }
 
+// Catches a bitmask or a table that is indexed by part of the node ID, and a
+// per-voter reply count that wraps around.
+GRADED_TEST(Quorum, DistinguishesSimilarNodeIds,
+            "Nodes whose IDs differ in any bit are different voters, and each "
+            "counts once, however often it votes.")
+{
+    const std::vector<node_id> voters = {1, 1 + (1u << 6), 1 + (1u << 8),
+                                         1 + (1u << 16), 1 + (1u << 31)};
+    VoteTwin twin(t, voters, /*needed=*/voters.size());
+
+    twin.VoteYes(/*voter=*/1 + (1u << 30)); // not a voter
+    for (const node_id voter : voters) {
+        twin.CompareSilent();
+        twin.VoteYes(voter);
+        twin.VoteYes(voter);
+        twin.CompareDecision();
+    }
+    for (int i = 0; i < 256; i++)
+        twin.VoteYes(voters[0]);
+    twin.CompareCounts();
+}
+
 // A slow replica may reply after the coordinator has already replied to the
 // client.
 GRADED_TEST(Quorum, LateVotesDoNotChangeTheDecision,

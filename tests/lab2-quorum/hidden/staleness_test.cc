@@ -2,6 +2,7 @@
 // availability).
 #include "lab2-quorum/staleness_model.h"
 
+#include <algorithm>
 #include <cmath>
 
 namespace judge
@@ -85,6 +86,41 @@ GRADED_PROPERTY(StalenessMonteCarlo, SamplesDelaysIndependently, /*cases=*/12,
              "a second call that continues with the same generator produces "
              "different outcomes",
              "the same 60 outcomes again, or an unchanged generator state");
+}
+
+// Catches an index or a count of 16 bits, and a buffer of a fixed size.
+GRADED_TEST(Staleness, UsesAllOfALongArray,
+            "Every sample and every outcome counts, including those at the "
+            "end of a long array.")
+{
+    // Only the elements after the first 2^16 are nonzero.
+    constexpr size_t kZeros = 1 << 16, kSize = kZeros + kZeros / 16;
+    constexpr uint32_t kDelayUs = 9;
+    std::vector<uint32_t> times(kZeros);
+    std::vector<staleness_outcome> outcomes;
+    uint64_t seed = 1, wait_us = 0;
+
+    times.resize(kSize, kDelayUs);
+    // Each trial draws 64 write delays, and its put waits for the longest.
+    t.ExpectCode(DYN_OK,
+                 StudentMany(t, {/*n=*/64, /*r=*/1, /*w=*/64, /*f=*/0},
+                             {times, {0}, {0}, {0}}, &seed, /*count=*/8,
+                             &outcomes),
+                 "staleness_many with valid arguments");
+    t.Expect(std::any_of(outcomes.begin(), outcomes.end(),
+                         [](const auto &each) { return each.put_us > 0; }),
+             "some of the 512 write delays are among the last 4,096 samples",
+             "every write delay was 0");
+    const double fresh = StudentFresh(t, times, /*t_us=*/0);
+    t.Expect(std::fabs(fresh - double{kZeros} / kSize) < 1e-6,
+             std::to_string(double{kZeros} / kSize), std::to_string(fresh));
+    // This array is shorter, because staleness_wait may take quadratic time.
+    times.assign(1100, 0);
+    times.back() = kDelayUs;
+    t.ExpectCode(DYN_OK, StudentWait(t, times, /*share=*/1, &wait_us),
+                 "staleness_wait with valid arguments");
+    t.Expect(wait_us == kDelayUs, std::to_string(kDelayUs),
+             std::to_string(wait_us));
 }
 
 // Availability is quoted in nines, so small errors close to 1 matter.

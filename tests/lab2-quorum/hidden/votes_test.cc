@@ -3,6 +3,7 @@
 #include "lab2-quorum/votes_model.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace judge
 {
@@ -60,6 +61,25 @@ GRADED_TEST(Quorum, SupportsManyVoters,
     t.ExpectCode(DYN_EINVAL,
                  StudentOpenQuorum(t, voters, /*count=*/1000, /*needed=*/5),
                  "quorum_open with the last voter equal to the first");
+}
+
+// Catches a record of votes that covers only the first voters.
+GRADED_TEST(Quorum, CountsEachOfManyVotersOnce,
+            "A second vote is rejected, whatever the voter's position in a "
+            "long list of voters.")
+{
+    std::vector<node_id> voters(300);
+
+    std::iota(voters.begin(), voters.end(), 1);
+    VoteTwin twin(t, voters, /*needed=*/7);
+    for (const node_id voter : {1, 33, 65, 129, 257, 300}) {
+        twin.VoteYes(voter);
+        twin.VoteYes(voter);
+        twin.VoteNo(voter);
+    }
+    twin.CompareDecision();
+    twin.CompareCounts();
+    twin.CompareSilent();
 }
 
 // Adding or doubling 32-bit sizes can overflow 32 bits.

@@ -1,0 +1,158 @@
+// register_late_public_test.cc: tests the register (part B) with replies that
+// arrive many operations or many restarts late.
+#include "lab2-quorum/script_fixture.h"
+#include "simulator/peer_replies.h"
+
+namespace judge
+{
+namespace
+{
+
+// ---- Part B ----
+
+// Starts a get while the replica holds "old", and appends its replies to *late
+// instead of delivering them.
+void DelayRepliesToGet(SingleNode *node, std::vector<OwnedMessage> *late)
+{
+    for (const auto &[to, request] : node->Get("x"))
+        if (IsQuery(request.kind))
+            late->push_back(ReplyTo(request, {{1, to}, "old"}));
+}
+
+// Runs a get after another node has replaced "old" with "new". The get first
+// receives the `late` replies. `history` describes them for the report.
+void ExpectGetIgnores(Trial &t, SingleNode *node,
+                      const std::vector<OwnedMessage> &late,
+                      const std::string &history)
+{
+    ScriptedOperation get(node, /*is_put=*/false);
+    const auto script = [&](node_id to, const OwnedMessage &request) {
+        if (!IsQuery(request.kind) && request.value != "new")
+            return; // an earlier put, whose messages are lost
+        // To save time, deliver only the replies that could be mistaken for the
+        // reply to this request, because their numbers end in the same bits.
+        for (const OwnedMessage &reply : late)
+            if ((reply.operation - request.operation) % 16 == 0 && !get.result)
+                get.Deliver(to, reply);
+        if (!get.result)
+            get.Deliver(to, ReplyTo(request, {{2, to}, "new"}));
+    };
+
+    get.Drain(script);
+    get.ExpectResult(t, DYN_OK,
+                     "a get that reaches its replica succeeds, even after " +
+                         history);
+    get.ExpectLatest(t, "new",
+                     "After " + history +
+                         ", it had also received late replies to earlier gets, "
+                         "which reported \"old\"");
+}
+
+// Catches operation numbers that wrap around or name a slot in a table, and
+// slots that are not released when a request times out.
+GRADED_TEST(Register, IgnoresLateRepliesAfterManyTimeouts,
+            "However many gets have timed out, the next one succeeds, and "
+            "ignores the late replies to the others.")
+{
+    constexpr int kGets = 1030;
+    const Setup setup = SingleReplicaOf(/*nodes=*/2);
+    SingleNode node(t, NonReplicaOf(setup));
+    std::vector<OwnedMessage> late;
+
+    for (int i = 0; i < kGets; i++) {
+        DelayRepliesToGet(&node, &late);
+        (void)node.Wait(setup.give_up_ms + 2 * setup.retry_ms);
+    }
+    ExpectGetIgnores(t, &node, late, Count(kGets, "timeout"));
+    node.Close();
+}
+
+// Catches a restart count of 8 bits, and operation numbers of 16 bits that are
+// reserved in blocks.
+GRADED_TEST(Register, NeverReusesNumbersAfterManyRestarts,
+            "Versions and operation numbers stay unique, however often a node "
+            "has restarted.")
+{
+    constexpr int kRestarts = 260;
+    const Setup setup = SingleReplicaOf(/*nodes=*/2);
+    const Copy held = {{1, IdOf(ReplicasOf(setup, "x")[0])}, "old"};
+    SingleNode node(t, NonReplicaOf(setup));
+    std::vector<OwnedMessage> late;
+    std::vector<version> used;
+
+    for (int i = 0; i < kRestarts; i++) {
+        const std::string cause = "The node had restarted " + Count(i, "time");
+
+        DelayRepliesToGet(&node, &late);
+        (void)node.Wait(setup.give_up_ms + 2 * setup.retry_ms);
+        const version stamp = RunScriptedPut(t, &node, setup, "x", ValueName(i),
+                                             held, /*is_lost=*/true);
+        for (const version earlier : used)
+            ExpectNewVersion(t, earlier, stamp, cause);
+        used.push_back(stamp);
+        Restart(&node);
+    }
+    ExpectGetIgnores(t, &node, late, Count(kRestarts, "restart"));
+    node.Close();
+}
+
+// Runs one operation before a restart and one after it. Replica p is outdated,
+// and r is unreachable. The replies of q to the first operation's queries of
+// kind `delayed` are held back, and delivered during the second operation.
+void RunWithRepliesToRetries(Trial &t, bool is_put, message_kind delayed)
+{
+    const Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    const std::vector<node_id> ids = IdsOf(ReplicasOf(setup, "x"));
+    const node_id p = ids[0], q = ids[1], r = ids[2];
+    const uint64_t delay_ms = BudgetMs(setup);
+    SingleNode node(t, NonReplicaOf(setup));
+    ScriptedReplicas replicas;
+    std::vector<OwnedMessage> late;
+
+    for (const node_id id : ids)
+        replicas.Store(id, {{1, r}, "old"});
+    ScriptedOperation before(&node, is_put, "a");
+    before.Run(delay_ms, [&](node_id to, const OwnedMessage &request) {
+        if (to == q && request.kind == delayed)
+            late.push_back(replicas.Reply(to, request));
+        else if (to == p || to == q)
+            before.Deliver(to, replicas.Reply(to, request));
+    });
+    Restart(&node);
+    // Meanwhile, another node has completed a put on q and r.
+    const Copy newest = {{replicas.CopyOf(q).stamp.counter + 1000000, r},
+                         "new"};
+    replicas.Store(q, newest);
+    ScriptedOperation after(&node, is_put, "b");
+    after.Run(BudgetMs(setup, delay_ms), [&](node_id to,
+                                             const OwnedMessage &request) {
+        if (to == q && request.kind == delayed && after.age_ms < delay_ms) {
+            for (const OwnedMessage &reply : late)
+                after.Deliver(to, reply);
+        } else if (to == p || to == q) {
+            after.Deliver(to, replicas.Reply(to, request));
+        }
+        after.ExpectVersionAbove(t, newest.stamp);
+    });
+    if (is_put)
+        after.ExpectResult(t, DYN_OK, kHealthyPutRule);
+    else
+        after.ExpectLatest(t, newest.value,
+                           "It had also received late replies to its queries "
+                           "from before the restart");
+    node.Close();
+}
+
+// Catches a node whose first query has a unique operation number, but whose
+// retries or later queries are numbered anew after each restart.
+GRADED_TEST(Register, IgnoresRepliesToRetriesFromBeforeARestart,
+            "After a restart, a node ignores the replies to all of its earlier "
+            "queries, including retries.")
+{
+    for (const bool is_put : {false, true})
+        for (const message_kind delayed : {MESSAGE_READ, MESSAGE_ASK_VERSION})
+            RunWithRepliesToRetries(t, is_put, delayed);
+}
+
+} // namespace
+} // namespace judge
