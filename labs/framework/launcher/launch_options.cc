@@ -181,12 +181,24 @@ void CheckLimits(const RealSetup &setup, const std::vector<uint32_t> &weights)
     if (config_ring_is_invalid(&settings, why, sizeof why))
         throw UsageError(why);
     // On the core track, a program need not reject these sizes.
-    if (FactsOf(setup.program).masks_faults &&
-        config_masking_is_invalid(&settings, why, sizeof why))
-        std::fprintf(stderr, "warning: %s\n", why);
+    if (const std::string problem = MaskingSizeProblem(setup); !problem.empty())
+        std::fprintf(stderr, "warning: %s\n", problem.c_str());
 }
 
 } // namespace
+
+std::string MaskingSizeProblem(const RealSetup &setup)
+{
+    config settings = {};
+    char why[CONFIG_WHY_SIZE];
+
+#define CONFIG_VALUE(name, least, most, usual, text) settings.name = setup.name;
+#include "dynamo/config.def"
+    return FactsOf(setup.program).masks_faults &&
+                   config_masking_is_invalid(&settings, why, sizeof why)
+               ? why
+               : "";
+}
 
 void ConfigureRing(const LaunchOptions &options, RealSetup *setup)
 {

@@ -66,6 +66,10 @@ std::string ProgramOf(const LaunchOptions &options,
 // they are invalid.
 RealSetup ClusterOf(const LaunchOptions &options);
 
+// Explains why the quorum sizes are invalid for a masking program. Returns an
+// empty string if they are valid, or if the program is of another kind.
+std::string MaskingSizeProblem(const RealSetup &setup);
+
 // Sets the ring and the weights. All other settings must already be set.
 void ConfigureRing(const LaunchOptions &options, RealSetup *setup);
 

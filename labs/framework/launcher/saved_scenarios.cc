@@ -18,6 +18,7 @@ struct ScenarioResult {
     std::string failure; // empty if the scenario passed
     size_t skipped_steps = 0;
     bool hung = false;
+    bool shows_limitation = false;
 };
 
 bool IsForAnotherLab(const LaunchOptions &options, const Nemesis &script)
@@ -44,10 +45,14 @@ std::optional<ScenarioResult> TestScenario(const LaunchOptions &options,
         if (const auto &failure = run.interpreter.FirstFailure())
             return ScenarioResult{Printable(failure->text) + "\n"};
         run.stage.Close();
-        return ScenarioResult{"", run.interpreter.SkippedSteps()};
+        return ScenarioResult{"", run.interpreter.SkippedSteps(),
+                              /*hung=*/false,
+                              run.interpreter.ShownLimitation().has_value()};
     } catch (const Violation &violation) {
         return ScenarioResult{DescribeFailure(violation), 0,
                               IsEndless(violation.kind)};
+    } catch (const RejectedSettings &) {
+        return ScenarioResult{"", 0, /*hung=*/false, /*shows_limitation=*/true};
     } catch (const std::runtime_error &error) {
         return ScenarioResult{Printable(error.what()) + "\n"};
     }
@@ -79,6 +84,8 @@ std::string DescribeScenarioResult(const LaunchOptions &options,
     if (!result.failure.empty())
         return "FAILED  " + path + "\n" + ScenarioSeenField(result.failure) +
                FieldText(VerbatimField(field::kStep, step));
+    if (result.shows_limitation)
+        return "ok      " + path + " (shows a limitation of the protocol)\n";
     if (result.skipped_steps == 0)
         return "ok      " + path + "\n";
     return "ok      " + path + " (" + Count(result.skipped_steps, "step") +

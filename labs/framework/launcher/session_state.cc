@@ -1,6 +1,7 @@
 #include "launcher/session_state.h"
 
 #include "cluster/stage/replicas.h"
+#include "trace/event_text.h"
 
 #include <sstream>
 
@@ -8,6 +9,22 @@ namespace judge
 {
 
 using nlohmann::json;
+
+static std::string DisplayedKey(const std::string &key)
+{
+    return Readable(TraceBytes(key));
+}
+
+static json FindingJson(const Finding &finding)
+{
+    const char *const verdicts[] = {"holds", "broken", "undecided"};
+
+    return {{"verdict", verdicts[int(finding.verdict)]},
+            {"rule", finding.rule},
+            {"text", finding.text},
+            {"pattern", finding.pattern},
+            {"ops", finding.operations}};
+}
 
 void SessionState::AddEvents(json *reply)
 {
@@ -27,6 +44,12 @@ void SessionState::AddEvents(json *reply)
     }
 }
 
+std::string SessionState::FinishLine(const Operation &operation) const
+{
+    return "finish " +
+           ScriptWord(run_.interpreter.ClientName(operation.client));
+}
+
 json SessionState::PendingOperations() const
 {
     json pending = json::array();
@@ -38,31 +61,60 @@ json SessionState::PendingOperations() const
             run_.interpreter.ClientName(operation.client);
 
         pending.push_back({{"op", operation.id},
-                           {"client", TraceBytes(client)},
+                           {"client", Readable(TraceBytes(client))},
                            {"node", operation.node},
                            {"do", operation.is_put ? "put" : "get"},
                            {"key", TraceBytes(operation.key)},
                            {"value", TraceBytes(operation.value)},
-                           {"finish", "finish " + ScriptWord(client)}});
+                           {"finish", FinishLine(operation)}});
     }
     return pending;
 }
 
+// Returns the clients' operations that have ended since the previous call.
+json SessionState::TakeResults()
+{
+    json results = json::array();
+
+    for (const Operation &operation : run_.stage.Operations()) {
+        if (operation.client < 0 || run_.stage.IsPending(operation.id) ||
+            !reported_results_.insert(operation.id).second)
+            continue;
+        const std::string request =
+            ScriptWord(run_.interpreter.ClientName(operation.client)) +
+            (operation.is_put ? " put " : " get ") + ScriptWord(operation.key) +
+            (operation.is_put ? " " + ScriptWord(operation.value) : "");
+
+        results.push_back(
+            {{"request", request},
+             {"outcome", OutcomeOf(operation)},
+             {"finish", FinishLine(operation)},
+             {"is_latest", run_.interpreter.IsLatestOfClient(operation.id)}});
+    }
+    return results;
+}
+
 void SessionState::AddProgress(json *reply)
 {
-    const char *const verdicts[] = {"holds", "broken", "undecided"};
-    const Finding &finding = run_.interpreter.HistoryVerdict();
+    const History &history = run_.stage.Operations();
     const std::vector<node_id> nodes = run_.stage.Nodes();
 
     AddEvents(reply);
+    (*reply)["lab"] = LabOf(run_.stage.SetupOf(1).program);
     (*reply)["now_us"] = run_.stage.NowUs();
     (*reply)["held"] = steps_.IsHeld();
     (*reply)["pending"] = PendingOperations();
-    (*reply)["history"] = {{"verdict", verdicts[int(finding.verdict)]},
-                           {"rule", finding.rule},
-                           {"text", finding.text},
-                           {"pattern", finding.pattern},
-                           {"ops", finding.operations}};
+    (*reply)["ended"] = TakeResults();
+    if (const auto op = run_.interpreter.SelectedOperation())
+        (*reply)["selected"] = FinishLine(history[size_t(*op)]);
+    if (!history.empty())
+        (*reply)["last_key"] = ScriptWord(history.back().key);
+    (*reply)["history"] = FindingJson(run_.interpreter.HistoryVerdict());
+    if (const auto &limitation = run_.interpreter.ShownLimitation())
+        (*reply)["limitation"] = {
+            {"cause", limitation->cause},
+            {"reason", limitation->reason},
+            {"anomaly", FindingJson(limitation->anomaly)}};
     for (const node_id from : nodes)
         for (const node_id to : nodes)
             if (steps_.IsCut(from, to))
@@ -77,7 +129,8 @@ void SessionState::ListRawEntries()
         const auto add_entries = [&](const std::string &suffix) {
             for (const auto &[key, text] :
                  RawEntriesAt(run_.stage, node, suffix))
-                stores_[node].entries.push_back({{"key", key}, {"text", text}});
+                stores_[node].entries.push_back(
+                    {{"key", Readable(key)}, {"text", text}});
         };
 
         stores_[node] = {};
@@ -94,8 +147,12 @@ void SessionState::Decode()
 
     if (!CanInspectReplicas(run_.stage))
         return ListRawEntries();
+    owners_ = json::object();
     for (const std::string &key : keys)
-        owners_[TraceBytes(key)] = OwnersOf(run_.stage, key);
+        owners_[DisplayedKey(key)] = OwnersOf(run_.stage, key);
+    if (previewed_key_)
+        owners_[DisplayedKey(*previewed_key_)] =
+            OwnersOf(run_.stage, *previewed_key_);
     for (const node_id node : run_.stage.Nodes()) {
         DecodedStore store{run_.stage.Stored(node)};
 
@@ -106,9 +163,9 @@ void SessionState::Decode()
         for (size_t i = 0; i < keys.size(); i++)
             if (!copies[i].values.empty())
                 store.entries.push_back(
-                    {{"key", TraceBytes(keys[i])}, {"text", copies[i].text}});
+                    {{"key", DisplayedKey(keys[i])}, {"text", copies[i].text}});
         for (const StoredHint &hint : HintsAt(run_.stage, node))
-            store.entries.push_back({{"key", TraceBytes(hint.key)},
+            store.entries.push_back({{"key", DisplayedKey(hint.key)},
                                      {"text", hint.replica.text},
                                      {"hint_for", hint.owner}});
         stores_[node] = std::move(store);

@@ -16,12 +16,18 @@ class SessionState
     {
     }
 
-    // Adds the new events, the time, the cuts and the clients' operations.
+    // Adds the new events, the time, the cuts, the clients' operations and the
+    // verdict on them.
     void AddProgress(nlohmann::json *reply);
     // Adds "nodes" and "owners". Decoding them runs student code, so after a
     // crash or a hang, pass false to report the last decoded values instead.
     // Throws a Violation only if `decode` is true.
     void AddNodes(nlohmann::json *reply, bool decode);
+    // Makes AddNodes report the owners of `key`, even if no client has used it.
+    void Preview(const std::string &key)
+    {
+        previewed_key_ = key;
+    }
 
   private:
     struct DecodedStore {
@@ -31,13 +37,17 @@ class SessionState
 
     void AddEvents(nlohmann::json *reply);
     nlohmann::json PendingOperations() const;
+    nlohmann::json TakeResults();
+    std::string FinishLine(const Operation &operation) const;
     nlohmann::json DescribeNode(node_id node);
     void ListRawEntries();
     void Decode();
 
     SimulatedRun &run_;
     StepControl steps_;
-    size_t reported_bytes_ = 0; // the length of the trace sent so far
+    size_t reported_bytes_ = 0;      // the length of the trace sent so far
+    std::set<int> reported_results_; // operation IDs
+    std::optional<std::string> previewed_key_;
     std::map<node_id, DecodedStore> stores_;
     nlohmann::json owners_ = nlohmann::json::object();
 };

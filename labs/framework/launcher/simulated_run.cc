@@ -58,11 +58,16 @@ ScenarioCluster::ScenarioCluster(LaunchOptions options, const Nemesis &script)
 SimulatedRun::SimulatedRun(
     const LaunchOptions &options, const ScenarioCluster &cluster,
     const std::function<void(const std::string &)> &print)
-    : trial(PrepareTrial(options, cluster)), stage(trial, cluster.simulated),
-      interpreter(stage, {print, ThrowIfInterrupted}, cluster.seed)
-{
+try : trial(PrepareTrial(options, cluster)), stage(trial, cluster.simulated),
+    interpreter(stage, {print, ThrowIfInterrupted}, cluster.seed) {
     if (stage.IsUp(1))
         CheckCoordinator(stage, 1);
+} catch (const Violation &violation) {
+    const std::string problem = MaskingSizeProblem(cluster.real);
+
+    if (violation.kind == ViolationKind::Expectation && !problem.empty())
+        throw RejectedSettings("the nodes do not start, because " + problem);
+    throw;
 }
 
 } // namespace judge

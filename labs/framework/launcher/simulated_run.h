@@ -21,8 +21,14 @@ struct ScenarioCluster {
     std::string line; // a `cluster` line that recreates the cluster
 };
 
+// The nodes have refused to start with settings that their contract rules out.
+struct RejectedSettings : UsageError {
+    using UsageError::UsageError;
+};
+
 struct SimulatedRun {
-    // Starts the nodes, and throws a Violation if one of them fails.
+    // Starts the nodes. Throws RejectedSettings, or a Violation if one of them
+    // fails for another reason.
     SimulatedRun(const LaunchOptions &options, const ScenarioCluster &cluster,
                  const std::function<void(const std::string &)> &print);
 

@@ -53,10 +53,16 @@ class StepSession
         json reply = {{"error", nullptr},        {"skipped", false},
                       {"events", json::array()}, {"pending", json::array()},
                       {"cuts", json::array()},   {"now_us", 0},
-                      {"held", false},           {"history", nullptr}};
+                      {"held", false},           {"history", nullptr},
+                      {"ended", json::array()},  {"selected", nullptr},
+                      {"last_key", nullptr},     {"limitation", nullptr},
+                      {"lab", nullptr}};
 
         try {
-            reply["skipped"] = !Execute(input.substr(brief ? 1 : 0));
+            if (input.rfind('?', 0) == 0)
+                Preview(input.substr(1));
+            else
+                reply["skipped"] = !Execute(input.substr(brief ? 1 : 0));
         } catch (const Violation &violation) {
             Stop(violation);
         } catch (const InfraError &) {
@@ -77,6 +83,16 @@ class StepSession
     }
 
   private:
+    void Preview(const std::string &quoted_key)
+    {
+        const json key = json::parse(quoted_key, nullptr, false);
+
+        if (!key.is_string() || key.get<std::string>().empty())
+            throw UsageError("'?' must be followed by a key, as a JSON string");
+        if (state_)
+            state_->Preview(key);
+    }
+
     // Returns false if the line was skipped.
     bool Execute(const std::string &text)
     {

@@ -7,7 +7,13 @@ from contextlib import closing
 
 from labs.course.errors import UserError
 from labs.course.puzzles import Puzzle
-from labs.framework.puzzles.referee import MAX_BYTES, Referee, Verdict, words_of
+from labs.framework.puzzles.referee import (
+    MAX_BYTES,
+    Referee,
+    Verdict,
+    finding_of,
+    words_of,
+)
 from labs.framework.step.simulator import Json, Simulator, SimulatorFailure
 
 
@@ -51,7 +57,7 @@ def check(puzzle: Puzzle, answer: bytes, launcher: list[str]) -> Verdict:
         except UserError as error:
             raise SimulatorFailure(f"The store did not start: {error}") from error
         for number, line in enumerate(lines, 1):
-            if reply["stopped"] or reply["history"]["verdict"] == "broken":
+            if reply["stopped"] or finding_of(reply)["verdict"] == "broken":
                 break
             if words_of(line) in ([], puzzle.cluster.split()):
                 continue
@@ -65,7 +71,7 @@ def check(puzzle: Puzzle, answer: bytes, launcher: list[str]) -> Verdict:
 
 
 def _verdict(referee: Referee, reply: Json) -> Verdict:
-    history = reply["history"]
+    history = finding_of(reply)
     if reply["stopped"] and not (history and history["verdict"] == "broken"):
         reason = f"The run stopped: {reply['violation']['text']}"
         # No student code runs here, so a crash or a hang is not the student's fault.

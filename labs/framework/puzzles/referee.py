@@ -33,6 +33,15 @@ def words_of(line: str) -> list[str]:
     return line.partition("#")[0].lstrip("> \t").lower().split()
 
 
+def finding_of(reply: Json) -> Json:
+    """Returns the verdict on the clients' history that decides a puzzle. A write that
+    plain vector clocks lose counts as a violation, because one puzzle asks for it."""
+    limitation = reply["limitation"]
+    is_goal = limitation and limitation["cause"] == "coordinator"
+    finding: Json = limitation["anomaly"] if is_goal else reply["history"]
+    return finding
+
+
 class Referee:
     """Tracks one run. The check methods raise UserError if the run breaks a rule."""
 

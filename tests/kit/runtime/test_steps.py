@@ -113,13 +113,18 @@ def test_a_node_crashes_between_two_effects():
     assert state["nodes"][1]["store"] == []
 
 
-@pytest.mark.parametrize("program, verdict", [("vclock", "broken"), ("dvv", "holds")])
-def test_only_dots_keep_two_puts_through_one_coordinator(program, verdict):
+@pytest.mark.parametrize("program, values", [("vclock", "eggs"), ("dvv", "eggs milk")])
+def test_only_dots_keep_two_puts_through_one_coordinator(program, values):
     state = state_after(f"cluster program {program} nodes 3\n{TWO_PUTS}")
-    assert state["history"]["verdict"] == verdict
-    assert bool(state["violation"]) == (verdict == "broken")
-    assert ("by carol" in state["history"]["text"]) == (verdict == "broken")
-    assert not state["stopped"]
+    assert [operation["outcome"] for operation in state["ended"]] == [values]
+    assert ("by carol" in str(state["limitation"])) == (program == "vclock")
+    assert state["violation"] is None
+
+
+def test_the_owners_of_an_unused_key_can_be_requested():
+    *_, unused, _, used, invalid = session('cluster program dvv\n?"é"\nget é\n\n?é\n')
+    assert len(unused["owners"]["é"]) == 3 and unused["owners"] == used["owners"]
+    assert unused["events"] == [] and "JSON" in invalid["error"]
 
 
 def test_sloppy_quorums_may_be_stale_until_they_converge():
@@ -153,7 +158,8 @@ def test_saved_scenarios_run_as_tests_of_their_lab(tmp_path):
         return launch("test-scenarios", flag, hosts=reference_hosts(lab))
 
     (tmp_path / "good.scenario").write_text(PUT)
-    (tmp_path / "lost.scenario").write_text(f"cluster program vclock\n{TWO_PUTS}")
+    lost = f"cluster program vclock\n{TWO_PUTS}expect eggs milk\n"
+    (tmp_path / "lost.scenario").write_text(lost)
     lab2, lab3 = run("lab2"), run("lab3")
     assert lab2.returncode == 0 and "good.scenario" in lab2.stdout
     assert lab3.returncode == 1 and "good.scenario" not in lab3.stdout

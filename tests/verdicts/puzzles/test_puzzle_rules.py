@@ -12,7 +12,7 @@ import pytest
 from labs.course import puzzles
 from labs.course.errors import UserError
 from labs.course.lab import ROOT
-from labs.framework.puzzles import answer
+from labs.framework.puzzles import answer, referee
 from tests.thorough import is_thorough
 
 PUZZLES = {p.stem: puzzles.load(p) for p in sorted(ROOT.glob("labs/*/puzzles/*.toml"))}
@@ -201,7 +201,7 @@ def test_allowed_steps_do_not_break_the_correct_store(name):
             for step in steps:
                 with suppress(UserError):  # many steps do not apply
                     simulator.execute(step)
-            history = simulator.execute("verify")["history"]
+            history = referee.finding_of(simulator.execute("verify"))
             assert history["verdict"] == "holds", (seed, history, steps)
 
 

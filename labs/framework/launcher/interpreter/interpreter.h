@@ -5,6 +5,7 @@
 #include "cluster/stage/stage.h"
 #include "launcher/interpreter/background_load.h"
 #include "scenario/commands.h"
+#include "simulator/monitors/guarantees.h"
 #include "simulator/step_control.h"
 #include "trace/violation_event.h"
 
@@ -29,6 +30,9 @@ struct CommandError : std::runtime_error {
 void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated);
 // Checks all lines of a file. The error message names the file and the line.
 void CheckScript(const Nemesis &script, const NodeSetup &setup, bool simulated);
+
+// Returns an operation's result in the syntax of `expect`.
+std::string OutcomeOf(const Operation &operation);
 
 class Interpreter
 {
@@ -59,6 +63,13 @@ class Interpreter
     const Operation &LastOperation() const;
     // Returns the outcome of the latest operation in the syntax of `expect`.
     std::string LastOutcome() const;
+    // Returns the ID of the operation that `expect` would check, if any.
+    std::optional<int> SelectedOperation() const
+    {
+        return last_op_;
+    }
+    // Returns whether `finish` with the client's name refers to this operation.
+    bool IsLatestOfClient(int op) const;
     // Returns the line numbers of failed checks, and of commands that turned
     // out to have no effect.
     const std::vector<size_t> &FailedLines() const
@@ -82,6 +93,11 @@ class Interpreter
 
     // Checks the clients' history against the lab's guarantees.
     const Finding &HistoryVerdict();
+    // Returns the first anomaly so far that does not indicate a bug.
+    const std::optional<Limitation> &ShownLimitation() const
+    {
+        return limitation_;
+    }
     // Sets whether a broken guarantee fails the run.
     void SetChecking(bool checking)
     {
@@ -148,8 +164,14 @@ class Interpreter
     void FinishOperation(int op);
     void RequireIdle(const Client &client);
 
+    // Defined in interpreter_inspection.cc. Returns the reason why the replicas
+    // did not converge in time, or an empty string if they did.
+    std::string AwaitConvergence();
+
     // Defined in interpreter_guarantees.cc.
     void UpdateVerdict(uint64_t converged_from);
+    void NoteLimitation(Limitation limitation, const std::string &text);
+    std::string Explain(const Finding &finding);
     void ReportVerdict();
     // Waits for handoff and anti-entropy to finish. Returns true if the
     // replicas can be expected to converge after one round of reads.
@@ -181,6 +203,8 @@ class Interpreter
     std::optional<bool> checking_; // if unset, `hold` and `verify` turn it on
     Finding verdict_;
     Finding::Verdict reported_verdict_ = Finding::Verdict::Holds;
+    std::optional<Limitation> limitation_;
+    bool has_reported_limitation_ = false;
     size_t checked_operations_ = 0;
 };
 

@@ -6,6 +6,7 @@
 #include "launcher/interpreter/show.h"
 #include "runner/output/stub_finder.h"
 #include "simulator/node_host.h"
+#include "trace/event_text.h"
 
 #include <algorithm>
 #include <utility>
@@ -22,15 +23,6 @@ constexpr uint64_t kClientMarginMs = 1000;
 constexpr uint64_t kOwnTimeoutMs = 60'000;
 constexpr uint32_t kDefaultLoadRate = 20; // operations per second
 constexpr char kNoLoad[] = "no load is running; start one with 'load on'";
-
-std::string OutcomeOf(const Operation &operation)
-{
-    if (operation.returned == kNever)
-        return "unanswered";
-    if (operation.code != DYN_OK)
-        return operation.code == DYN_EUNAVAILABLE ? "unavailable" : "refused";
-    return operation.is_put ? "ok" : ExpectedValues(operation.values);
-}
 
 std::string DescribeValues(std::vector<std::string> values)
 {
@@ -63,6 +55,15 @@ std::string DescribeError(int code)
 
 } // namespace
 
+std::string OutcomeOf(const Operation &operation)
+{
+    if (operation.returned == kNever)
+        return "unanswered";
+    if (operation.code != DYN_OK)
+        return operation.code == DYN_EUNAVAILABLE ? "unavailable" : "refused";
+    return operation.is_put ? "ok" : ExpectedValues(operation.values);
+}
+
 Interpreter::Client &Interpreter::ClientNamed(const std::string &name)
 {
     return clients_
@@ -84,7 +85,7 @@ std::string Interpreter::WithClientNames(std::string text) const
         const std::string numbered =
             " by client " + std::to_string(client.number) + " at n";
         const std::string named =
-            " by " + TraceBytes(ClientName(client.number)) + " at n";
+            " by " + Readable(TraceBytes(ClientName(client.number))) + " at n";
 
         for (size_t at = text.find(numbered); at != text.npos;
              at = text.find(numbered, at + named.size()))
@@ -245,6 +246,13 @@ const Operation &Interpreter::LastOperation() const
 std::string Interpreter::LastOutcome() const
 {
     return OutcomeOf(LastOperation());
+}
+
+bool Interpreter::IsLatestOfClient(int op) const
+{
+    return std::any_of(
+        clients_.begin(), clients_.end(),
+        [&](const auto &client) { return client.second.last_op == op; });
 }
 
 // Returns the result that an `expect` line requires. An uppercase word such as

@@ -2,9 +2,12 @@
 #include "cluster/stage/replicas.h"
 #include "consistency/value_tracking.h"
 #include "launcher/interpreter/interpreter.h"
-#include "simulator/monitors/guarantees.h"
+#include "simulator/trace_log.h"
+#include "trace/format.h"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
+#include <sstream>
 #include <utility>
 
 namespace judge
@@ -14,6 +17,92 @@ namespace
 
 constexpr uint64_t kLateMessagesMs = 1000; // the maximum latency of `slow`
 constexpr uint64_t kHandoffTimeoutMs = 60'000, kHandoffStepMs = 100;
+// With longer intervals, anti-entropy and gossip get too few rounds to converge
+// before `verify` stops waiting.
+constexpr uint32_t kMaxRepairIntervalMs = 3000;
+// A shorter give_up_ms may expire during the round trips of a healthy get.
+constexpr uint32_t kMinGiveUpMs = 20;
+
+// Collects the facts about a run that its history does not record.
+RunConditions ConditionsOf(Stage &stage)
+{
+    const StepControl steps(*stage.Simulator());
+    RunConditions conditions;
+
+    for (const node_id node : stage.Nodes()) {
+        conditions.wiped |= stage.SetupOf(node).disk > 1;
+        if (steps.IsByzantine(node))
+            conditions.byzantine.insert(node);
+    }
+    if (Speaks(stage.SetupOf(1).program, PROTOCOL_DYNAMO))
+        return conditions; // its long traces contain nothing relevant
+    std::istringstream trace(stage.Simulator()->Trace().Text());
+
+    for (std::string line; std::getline(trace, line);) {
+        // Parsing every line would take longer than the run itself.
+        if (line.find("\"forward\"") == line.npos &&
+            line.find(kStartsLying) == line.npos)
+            continue;
+        const auto event = nlohmann::json::parse(line);
+
+        if (event.value("text", "") == kStartsLying)
+            conditions.byzantine.insert(event["n"].get<node_id>());
+        if (event["e"] != "send" || event["kind"] != "forward")
+            continue;
+        for (const Operation &put : stage.Operations())
+            if (put.is_put && event["n"] == put.node &&
+                event.value("key", "") == TraceBytes(put.key) &&
+                event.value("value", "") == TraceBytes(put.value))
+                conditions.forwarded_to[put.id] = event["to"];
+    }
+    return conditions;
+}
+
+// Returns whether too few of the replies to a masking get may agree.
+bool MayLackAgreement(const std::string &key, Stage &stage)
+{
+    const NodeSetup setup = stage.SetupOf(1);
+    const RunConditions conditions = ConditionsOf(stage);
+
+    for (const Operation &operation : stage.Operations())
+        if (operation.is_put && operation.key == key && !Succeeded(operation))
+            return true;
+    return conditions.wiped || !conditions.byzantine.empty() ||
+           setup.r + setup.w <= setup.n + 2 * uint64_t{setup.f};
+}
+
+// Returns the reason why `get` may fail or stay pending on correct code although
+// no fault is active, if there is one. A put has no such excuse.
+std::optional<Limitation> ExcuseFailure(const Operation &get, Stage &stage)
+{
+    const NodeSetup setup = stage.SetupOf(1);
+    const History &history = stage.Operations();
+    const auto is_put_of_key = [&](const Operation &operation) {
+        return operation.is_put && operation.key == get.key;
+    };
+
+    if (get.is_put)
+        return std::nullopt;
+    if (get.code == DYN_EUNAVAILABLE && setup.give_up_ms < kMinGiveUpMs)
+        return Limitation{"timeout",
+                          "give_up_ms is too short for the round trips that a "
+                          "get may need.",
+                          {}};
+    if (FactsOf(setup.program).masks_faults && MayLackAgreement(get.key, stage))
+        return Limitation{"masking",
+                          "A masking get fails unless f + 1 replies agree. "
+                          "They may never agree after an interrupted put, a "
+                          "lie or a wipe, or if the quorums are too small.",
+                          {}};
+    if (get.code == DYN_ERANGE &&
+        std::count_if(history.begin(), history.end(), is_put_of_key) >
+            REPLY_VALUES_MAX)
+        return Limitation{"siblings",
+                          "A get returns at most " +
+                              Count(REPLY_VALUES_MAX, "sibling") + ".",
+                          {}};
+    return std::nullopt;
+}
 
 // Describes a node that is down, still holds a hint or still suspects a peer.
 // Returns an empty string if there is no such node.
@@ -41,15 +130,34 @@ void Interpreter::RunCheck(const NemesisLine &line)
 
 void Interpreter::UpdateVerdict(uint64_t converged_from)
 {
-    RunConditions conditions{false, converged_from};
-
     if (verdict_.verdict == Finding::Verdict::Broken)
         return;
-    for (const node_id node : stage_.Nodes())
-        conditions.wiped |= stage_.SetupOf(node).disk > 1;
-    verdict_ =
-        CheckGuarantees(stage_.SetupOf(1), stage_.Operations(), conditions);
+    const NodeSetup setup = stage_.SetupOf(1);
+    RunConditions conditions = ConditionsOf(stage_);
+
+    conditions.converged_from = converged_from;
+    verdict_ = CheckGuarantees(setup, stage_.Operations(), conditions);
     verdict_.text = WithClientNames(verdict_.text);
+    if (limitation_ || verdict_.verdict == Finding::Verdict::Broken)
+        return;
+    if (const auto found =
+            FindLimitation(setup, stage_.Operations(), conditions))
+        NoteLimitation(*found, Explain(found->anomaly));
+}
+
+void Interpreter::NoteLimitation(Limitation limitation, const std::string &text)
+{
+    limitation.anomaly.text = WithClientNames(text);
+    if (!limitation_)
+        limitation_ = std::move(limitation);
+}
+
+// Returns the finding's text, and what happened to the value that it misses.
+std::string Interpreter::Explain(const Finding &finding)
+{
+    const std::string holders = DescribeHolders(stage_.Trace(), finding);
+
+    return finding.text + (holders.empty() ? "" : ". ") + holders;
 }
 
 const Finding &Interpreter::HistoryVerdict()
@@ -65,17 +173,21 @@ const Finding &Interpreter::HistoryVerdict()
 
 void Interpreter::ReportVerdict()
 {
-    if (!checking_.value_or(false) ||
-        HistoryVerdict().verdict == reported_verdict_)
+    if (!checking_.value_or(false))
         return;
-    reported_verdict_ = verdict_.verdict;
+    const Finding::Verdict verdict = HistoryVerdict().verdict;
+
+    if (limitation_ && !std::exchange(has_reported_limitation_, true))
+        hooks_.print(limitation_->anomaly.text +
+                     "\nThis is a limitation of the protocol, not a failure. " +
+                     limitation_->reason + "\n");
+    if (std::exchange(reported_verdict_, verdict) == verdict)
+        return;
     if (verdict_.verdict == Finding::Verdict::Undecided)
         hooks_.print("not checked: " + verdict_.text + "\n");
     if (verdict_.verdict != Finding::Verdict::Broken)
         return;
-    const std::string holders = DescribeHolders(stage_.Trace(), verdict_);
-    const std::string text =
-        verdict_.text + (holders.empty() ? "" : ". ") + holders;
+    const std::string text = Explain(verdict_);
 
     if (!first_failure_)
         first_failure_ = {verdict_.rule, text, verdict_.operations,
@@ -101,13 +213,30 @@ bool Interpreter::AwaitRepairs(const NemesisLine &line)
         }
         Wait(kHandoffStepMs * kMicrosPerMs);
     }
-    if (setup.sync_ms > 0 && converges)
-        RunSettle(line);
-    return converges && (setup.sync_ms > 0 || setup.gossip_ms == 0);
+    if (!converges || setup.sync_ms == 0)
+        return converges && setup.gossip_ms == 0;
+    const std::string problem = AwaitConvergence();
+
+    if (problem.empty()) {
+        hooks_.print("all hints are delivered, and the replicas agree\n");
+    } else if (std::max(setup.sync_ms, setup.gossip_ms) <=
+               kMaxRepairIntervalMs) {
+        Fail(line.number, problem);
+    } else {
+        NoteLimitation({"interval",
+                        "With such a long sync_ms or gossip_ms, the replicas "
+                        "may need more time to converge.",
+                        {}},
+                       problem);
+        return setup.gossip_ms == 0;
+    }
+    return true;
 }
 
 bool Interpreter::ReadEverywhere(const NemesisLine &line)
 {
+    bool has_read_all = true;
+
     for (const std::string &key : Keys())
         for (const node_id node : stage_.Nodes()) {
             if (!stage_.IsUp(node))
@@ -118,16 +247,22 @@ bool Interpreter::ReadEverywhere(const NemesisLine &line)
                 Tick();
             while (!IsFinished(op));
             const Operation get = stage_.Operations()[size_t(op)];
-            // A masking read may fail forever after an interrupted put.
-            if (Succeeded(get) ||
-                FactsOf(stage_.SetupOf(1).program).masks_faults)
+
+            if (Succeeded(get))
                 continue;
-            Fail(line.number,
-                 DescribeOperation(get) +
-                     " failed without any fault: " + Describe(get));
+            const std::string text =
+                DescribeOperation(get) +
+                " failed without any fault: " + Describe(get);
+
+            if (const auto excuse = ExcuseFailure(get, stage_)) {
+                NoteLimitation(*excuse, text);
+                has_read_all = false;
+                continue;
+            }
+            Fail(line.number, text);
             return false;
         }
-    return true;
+    return has_read_all;
 }
 
 void Interpreter::RunVerify(const NemesisLine &line)
@@ -143,10 +278,16 @@ void Interpreter::RunVerify(const NemesisLine &line)
     Wait(kLateMessagesMs * kMicrosPerMs);
     for (int op = 0; op < int(stage_.Operations().size()); op++) {
         FinishOperation(op);
-        if (stage_.IsPending(op))
-            Fail(line.number, WithClientNames(DescribeOperation(
-                                  stage_.Operations()[size_t(op)])) +
-                                  " never got a reply");
+        if (!stage_.IsPending(op))
+            continue;
+        const Operation pending = stage_.Operations()[size_t(op)];
+        const std::string text =
+            WithClientNames(DescribeOperation(pending)) + " never got a reply";
+
+        if (const auto excuse = ExcuseFailure(pending, stage_))
+            NoteLimitation(*excuse, text);
+        else
+            Fail(line.number, text);
     }
     // The first round of reads triggers read repair.
     const bool converged = Speaks(stage_.SetupOf(1).program, PROTOCOL_DYNAMO) &&
@@ -155,6 +296,7 @@ void Interpreter::RunVerify(const NemesisLine &line)
 
     ReadEverywhere(line);
     UpdateVerdict(converged ? position : kNever);
+    ReportVerdict();
     if (FailedExpectations() == 0 &&
         verdict_.verdict == Finding::Verdict::Holds)
         hooks_.print("the guarantees hold\n");

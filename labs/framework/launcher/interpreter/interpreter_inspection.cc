@@ -96,7 +96,7 @@ std::string UnsettledNode(Stage &stage, const std::vector<node_id> &live)
 
 } // namespace
 
-void Interpreter::RunSettle(const NemesisLine &line)
+std::string Interpreter::AwaitConvergence()
 {
     const std::vector<node_id> live = ReachableNodes(stage_);
     const auto find_problem = [&] {
@@ -110,19 +110,25 @@ void Interpreter::RunSettle(const NemesisLine &line)
                    : problem;
     };
 
+    CheckCanSettle(stage_, live);
+    for (uint64_t ms = 0; !find_problem().empty(); ms += kSettleStepMs) {
+        if (ms >= kSettleTimeoutMs)
+            return "after " + std::to_string(ms / 1000) + " seconds, " +
+                   find_problem();
+        Wait(kSettleStepMs * kMicrosPerMs);
+    }
+    return "";
+}
+
+void Interpreter::RunSettle(const NemesisLine &line)
+{
     if (IsHeld())
         throw CommandError("replicas cannot converge while the network is "
                            "held; use 'release' or 'verify'");
-    CheckCanSettle(stage_, live);
-    for (uint64_t ms = 0; !find_problem().empty(); ms += kSettleStepMs) {
-        if (ms >= kSettleTimeoutMs) {
-            Fail(line.number, "after " + std::to_string(ms / 1000) +
-                                  " seconds, " + find_problem());
-            return;
-        }
-        Wait(kSettleStepMs * kMicrosPerMs);
-    }
-    hooks_.print("all hints are delivered, and the replicas agree\n");
+    if (const std::string problem = AwaitConvergence(); !problem.empty())
+        Fail(line.number, problem);
+    else
+        hooks_.print("all hints are delivered, and the replicas agree\n");
 }
 
 void Interpreter::RunShowKey(const NemesisLine &line)

@@ -190,11 +190,7 @@ std::string StepRecorder::Header() const
         (setup_.name != 0 || std::string(#name) != "first"))                   \
     CONFIG_VALUE(name, least, most, usual, help)
 #include "dynamo/config.def"
-    text += FormatReplaySettings(setup_, seeds_) + "\nhold\nlenient\n";
-    // Some tests make plain vector clocks lose a write on purpose.
-    if (FactsOf(setup_.program).plain_clocks && failed_at_ == kNever)
-        text += "check off\n";
-    return text;
+    return text + FormatReplaySettings(setup_, seeds_) + "\nhold\nlenient\n";
 }
 
 std::string StepRecorder::Body() const
