@@ -12,6 +12,10 @@ step_settings = $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES)
 # Three nodes are the easiest to follow, but lab 4 needs fallback nodes.
 step_cluster = cluster $(if $(N)$(filter dynamo lab4,$(or $(PROGRAM),$(step_labs))),,nodes 3)
 step_build = env $(rebuild) $(step_hosts)
+# The variables of the commands that the page suggests for a saved run.
+step_test_variables = $(if $(filter-out $(default_src),$(SRC)),SRC=$(call quoted,$(typed)))
+step_replay_variables = $(if $(PROJECT),,$(if $(word 2,$(all_labs)),LAB=$(labs))) $(step_test_variables) \
+    $(call flag,SEED=,$(SEED)) $(call flag,MONITORS=,$(MONITORS))
 
 # A puzzle needs none of the student's code.
 ifneq ($(filter $(puzzle_names),$(PUZZLE)),)
@@ -31,6 +35,8 @@ step: $(step_hosts) $(J)/dynamo-cluster $(J)/trace-tool | $(B)/deps-step ## [sto
 	@$(if $(step_labs),,echo '$(no_step) To view traces and figures, run make serve.' >&2; exit 1)
 	@$(if $(puzzle_file),,$(announce)) $(page_server) --simulator=$(call quoted,$(step_simulator)) --settings=$(call quoted,$(step_settings)) \
 	    --cluster='$(step_cluster)' --build=$(call quoted,$(step_build)) --trace-tool=$(J)/trace-tool \
+	    --tested-labs='$(if $(borrows_store),,$(filter $(labs),$(step_labs)))' --test-variables=$(call quoted,$(step_test_variables)) \
+	    --replay-variables=$(call quoted,$(step_replay_variables)) \
 	    --source=$(call quoted,$(typed)) --failures=$(H)/failures $(call flag,--test=,$(T)) $(call flag,--scenario=,$(SCENARIO))
 serve: | $(B)/deps-step ## serve traces, figures and handouts over HTTP, if file:// links do not open: PORT=8700
 	@$(page_server)

@@ -5,10 +5,12 @@ from __future__ import annotations
 import argparse
 import sys
 from dataclasses import asdict
+from pathlib import Path
 
 from labs.course import puzzles
 from labs.course.errors import UserError
 from labs.framework.puzzles import answer
+from labs.framework.puzzles.referee import finding_of
 from labs.framework.step import scenario
 from labs.framework.step.__main__ import main
 from labs.framework.step.debugger import Debugger
@@ -45,22 +47,19 @@ class PuzzleDebugger(Debugger):
 
     def _run(self, request: Json) -> Json:
         state = super()._run(request)
-        history = state["history"]
+        history = finding_of(state)
         if history and history["verdict"] != "holds":
             state["puzzle"] = asdict(self.simulator.referee.verdict(history))
         return state
 
-    def _text_to_save(self, request: Json) -> str:
+    def _prepare_file(self, steps: list[scenario.Step], path: Path) -> tuple[str, str]:
         """An answer is graded, so it contains only the student's own steps."""
-        return scenario.as_test(scenario.from_json(request.get("steps")))
-
-    def _save(self, request: Json) -> Json:
-        data = self._text_to_save(request).encode(errors="replace")
+        text = scenario.as_test(steps)
+        data = text.encode(errors="replace")
         verdict = answer.check(self._puzzle, data, self._launcher)
-        remark = f"These steps do not solve the puzzle. {verdict.reason}"
-        if verdict.solved:
-            remark = "These steps solve the puzzle. Run make puzzles to see the rest."
-        return {**super()._save(request), "remark": remark}
+        if not verdict.solved:
+            return text, f"These steps do not solve the puzzle. {verdict.reason}"
+        return text, "These steps solve the puzzle. Run make puzzles to see the rest."
 
 
 if __name__ == "__main__":

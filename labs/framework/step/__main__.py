@@ -11,6 +11,7 @@ import threading
 import webbrowser
 from collections.abc import Callable
 from contextlib import ExitStack, closing, suppress
+from functools import partial
 from pathlib import Path
 from urllib.parse import quote
 
@@ -31,13 +32,17 @@ CreateDebugger = Callable[[argparse.Namespace], Debugger]
 def parse_arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     add = parser.add_argument
+    add_words = partial(add, type=shlex.split, default=[])
     add("--port", help=f"default: {DEFAULT_PORT}, or any free port if that is in use")
     add("--simulator", type=shlex.split, help="its command; omit to serve only pages")
-    add("--settings", type=shlex.split, default=[], help="flags for the first cluster")
+    add_words("--settings", help="flags for the first cluster")
     add("--cluster", default="cluster", help="the cluster line of a new run")
     add("--build", type=shlex.split, help="the command that rebuilds the hosts")
     add("--trace-tool", type=Path)
     add("--source", type=Path, help="the folder of the student's files")
+    add_words("--tested-labs", help="the labs whose tests run saved scenarios")
+    add_words("--test-variables", help="the make variables of those tests")
+    add_words("--replay-variables", help="the make variables that replay a run")
     add("--failures", type=Path, help="the folder in which tests record failures")
     add("--test", help="open the last failure of this test")
     add("--scenario", type=Path, help="open this file")
@@ -91,6 +96,9 @@ def create_debugger(options: argparse.Namespace) -> Debugger:
         trace_tool=options.trace_tool,
         save_folder=options.source / "scenarios",
         build_command=options.build,
+        tested_labs=options.tested_labs,
+        test_variables=options.test_variables,
+        replay_variables=options.replay_variables,
     )
 
 

@@ -52,22 +52,35 @@ function unusedName(suggestions, prefix, taken) {
 // The client, key and value of the next request. An empty field uses its placeholder.
 const requestFields = element("request").elements;
 
+const firstKey = "x";
+
 function suggestRequest() {
   const { client, key, value } = requestFields;
   const earlier = [...operations.values()];
   const busy = state.pending.map((operation) => operation.client);
   const written = earlier.map((operation) => operation.value);
   client.placeholder = unusedName(["alice", "bob", "carol", "dave"], "client", busy);
-  key.placeholder = earlier.at(-1)?.key ?? "x";
+  key.placeholder = earlier.at(-1)?.key ?? firstKey;
   value.placeholder = unusedName([..."abcdefgh"], "v", written);
 }
 
+// Fetches the replicas of a key while the user types it. This bypasses the queue of actions, which
+// would ignore a click on Put in the meantime.
+async function previewKey() {
+  const shown = state;
+  const key = requestFields.key.value;
+  const reply = await requestRun(session.steps.slice(0, session.position + 1));
+  if (state !== shown || key !== requestFields.key.value) return;
+  state.owners = reply.owners;
+  renderReplicas();
+}
+
 async function sendRequest(verb, node) {
-  // A placeholder comes from the trace, so it already uses the scenario language's escapes.
-  const operand = ({ value, placeholder }) =>
-    value ? quoted(value) : `"${placeholder.replaceAll('"', '\\"')}"`;
   const { client, key, value } = requestFields;
-  const operands = (verb === "put" ? [key, value] : [key]).map(operand).join(" ");
+  // The key's placeholder comes from the trace, which truncates long keys.
+  const keyWord = key.value ? quoted(key.value) : (state.last_key ?? firstKey);
+  const valueWord = quoted(value.value || value.placeholder);
+  const operands = verb === "put" ? `${keyWord} ${valueWord}` : keyWord;
   const name = client.value.trim() || client.placeholder;
   // The name becomes the first word of a command, where # would start a comment.
   if (!/^[\p{L}\d_][\p{L}\d_.-]*$/u.test(name))
@@ -172,7 +185,7 @@ function askSettings() {
   showForm({
     title: "Rerun the steps on another cluster",
     fields: Object.fromEntries(pairs.map(([, name, value]) => [name, value])),
-    hint: hasQuorums()
+    hint: !state || hasQuorums()
       ? "The program is register in lab 2, vclock or dvv in lab 3, and dynamo in lab 4."
       : "",
     submit: "Rerun",
@@ -189,18 +202,17 @@ async function rebuild() {
 
 async function saveAs(name, replace) {
   const { path, saved, remark } = await request("save", { name, replace, steps: session.steps });
-  const purpose = remark ?? "It runs with the lab's tests.";
   if (!saved) return showMenu(`${path} already exists`, [["Replace it", () => saveAs(name, true)]]);
   session.savedSteps = session.steps;
-  render();
-  notify(`Saved ${path}. ${purpose}`);
+  if (state) render();
+  notify(`Saved ${path}. ${remark}`);
 }
 
 function askSave() {
   showForm({
     title: "Save all steps of this branch as a test",
     fields: { name: "my-run" },
-    hint: "The test fails as long as these steps break a guarantee.",
+    hint: "The test fails as long as these steps expose a bug in your code.",
     submit: "Save",
     action: ({ name }) => saveAs(name, false),
   });

@@ -55,12 +55,18 @@ function storeLines(node) {
   return lines.length > 0 ? lines : rawStoreLines(node);
 }
 
-// Lists the keys that the node replicates. The list is omitted if all nodes replicate all keys.
-function replicaLines(node) {
-  const owners = Object.entries(state.owners ?? {});
-  const keys = owners.filter(([, ids]) => ids.includes(node.id)).map(([key]) => key);
-  if (owners.every(([, ids]) => ids.length === state.nodes.length)) return [];
-  return [html("h3", {}, keys.length > 0 ? `Replica of ${keys.join(", ")}` : "Not a replica")];
+// Lists the keys that each node replicates, including the key of the next request. The lists are
+// omitted if all nodes replicate all keys.
+function renderReplicas() {
+  const used = new Set([...operations.values()].map(({ key }) => key));
+  const isNextKeyNew = used.size === 0 || requestFields.key.value !== "";
+  const owners = Object.entries(state.owners).filter(([key]) => used.has(key) || isNextKeyNew);
+  const isOmitted = owners.every(([, ids]) => ids.length === state.nodes.length);
+  for (const node of state.nodes) {
+    const keys = owners.filter(([, ids]) => ids.includes(node.id)).map(([key]) => key);
+    const text = keys.length > 0 ? `Replica of ${keys.join(", ")}` : "Not a replica";
+    element(`replicas-${node.id}`).textContent = isOmitted ? "" : text;
+  }
 }
 
 function timerLine(node) {
@@ -147,7 +153,7 @@ function nodeCard(node) {
       linkButtons(node),
     ),
     ...faults.filter(Boolean).map((text) => html("p", { class: "fault" }, text)),
-    html("div", { class: "store" }, ...replicaLines(node), ...storeLines(node)),
+    html("div", { class: "store" }, html("h3", { id: `replicas-${node.id}` }), ...storeLines(node)),
     timerLine(node),
     html("h3", {}, `Incoming messages: ${node.messages.length}`),
     html("ul", {}, ...inboxOf(node).map((group, i) => messageItem(group, first + i))),
@@ -166,5 +172,6 @@ function renderCards() {
   element("cards").classList.toggle("compact", !state.held);
   element("operations").replaceChildren(...operationLines());
   element("nodes").replaceChildren(...state.nodes.map(nodeCard));
+  renderReplicas();
   suggestRequest();
 }

@@ -22,7 +22,7 @@ function perform(action) {
   queue.length++;
   document.body.setAttribute("aria-busy", true);
   queue.last = queue.last
-    .then(() => notify(""))
+    .then(() => state && notify("")) // without a run, the notice explains what is wrong
     .then(() => action())
     .catch((error) => notify(error.message, true))
     .then(() => document.body.setAttribute("aria-busy", --queue.length > 0));
@@ -36,6 +36,16 @@ function onPress(target, action) {
     perform(action);
   });
   return target;
+}
+
+// Whether the first click of the current double click was on an element that expects repeats.
+let isRepeatable = false;
+
+// An action usually moves another button under the pointer, such as the ✕ of the next message, so
+// a double click must act only once.
+function ignoreRepeatedClick(click) {
+  if (click.detail <= 1) isRepeatable = Boolean(click.target.closest("[data-repeats]"));
+  else if (!isRepeatable) click.stopPropagation();
 }
 
 const button = (attributes, action, ...children) =>

@@ -19,6 +19,6 @@ function renderPuzzle() {
   updateLiveRegion("puzzle", ...parts);
   element("puzzle").hidden = false;
   document.body.classList.toggle("solved", Boolean(state.puzzle?.solved));
-  const heading = document.querySelector(".solved .broken .top b");
+  const heading = document.querySelector(".solved .broken:not(.limitation) .top b");
   if (heading) heading.textContent = "You exposed the bug";
 }

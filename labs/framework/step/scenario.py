@@ -14,6 +14,8 @@ MAX_FILE_BYTES = 1 << 20
 SILENT = ("expect", "show", "messages", "hold", "lenient")
 # These lines apply to the whole run, wherever they appear in the file.
 SETTINGS = ("lose message", "copy message", "delay message", "drawn", "scripted")
+# A result that results.py has recorded. It is not a caption, and saving regenerates it.
+RECORDED_RESULT = re.compile(r"# expect .+   # .+")
 
 
 @dataclass
@@ -46,6 +48,8 @@ def parse(text: str) -> Scenario:
     settings = []
     lines = (line.strip().lstrip("> \t") for line in re.split(r"[\r\n]", text))
     for line in filter(None, lines):
+        if RECORDED_RESULT.fullmatch(line):
+            continue
         if line.startswith("#"):
             if not in_comment:
                 steps.append(Step())

@@ -5,7 +5,7 @@
 // the user has left by choosing differently. `savedSteps` is the list last opened or saved.
 const session = { title: "", steps: [], position: 0, wanted: 0, branches: [], savedSteps: null };
 
-// The server's description of the run at `position`.
+// The server's description of the run at `position`, or null if the steps could not run.
 let state = null;
 
 async function request(name, body = {}) {
@@ -15,6 +15,9 @@ async function request(name, body = {}) {
   if (!response.ok) throw new Error(await response.text());
   return response.json();
 }
+
+// Has the server run `steps`. The reply also lists the replicas of the next request's key.
+const requestRun = (steps) => request("run", { steps, key: requestFields.key.value || firstKey });
 
 const stepText = ({ lines, caption }) => (caption ? `# ${caption}` : lines.join("; "));
 
@@ -30,23 +33,24 @@ function adopt(steps, reply, wanted = reply.results.length - 1) {
   session.wanted = wanted;
   session.position = reply.results.length - 1;
   render();
-  if (reply.output) notify(reply.output, true); // the stores could not be decoded
+  // `output` explains why the stores could not be decoded.
+  if (reply.build_error || reply.output) notify(reply.build_error || reply.output, true);
 }
 
 // Runs `steps` up to `position`, or as far as they go.
 async function seek(position, steps = session.steps) {
   const wanted = clamp(0, position, steps.length - 1);
-  adopt(steps, await request("run", { steps: steps.slice(0, wanted + 1) }), wanted);
+  adopt(steps, await requestRun(steps.slice(0, wanted + 1)), wanted);
   if (state.refusal) throw new Error(`Step ${session.position + 1} cannot run: ${state.refusal}`);
 }
 
 // Runs a new step after step `after`. Any later steps are kept as a branch.
 async function addStep(lines, after = session.position) {
   if (state.stopped && after === session.position)
-    throw new Error("This run has stopped. Go back a step, or fix your code and rerun.");
+    throw new Error(`This run has stopped. ${adviceText()}`);
   const old = session.steps;
   const steps = [...old.slice(0, after + 1), { lines }];
-  const reply = await request("run", { steps });
+  const reply = await requestRun(steps);
   if (reply.refusal) throw new Error(reply.refusal);
   const last = reply.results.at(-1);
   if (last.skipped) throw new Error(last.output || "That step does not apply.");
@@ -79,6 +83,7 @@ async function openSession() {
   const stored = JSON.parse(sessionStorage.getItem(location.pathname));
   Object.assign(session, stored ?? (await request("open")));
   session.savedSteps ??= session.steps;
+  session.wanted = Math.max(session.wanted, session.position);
   addEventListener("pagehide", () =>
     sessionStorage.setItem(location.pathname, JSON.stringify(session)),
   );

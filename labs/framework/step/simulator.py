@@ -21,14 +21,25 @@ class SimulatorFailure(UserError):
 
 
 @dataclass
+class Progress:
+    """What the clients saw during one step. ../launcher/session.md has the details."""
+
+    ended: list[Json]
+    selected: str | None  # the line that finishes the operation that `expect` checks
+    is_held: bool
+
+
+@dataclass
 class Run:
     """The steps that the simulator has run, and their results."""
 
     steps: list[list[str]] = field(default_factory=list)
     results: list[Json] = field(default_factory=list)
+    progress: list[Progress] = field(default_factory=list)
     trace: list[str] = field(default_factory=list)
     state: Json = field(default_factory=dict)
     nodes_before: list[Json] = field(default_factory=list)  # before the last step
+    key: str = ""  # the extra key whose owners `state` lists
 
 
 class Simulator:
@@ -39,9 +50,10 @@ class Simulator:
         self._process: subprocess.Popen[bytes] | None = None
         self._run = Run()
 
-    def run(self, steps: list[list[str]]) -> tuple[Run, str | None]:
+    def run(self, steps: list[list[str]], key: str = "") -> tuple[Run, str | None]:
         """Runs as many of the steps as possible. Also returns the reason why the next
-        step was refused, if it was. Raises UserError if the first one is refused."""
+        step was refused, if it was. Raises UserError if the first one is refused.
+        The state lists the owners of `key`, even if no step uses it."""
         if steps[: len(self._run.steps)] != self._run.steps:
             self._run = Run()
         run = self._run
@@ -49,7 +61,7 @@ class Simulator:
             if run.state.get("stopped"):
                 break
             if number == len(steps) - 1 and number > 0:
-                self._describe_nodes()
+                self._describe_nodes(run.key)
                 run.nodes_before = run.state["nodes"]
             try:
                 self._step(steps[number])
@@ -57,9 +69,15 @@ class Simulator:
                 self._run = Run()  # a part of the step may have run
                 if number == 0:
                     raise
-                return self.run(steps[:number])[0], str(error)
-        self._describe_nodes()
+                return self.run(steps[:number], key)[0], str(error)
+        self._describe_nodes(key)
         return run, None
+
+    def cached(self, steps: list[list[str]]) -> Run | None:
+        """Returns the previous run, if running these steps would repeat it."""
+        run = self._run
+        reached = steps[: len(run.steps)] if run.state.get("stopped") else steps
+        return run if reached == run.steps else None
 
     def close(self) -> None:
         """Stops the simulator and its hosts. The next run starts new ones."""
@@ -79,7 +97,7 @@ class Simulator:
 
     def _step(self, lines: list[str]) -> None:
         run = self._run
-        output, skipped = "", False
+        output, skipped, ended = "", False, []
         for line in lines:
             reply = self.execute(line)
             if reply.get("head"):
@@ -91,18 +109,22 @@ class Simulator:
                 raise UserError(f"A run is limited to {MAX_EVENTS:,} events.")
             output += reply["output"]
             skipped |= reply["skipped"]
+            ended += reply.pop("ended")
             run.state = reply
             if reply["stopped"]:
                 break
         run.steps.append(lines)
+        run.progress.append(Progress(ended, run.state["selected"], run.state["held"]))
         run.results.append(
             {"events": len(run.trace[1:]), "output": output, "skipped": skipped}
         )
 
-    def _describe_nodes(self) -> None:
+    def _describe_nodes(self, key: str) -> None:
         """Fetches the nodes' state, which is too slow to do at every replayed step."""
-        if not self._run.state.get("nodes"):
-            self._run.state = self._send("")
+        run = self._run
+        if not run.state.get("nodes") or key != run.key:
+            run.key = key
+            run.state = self._send(f"?{json.dumps(key)}" if key else "")
 
     def _send(self, line: str) -> Json:
         if self._process is None:

@@ -37,7 +37,11 @@ const commands = {
 const keyAliases = { PageUp: "ArrowLeft", PageDown: "ArrowRight" };
 const keyNames = { " ": "Space", ArrowDown: "↓", ArrowUp: "↑", ArrowLeft: "←", ArrowRight: "→" };
 
+// If the steps cannot run, the user can still fix the cause or save them.
+const keysWithoutRun = ["r", "e", "s", "?"];
+
 function actionOf(name) {
+  if (!state && !keysWithoutRun.includes(name)) return undefined;
   if (/^[1-9]$/.test(name)) return () => actOnMessage("deliver", waitingMessages()[name - 1]);
   if (name === "Escape") return () => notify("");
   return commands[keyAliases[name] ?? name]?.[1];
@@ -88,6 +92,9 @@ function begin() {
     perform(() => seek(valueAsNumber)),
   );
   element("list").addEventListener("dblclick", onRowDoubleClick);
+  // A failure also affects the next action, which reports it.
+  requestFields.key.addEventListener("input", () => previewKey().catch(() => {}));
+  for (const kind of ["click", "dblclick"]) addEventListener(kind, ignoreRepeatedClick, true);
   addEventListener("mousedown", onMouseDown);
   addEventListener("keydown", onKey);
   refocusAfterClicks(focusCards);
@@ -98,7 +105,7 @@ function begin() {
     await openSession();
     if (session.puzzle) adaptCommandsToPuzzle();
     bindControls();
-    await seek(session.position);
+    await seek(session.wanted).finally(() => state ?? renderWithoutRun());
   });
 }
 

@@ -1,4 +1,4 @@
-// view.js: renders the state after a step: the verdict, the caption, the diagram and the timeline.
+// view.js: renders the state after a step: the caption, the diagram and the timeline.
 
 // Marks an event that the explanation of a violation links to.
 function goTo(index) {
@@ -18,40 +18,6 @@ function toggleFolding() {
 }
 
 const hasQuorums = () => links.protocol !== "own";
-
-// Explains why a surprising result may not count as a violation.
-function caveat() {
-  if (!hasQuorums() || links.protocol === "ping") return "";
-  if (run.r + run.w <= run.n) return "With R + W ≤ N, stale reads are allowed.";
-  if (links.protocol === "dynamo") return "To check for lost writes, heal and verify.";
-  return "";
-}
-
-function verdictBox() {
-  const { violation, history } = state;
-  if (!violation && history?.verdict === "undecided")
-    return html("p", {}, `? This history cannot be checked: ${history.text}`);
-  if (!violation)
-    return html("p", { class: "holds" }, `✔ No guarantee has been broken so far. ${caveat()}`);
-  if (["history", "rule"].includes(violation.kind) && violations.length > 0)
-    return brokenBox(violations[0]);
-  return html(
-    "div",
-    { class: "broken", tabindex: 0 },
-    html("b", {}, violation.rule ? violatedRuleText(violation.rule) : "✖ Your code failed"),
-    html("pre", {}, violation.text.trim()),
-  );
-}
-
-function adviceText() {
-  if (state.puzzle?.solved) return "To see the other puzzles, run make puzzles.";
-  if (state.stopped) return "Go back, or fix your code and rerun.";
-  if (session.position < session.steps.length - 1)
-    return "PageDown runs the next step. Other actions start a branch.";
-  if (waitingMessages().length > 0) return "Click a message to deliver it, or ✕ to drop it.";
-  if (state.pending.length > 0) return "Nothing is in flight. Fire a timer, or wait.";
-  return "Send a put or a get to a node.";
-}
 
 // Draws the end of the run, and highlights the rows of the last step.
 function renderDiagram() {
@@ -86,12 +52,6 @@ function captionText() {
   return steps.findLast(({ caption }) => caption !== "")?.caption ?? "";
 }
 
-// A run can continue after a wrong result. The cards then get their space back.
-function showsViolation() {
-  if (!state.violation) return false;
-  return state.stopped || state.pending.length === 0 || latestEvents().includes(events[faulty]);
-}
-
 // Describes the last step for screen readers. A step that lets time pass can have hundreds of rows.
 function announcementText() {
   const maxRows = 12;
@@ -103,9 +63,21 @@ function announcementText() {
   return [`Step ${session.position}`, ...skipped, ...texts.slice(-maxRows), inFlight].join(". ");
 }
 
+// Shows the page when the steps cannot run, for example after a failed build and a reload.
+function renderWithoutRun() {
+  const kept = session.steps.length > 1 ? " Your steps are kept." : "";
+  document.title = element("title").textContent = session.title;
+  element("settings").textContent = "Settings";
+  updateLiveRegion("verdict", html("p", {}, `The cluster cannot start.${kept}`));
+  document.body.classList.add("no-run");
+}
+
 function render() {
   const focused = document.activeElement;
   loadTrace(state.trace, state.links);
+  // Show the numbers of the events that the description of a limitation refers to.
+  for (const [, number] of state.limitation?.anomaly.text.matchAll(/#(\d+)/g) ?? [])
+    cited.add(Number(number));
   chosen.index = none;
   selectedNumber = null;
   document.title = element("title").textContent = session.title;
@@ -113,8 +85,9 @@ function render() {
   element("settings").textContent = run.program
     ? `${run.program}, ${nodes.length} nodes${quorums}`
     : "Settings";
-  updateLiveRegion("verdict", verdictBox());
+  updateLiveRegion("verdict", ...verdictParts());
   document.body.classList.toggle("violated", showsViolation());
+  document.body.classList.remove("no-run");
   updateLiveRegion("caption", captionText());
   element("caption").hidden = captionText() === "";
   element("welcome").hidden = session.steps.length > 1 || state.stopped;
@@ -125,6 +98,8 @@ function render() {
   element("interrupt").disabled = crashPoints().length < 2;
   if (session.puzzle) renderPuzzle();
   renderCards();
+  for (const control of document.querySelectorAll("#cards button, #now button:not(#interrupt)"))
+    control.disabled = state.stopped;
   renderTimeline();
   renderDiagram();
   updateLiveRegion("announcement", announcementText());

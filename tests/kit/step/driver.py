@@ -76,6 +76,23 @@ class Page:
         found.click()
         self.wait()
 
+    def double_click(self, selector: str) -> None:
+        """Clicks twice on one spot, and lets the page react to the first click."""
+        script = """
+            const box = document.querySelector(arguments[0]).getBoundingClientRect();
+            return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+        """
+        spot = self.browser.execute_script(script, selector) | {"button": "left"}
+        for count in (1, 2):
+            for kind in ("mousePressed", "mouseReleased"):
+                event = spot | {"type": kind, "clickCount": count}
+                self.browser.execute_cdp_cmd("Input.dispatchMouseEvent", event)
+            self.wait()
+
+    def reload(self) -> None:
+        self.browser.refresh()
+        self.wait()
+
     def texts(self, selector: str) -> list[str]:
         script = "return [...document.querySelectorAll(arguments[0])]"
         script += ".map((e) => e.textContent)"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
-from contextlib import contextmanager
 from pathlib import Path
 
 import pytest
@@ -14,6 +13,7 @@ from selenium.webdriver.common.by import By
 from handouts.tests.solved_package import make
 from tests.kit.browser import clipped, set_viewport
 from tests.kit.step.driver import Page, Unpack, serving
+from tests.kit.step.student_edits import editing, in_message_handler
 from tests.support import ROOT
 from tests.thorough import is_thorough
 from tests.verdicts.mutants import mutant
@@ -41,23 +41,6 @@ FAILURES = {
     "lab4-handoff-drops-what-it-sends": "Handoff.RepairsOwnersWithoutReads",
     "lab4-handoff-looks-once": "SloppyStore.NoLostWritesUnderRandomFaults",
 }
-
-
-@contextmanager
-def editing(home: Path, files: dict[str, str]) -> Iterator[None]:
-    """Replaces some of the student's files, and restores them on exit."""
-    originals = {name: (home / "starter" / name).read_text() for name in files}
-    for name, text in files.items():
-        (home / "starter" / name).write_text(mutant.NO_ASSERTIONS + text)
-    yield
-    for name, text in originals.items():
-        (home / "starter" / name).write_text(text)
-
-
-def in_message_handler(code: str) -> dict[str, str]:
-    source = (ROOT / "solution/register.c").read_text()
-    body = source.index("{", source.index("static void on_message(")) + 1
-    return {"register.c": f"#include <stdio.h>\n{source[:body]}{code}{source[body:]}"}
 
 
 @pytest.fixture
@@ -137,7 +120,7 @@ def test_vector_clocks_lose_a_value_that_dots_keep(
         page = Page(chromium, link)
         page.press("p1p1f1fg2f")
         assert page.texts(".result b") == ['"b"', "ok", "ok"]
-        assert page.text(".broken")
+        assert page.text(".limitation")
         page.click("header", "vclock")
         page.type("dvv\n")
         assert page.texts(".result b")[0] == '"a", "b" (2 siblings)'
@@ -199,8 +182,7 @@ def test_one_click_sends_a_request_or_toggles_a_link(page: Page) -> None:
     page.press("kzoe\tcafé\tmilk")
     page.click("#node-1", "Put")
     page.press("f")
-    page.browser.refresh()  # the key is then suggested from the trace
-    page.wait()
+    page.reload()  # the key is then suggested from the run
     page.click("#node-2", "Get")
     page.press("f")
     assert page.texts(".result b") == ['"milk"', "ok"] and "zoe" in page.text(".result")
@@ -241,8 +223,7 @@ def test_keeps_branches_across_a_reload(page: Page) -> None:
     page.click("footer", "Back")
     page.click("#node-2", "✕")
     assert page.texts("#node-2 .message") == []
-    page.browser.refresh()
-    page.wait()
+    page.reload()
     page.press("b1")
     assert page.texts("#node-2 .message .count") == ["×2 "]
 
