@@ -184,6 +184,20 @@ class CausalChecker
                            });
     }
 
+    bool Misses(const Operation &get, size_t put) const
+    {
+        return MustSee(get, ancestry_.Put(put)) && !Sees(get, put);
+    }
+
+    // If a client has replaced a value, it is the replacement that was lost.
+    bool MissesSuccessor(const Operation &get, size_t put) const
+    {
+        for (size_t later = put + 1; later < ancestry_.Size(); later++)
+            if (ancestry_.Replaces(later, put) && Misses(get, later))
+                return true;
+        return false;
+    }
+
     std::optional<Finding> NeverWritten(const Operation &get)
     {
         for (const std::string &value : get.values)
@@ -265,7 +279,7 @@ class CausalChecker
         for (size_t i = 0; i < ancestry_.Size(); i++) {
             const Operation &put = ancestry_.Put(i);
 
-            if (!MustSee(get, put) || Sees(get, i))
+            if (!Misses(get, i) || MissesSuccessor(get, i))
                 continue;
             Finding finding = {
                 Verdict::Broken,

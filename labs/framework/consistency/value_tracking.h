@@ -12,8 +12,9 @@ namespace judge
 {
 
 // Explains why a get that returned at event `until` may have missed the value
-// of put `op`. The sentence lists the nodes that still held the value,
-// describes how the last copy was lost, or states that no node ever stored it.
+// of put `op`. The sentence names the first set that superseded the value,
+// lists the nodes that still held it, describes how the last copy was lost, or
+// states that no node ever stored it.
 // Returns an empty string if the trace does not show the stores as version
 // sets.
 std::string ExplainMissingValue(const Trace &trace, uint64_t op,

@@ -161,10 +161,10 @@ void trace_send(struct trace *trace, node_id to, uint64_t number,
         put_bytes(trace, "kind",
                   (struct slice){(const uint8_t *)label, strlen(label)});
         put_fields(trace, &message);
-        put_raw(trace, "raw", bytes);
     } else {
         buffer_add_text(&trace->text, ",\"kind\":\"?\"");
     }
+    put_raw(trace, "raw", bytes);
     end(trace);
 }
 

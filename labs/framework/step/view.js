@@ -9,7 +9,8 @@ function goTo(index) {
 }
 
 function showBroken(violation) {
-  goTo(faulty !== none ? faulty : (suspectOf(violation)?.invoke ?? violation.index));
+  const event = events[faulty] ?? events[detected];
+  goTo(event?.index ?? suspectOf(violation)?.invoke ?? violation.index);
 }
 
 function toggleFolding() {

@@ -240,8 +240,6 @@ struct Linker {
             handlers.erase(*event.n);
             numbered.erase(numbered.lower_bound({*event.n, 0}),
                            numbered.upper_bound({*event.n, UINT64_MAX}));
-        } else if (!link.key && event.key) {
-            link.key = event.key;
         }
         // The peers of a tested node are simulated, and run no handlers.
         if (BeginsHandler(event) &&
@@ -257,6 +255,15 @@ bool BeginsHandler(const TraceEvent &event)
     return event.kind == "open" || event.kind == "recv" ||
            event.kind == "request" || event.kind == "fire" ||
            (event.kind == "note" && event.request);
+}
+
+bool IsRestart(const Trace &trace, size_t open)
+{
+    for (size_t i = 0; i < open; i++)
+        if (trace.events[i].kind == "crash" &&
+            trace.events[i].n == trace.events[open].n)
+            return true;
+    return false;
 }
 
 const char *QuorumOf(const std::string &label)
@@ -278,9 +285,51 @@ bool IsPut(const Trace &trace, const OperationLink &operation)
            trace.events[operation.invoke].action == "put";
 }
 
+const OperationLink *ContextSource(const Trace &trace, const TraceLinks &links,
+                                   const OperationLink &put)
+{
+    const auto op = trace.events[put.invoke].context_of;
+    const auto get = op ? links.operations.find(*op) : links.operations.end();
+
+    return get == links.operations.end() || get->second.end == kNoEvent
+               ? nullptr
+               : &get->second;
+}
+
 std::string VersionOf(const TraceEvent &send)
 {
     return send.version ? *send.version : HasVersion(*send.label) ? "0.0" : "";
+}
+
+std::string RequestLabelOf(const std::string &label)
+{
+    static const std::map<std::string, std::string> requests = {
+        {"version", "version?"},   {"value", "read?"},  {"stored", "store"},
+        {"versions", "versions?"}, {"merged", "merge"}, {"hinted", "hint"},
+        {"forwarded", "forward"},  {"tree", "tree?"}};
+    const auto found = requests.find(label);
+
+    return found == requests.end() ? "" : found->second;
+}
+
+size_t FindEvent(const Trace &trace, uint64_t number)
+{
+    const auto found = std::find_if(
+        trace.events.begin(), trace.events.end(),
+        [&](const TraceEvent &event) { return event.number == number; });
+
+    return found == trace.events.end()
+               ? kNoEvent
+               : static_cast<size_t>(found - trace.events.begin());
+}
+
+size_t DetectedAt(const Trace &trace, const TraceLinks &links)
+{
+    if (links.violations.empty())
+        return kNoEvent;
+    const auto at = trace.events[links.violations.front()].at;
+
+    return at ? FindEvent(trace, *at) : kNoEvent;
 }
 
 TraceLinks LinkTrace(const Trace &trace)

@@ -38,7 +38,7 @@ struct EventLink {
     size_t handler = kNoEvent; // the event that started the enclosing handler
     size_t send = kNoEvent;    // for recv, lose and copy: the send event
     std::optional<uint64_t> op;
-    std::optional<std::string> key;
+    std::optional<std::string> key; // a client's key, never a store key
     // The event's direct causes, such as the previous event on the same node or
     // client, or the sending of a received message. Causes always have smaller
     // indexes than the event.
@@ -78,6 +78,9 @@ struct TraceLinks {
 // request that is not part of the client history.
 bool BeginsHandler(const TraceEvent &event);
 
+// Returns whether the node of the event `open` has crashed before.
+bool IsRestart(const Trace &trace, size_t open);
+
 // Returns "R" if `label` denotes a reply to a read, "W" for a reply to a write,
 // and "" otherwise.
 const char *QuorumOf(const std::string &label);
@@ -91,6 +94,21 @@ bool IsReplyLabel(const std::string &label);
 std::string VersionOf(const TraceEvent &send);
 
 bool IsPut(const Trace &trace, const OperationLink &operation);
+
+// Returns the completed get whose context `put` carries, or null.
+const OperationLink *ContextSource(const Trace &trace, const TraceLinks &links,
+                                   const OperationLink &put);
+
+// Returns the label of the request that a message with `label` answers, or an
+// empty string if the message is not a reply.
+std::string RequestLabelOf(const std::string &label);
+
+// Returns the index of the event that reports and pages show as "#number".
+size_t FindEvent(const Trace &trace, uint64_t number);
+
+// Returns the event at which a monitor or a checker detected the first
+// violation, if it names one. That event may be correct (see wrong_step.h).
+size_t DetectedAt(const Trace &trace, const TraceLinks &links);
 
 // Computes the links for a trace. Inconsistent events, such as the receipt of a
 // message that was never sent, are left unlinked.

@@ -111,7 +111,7 @@ std::set<size_t> NetworkFaults(const StoryScope &scope)
     std::set<std::tuple<uint64_t, uint64_t, std::string>> lost;
     std::vector<size_t> faults;
 
-    for (size_t i = 0; i < std::min(scope.faulty, scope.end); i++) {
+    for (size_t i = 0; i < std::min(scope.detected, scope.end); i++) {
         const TraceEvent &event = trace.events[i], *sent = scope.MessageOf(i);
         // A partition or a crash drops every retransmission too, so report only
         // the first message of each kind on each link.
@@ -152,9 +152,9 @@ std::set<size_t> DecisiveDeliveries(const StoryScope &scope)
                 break;
             }
     }
-    if (scope.faulty != kNoEvent && events[scope.faulty].kind == "return")
+    if (scope.detected != kNoEvent && events[scope.detected].kind == "return")
         if (const auto &it =
-                scope.links.operations.at(*events[scope.faulty].op);
+                scope.links.operations.at(*events[scope.detected].op);
             !IsPut(scope.trace, it) && it.reply != kNoEvent)
             AddDeliveriesAround(scope, it, &deliveries);
     deliveries.erase(kNoEvent);

@@ -242,16 +242,9 @@ struct EventFormatter {
 
     std::string Opened() const
     {
-        const bool is_restart = std::any_of(
-            trace.events.begin(),
-            trace.events.begin() + static_cast<std::ptrdiff_t>(index),
-            [&](const TraceEvent &e) {
-                return e.kind == "crash" && e.n == event.n;
-            });
-
         if (event.code != 0)
             return "fails to start: " + DescribeErrorCode(*event.code);
-        return is_restart ? "restarts with the data in its store" : "starts";
+        return IsRestart(trace, index) ? "restarts" : "starts";
     }
 
     std::string DiskFailure() const
@@ -263,7 +256,7 @@ struct EventFormatter {
 
     std::string Crashed() const
     {
-        const uint64_t lost = *event.lost;
+        const uint64_t lost = LostWrites(trace, links, index);
 
         if (lost == 0)
             return "CRASHES";
@@ -497,17 +490,14 @@ std::string TimerName(int64_t kind)
 
 PayloadText DescribePayload(const TraceEvent &send)
 {
-    // A longer payload is truncated, and ends with "...(N bytes)" (schema.md).
-    constexpr size_t kShownBytes = 60;
-
     for (const auto &[name, value] : send.others) {
         if (name != "payload")
             continue;
         const std::string bytes = Unescaped(StringField(value).value_or(""));
 
         return {PayloadName(bytes),
-                bytes.find("...(", kShownBytes) == kShownBytes
-                    ? PlainText(bytes.substr(kShownBytes + 3))
+                bytes.find("...(", kTracedBytes) == kTracedBytes
+                    ? PlainText(bytes.substr(kTracedBytes + 3))
                     : "(" + std::to_string(bytes.size()) +
                           (bytes.size() == 1 ? " byte)" : " bytes)")};
     }
@@ -567,22 +557,32 @@ std::string DescribeKey(const std::string &key)
     return bare ? Readable(key) : Quoted(key);
 }
 
-std::string DescribeStoredValue(const TraceRun &run, const std::string &value)
+std::optional<std::pair<uint64_t, uint64_t>>
+RecordVersion(const TraceRun &run, const std::string &value)
 {
-    constexpr size_t kVersionBytes = 12;
     const std::string bytes = Unescaped(value);
 
-    if (const auto number = StoredInteger(bytes))
-        return std::to_string(*number);
-    if (run.facts.protocol != PROTOCOL_REGISTER || bytes.size() < kVersionBytes)
-        return Quoted(value);
+    if (run.facts.protocol != PROTOCOL_REGISTER ||
+        bytes.size() < kRecordVersionBytes)
+        return std::nullopt;
     const uint64_t writer = FromBigEndian(bytes.substr(8, 4));
 
     if (std::count(run.nodes.begin(), run.nodes.end(), writer) == 0)
+        return std::nullopt;
+    return std::pair{FromBigEndian(bytes.substr(0, 8)), writer};
+}
+
+std::string DescribeStoredValue(const TraceRun &run, const std::string &value)
+{
+    if (const auto number = StoredInteger(Unescaped(value)))
+        return std::to_string(*number);
+    const auto version = RecordVersion(run, value);
+
+    if (!version)
         return Quoted(value);
-    return std::to_string(FromBigEndian(bytes.substr(0, 8))) + "." +
-           std::to_string(writer) + " " +
-           Quoted(AfterBytes(value, kVersionBytes));
+    return std::to_string(version->first) + "." +
+           std::to_string(version->second) + " " +
+           Quoted(AfterBytes(value, kRecordVersionBytes));
 }
 
 // Recognises the keys that the library and lab 4 use for their own records.
@@ -600,7 +600,8 @@ static std::optional<StoreKey> ParseKitKey(const std::string &key)
         return StoreKey{"its counter"};
     if (bytes.size() == 5 && prefix == 'o' && bytes[1] == '\0')
         return StoreKey{"the highest put number forwarded by " +
-                        NodeName(node())};
+                            NodeName(node()),
+                        StoreKey::kForwardLimit};
     if (bytes.size() == 1 && prefix == NAME_KEY)
         return StoreKey{"the number of retired actor IDs",
                         StoreKey::kGeneration};
@@ -620,7 +621,7 @@ StoreKey ParseStoreKey(const std::string &key,
     if (const auto known = is_own_layout ? std::nullopt : ParseKitKey(key))
         return *known;
     if (key == "f") // see setup_store
-        return {"its storage format"};
+        return {"its storage format", StoreKey::kFormat};
     if (key.size() > 1 && key[0] == 'k' && key != handled && !is_own_layout)
         return {"key " + DescribeKey(key.substr(1)), StoreKey::kData,
                 key.substr(1)};
@@ -633,6 +634,30 @@ StoreKey ParseStoreKey(const std::string &key,
 std::string DescribeStoreKey(const std::string &key, bool is_own_layout)
 {
     return ParseStoreKey(key, {}, is_own_layout).name;
+}
+
+StoreKey StoreKeyOf(const Trace &trace, const TraceLinks &links, size_t write)
+{
+    const size_t handler = links.events[write].handler;
+
+    return ParseStoreKey(*trace.events[write].key,
+                         handler == kNoEvent ? std::nullopt
+                                             : links.events[handler].key,
+                         trace.run.HasOwnProtocol());
+}
+
+uint64_t LostWrites(const Trace &trace, const TraceLinks &links, size_t crash)
+{
+    uint64_t lost = *trace.events[crash].lost, left = lost;
+
+    for (size_t i = crash; left > 0 && i-- > 0;)
+        if (const TraceEvent &event = trace.events[i];
+            event.n == trace.events[crash].n &&
+            (event.kind == "put" || event.kind == "delete")) {
+            lost -= StoreKeyOf(trace, links, i).IsKitRecord();
+            left--;
+        }
+    return lost;
 }
 
 std::string DescribeRelation(const MessageRelation &relation)

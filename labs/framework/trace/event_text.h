@@ -58,6 +58,11 @@ std::string DescribeKey(const std::string &key);
 // a version and a value. Other values are quoted.
 std::string DescribeStoredValue(const TraceRun &run, const std::string &value);
 
+// Returns the counter and the writer of a stored value, if it is a register's
+// record.
+std::optional<std::pair<uint64_t, uint64_t>>
+RecordVersion(const TraceRun &run, const std::string &value);
+
 // Reverses the \xNN escapes in a key or value of a trace.
 std::string Unescaped(const std::string &text);
 
@@ -71,13 +76,22 @@ struct StoreKey {
     std::string name; // such as "the hint for n5 (key x)"
     enum Kind {
         kBookkeeping,
+        kFormat,
         kOperationLimit,
+        kForwardLimit,
         kData,
         kView,
         kGeneration
     } kind = kBookkeeping;
     std::optional<std::string> client_key = {}; // set for kData
     std::optional<uint64_t> owner = {};         // set for a hint
+
+    // Returns whether the kit wrote the entry for itself.
+    bool IsKitRecord() const
+    {
+        return kind == kFormat || kind == kOperationLimit ||
+               kind == kForwardLimit;
+    }
 };
 
 // `key` is escaped as in the trace. `handled` is the client key that the node
@@ -89,6 +103,13 @@ StoreKey ParseStoreKey(const std::string &key,
                        bool is_own_layout = false);
 std::string DescribeStoreKey(const std::string &key,
                              bool is_own_layout = false);
+
+// Parses the key of the put or delete event `write`.
+StoreKey StoreKeyOf(const Trace &trace, const TraceLinks &links, size_t write);
+
+// Returns the number of writes that the event `crash` loses, not counting the
+// kit's own records.
+uint64_t LostWrites(const Trace &trace, const TraceLinks &links, size_t crash);
 
 // Returns a field of TraceEvent::others. A string is returned without quotes.
 std::optional<std::string> OtherField(const TraceEvent &event,

@@ -1,5 +1,8 @@
 #include "trace/faulty_event.h"
 
+#include "trace/cause_search.h"
+#include "trace/format.h"
+
 #include <algorithm>
 #include <set>
 
@@ -67,6 +70,20 @@ size_t SuspectOfTestedNode(const Trace &trace, const TraceLinks &links)
     return *last;
 }
 
+// Returns whether a handler wrote, replied, or sent more than retransmissions.
+bool HasNewEffect(const Trace &trace, const TraceLinks &links, size_t handler)
+{
+    for (size_t i = handler; i < trace.events.size(); i++)
+        if (const TraceEvent &effect = trace.events[i];
+            links.events[i].handler == handler && effect.kind != "timer" &&
+            effect.kind != "cancel" &&
+            (effect.kind != "note" ||
+             effect.text->rfind(kClientReply, 0) == 0) &&
+            links.events[i].relation.kind != MessageRelation::kRetransmission)
+            return true;
+    return false;
+}
+
 // Returns the last handler that ran on the coordinator for operation `op`.
 size_t LastHandlerOfOperation(const Trace &trace, const TraceLinks &links,
                               uint64_t op)
@@ -112,17 +129,6 @@ std::vector<size_t> ReplacedWrites(const Trace &trace, const TraceLinks &links,
 
 } // namespace
 
-std::string RequestLabelOf(const std::string &label)
-{
-    static const std::map<std::string, std::string> requests = {
-        {"version", "version?"},   {"value", "read?"},  {"stored", "store"},
-        {"versions", "versions?"}, {"merged", "merge"}, {"hinted", "hint"},
-        {"forwarded", "forward"},  {"tree", "tree?"}};
-    const auto found = requests.find(label);
-
-    return found == requests.end() ? "" : found->second;
-}
-
 bool IsTestSender(const TraceRun &run, uint64_t node)
 {
     return run.tested && !run.nodes.empty() &&
@@ -137,23 +143,9 @@ bool IsQuery(const Trace &trace, const TraceLinks &links, size_t handler)
            (!trace.run.relayed || IsTestSender(trace.run, *message->n));
 }
 
-size_t FindEvent(const Trace &trace, uint64_t number)
-{
-    const auto found = std::find_if(
-        trace.events.begin(), trace.events.end(),
-        [&](const TraceEvent &event) { return event.number == number; });
-
-    return found == trace.events.end()
-               ? kNoEvent
-               : static_cast<size_t>(found - trace.events.begin());
-}
-
 size_t FaultyEvent(const Trace &trace, const TraceLinks &links)
 {
-    for (const size_t index : links.violations)
-        if (trace.events[index].at)
-            return FindEvent(trace, *trace.events[index].at);
-    return kNoEvent;
+    return FindWrongStep(trace, links).value_or(WrongStep{}).event;
 }
 
 size_t HandlerOf(const Trace &trace, const TraceLinks &links, size_t index)
@@ -173,11 +165,49 @@ size_t HandlerOf(const Trace &trace, const TraceLinks &links, size_t index)
     return links.events[index].handler;
 }
 
+size_t CheckedHandler(const Trace &trace, const TraceLinks &links)
+{
+    if (!trace.run.tested || links.violations.empty())
+        return kNoEvent;
+    const size_t suspect = SuspectHandler(trace, links);
+    const size_t end = links.violations.front();
+    std::vector<size_t> handlers;
+
+    for (size_t i = 0; i < end; i++)
+        if (trace.events[i].n == trace.run.tested &&
+            BeginsHandler(trace.events[i]))
+            handlers.push_back(i);
+    const auto at = std::find(handlers.begin(), handlers.end(), suspect);
+
+    if (at == handlers.end())
+        return kNoEvent;
+    const TraceEvent *message = MessageReceivedBy(trace, links, suspect);
+    // It may be right to ignore a timer or a duplicate reply, so those count
+    // only if the node acted on them.
+    const bool is_due =
+        trace.events[suspect].kind != "fire" &&
+        links.events[suspect].relation.kind != MessageRelation::kDuplicateReply;
+
+    if (!is_due && !HasNewEffect(trace, links, suspect))
+        return kNoEvent;
+    // The test has either examined the handler's output, or it has queried the
+    // node's state directly afterwards.
+    if (suspect == handlers.back())
+        return suspect;
+    const auto is_query = [&](size_t it) { return IsQuery(trace, links, it); };
+
+    return message != nullptr && std::all_of(at + 1, handlers.end(), is_query)
+               ? suspect
+               : kNoEvent;
+}
+
 size_t SuspectHandler(const Trace &trace, const TraceLinks &links)
 {
     size_t handler = HandlerOf(trace, links, FaultyEvent(trace, links));
     std::optional<uint64_t> node;
 
+    if (handler == kNoEvent)
+        handler = HandlerOf(trace, links, DetectedAt(trace, links));
     if (handler == kNoEvent && trace.run.relayed)
         handler = LastDeliveryOfKey(trace, links);
     if (handler == kNoEvent && trace.run.tested)

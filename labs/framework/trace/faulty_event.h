@@ -27,20 +27,17 @@ bool IsTestSender(const TraceRun &run, uint64_t node);
 // relay it. Tests use queries to check the result of earlier events.
 bool IsQuery(const Trace &trace, const TraceLinks &links, size_t handler);
 
-// Returns the label of the request that a message with `label` answers, or an
-// empty string if the message is not a reply.
-std::string RequestLabelOf(const std::string &label);
-
-// Returns the index of the event that reports and pages show as "#number".
-size_t FindEvent(const Trace &trace, uint64_t number);
-
-// Returns the first event that broke a rule, if a violation names one.
+// Returns the event that broke a rule, if the trace establishes one.
 size_t FaultyEvent(const Trace &trace, const TraceLinks &links);
 
 // Returns the event that started the handler that is responsible for `index`.
 // For an effect, this is the handler that recorded it. For a client's event,
 // it is the handler that received the request or sent the reply.
 size_t HandlerOf(const Trace &trace, const TraceLinks &links, size_t index);
+
+// Returns the handler whose result a single-node test has found to be wrong, if
+// nothing but the test's queries has happened since.
+size_t CheckedHandler(const Trace &trace, const TraceLinks &links);
 
 // Returns the handler that a student should examine first. This is the handler
 // of the faulty event if there is one, and a guess otherwise.

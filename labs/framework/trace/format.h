@@ -1,8 +1,16 @@
 // format.h: strings that are shared by the writers and readers of traces.
 #pragma once
 
+#include <cstddef>
+
 namespace judge
 {
+
+// A longer key or value is truncated, and ends with "...(N bytes)".
+constexpr size_t kTracedBytes = 60;
+
+// The size of the version at the start of a register's record.
+constexpr size_t kRecordVersionBytes = 12;
 
 // The prefix of a note that contains a line printed by student code.
 constexpr char kPrints[] = "prints: ";

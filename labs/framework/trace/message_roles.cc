@@ -183,6 +183,11 @@ TraceLinks LinkTraceWithRoles(const Trace &trace)
 
     for (size_t i = 0; i < trace.events.size(); i++)
         linker.Link(i);
+    // A handler for a timer or a start has no key for its writes to inherit.
+    for (size_t i = 0; i < trace.events.size(); i++)
+        if (const std::string &kind = trace.events[i].kind;
+            (kind == "put" || kind == "delete") && !links.events[i].key)
+            links.events[i].key = StoreKeyOf(trace, links, i).client_key;
     return links;
 }
 

@@ -8,7 +8,8 @@ namespace judge
 {
 
 // Like LinkTrace, but also sets the members of EventLink from `task` on, which
-// the descriptions of events (event_text.h) include.
+// the descriptions of events (event_text.h) include, and the keys of background
+// writes.
 TraceLinks LinkTraceWithRoles(const Trace &trace);
 
 } // namespace judge

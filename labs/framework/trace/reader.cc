@@ -56,6 +56,7 @@ const std::map<std::string, Member> &Members()
         {"values", &TraceEvent::values},
         {"ops", &TraceEvent::ops},
         {"holds", &TraceEvent::holds},
+        {"context_of", &TraceEvent::context_of},
         {"missing", &TraceEvent::missing},
         {"at", &TraceEvent::at}};
     return members;

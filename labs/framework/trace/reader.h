@@ -34,6 +34,12 @@ struct TraceRun {
     {
         return facts.protocol == PROTOCOL_OWN;
     }
+    // Returns whether operations wait for the R or W replicas configured above.
+    bool HasQuorums() const
+    {
+        return WritesBack() || facts.protocol == PROTOCOL_VERSIONS ||
+               facts.protocol == PROTOCOL_DYNAMO;
+    }
     // Returns whether the program is a register with read write-back.
     bool WritesBack() const
     {
@@ -48,7 +54,7 @@ struct TraceEvent {
     uint64_t number = 0, time_us = 0;
     std::string kind;
     std::optional<uint64_t> n, to, from, m, of, op, request, timer, after_ms,
-        arg, lost, factor, operation, missing, at;
+        arg, lost, factor, operation, missing, at, context_of;
     std::optional<int64_t> code, ms;
     std::optional<int64_t> client;     // -1 if issued by the test
     std::optional<int64_t> timer_kind; // a timer's `kind` field

@@ -5,6 +5,7 @@
 #include "trace/decisive_messages.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
+#include "trace/story_essentials.h"
 #include "trace/story_phrases.h"
 #include "trace/story_steps.h"
 
@@ -50,32 +51,33 @@ void AddDeliveries(const StoryScope &scope, StoryStep *step)
     step->events.assign(events.begin(), events.end());
 }
 
-// Marks the step that contains the faulty event. If there is no such event, or
-// it is only a symptom, picks the first step that is already flagged as wrong.
+// Marks the first step that contains the faulty event, and explains why.
 void MarkWrongStep(const StoryScope &scope, Story *story)
 {
-    bool is_found = false;
-
-    for (StoryStep &step : story->steps) {
-        if (scope.faulty != kNoEvent && !scope.violation.symptom)
-            step.is_wrong = StepHas(step, scope.faulty);
-        step.is_wrong = step.is_wrong && !is_found;
-        is_found |= step.is_wrong;
+    for (StoryStep &step : story->steps)
         step.event_number =
             scope.trace
                 .events[StepHas(step, scope.faulty) ? scope.faulty
                                                     : step.events.back()]
                 .number;
+    if (const size_t number = StepNumberOf(*story, scope.faulty)) {
+        StoryStep &step = story->steps[number - 1];
+
+        step.is_wrong = true;
+        AppendSentence(&step.text, Abbreviated(scope.wrong.reason));
     }
 }
 
 // Attaches debug output to the step for the handler that printed it, or else to
-// the latest step of the same operation.
+// the latest step of the same operation. In a lab's own protocol, a handler
+// inherits an operation from whatever triggered it, however long ago, so output
+// goes to the latest step instead.
 void AttachNotes(const StoryScope &scope, Story *story)
 {
     constexpr size_t kMaxNotes = 6;
     std::map<size_t, StoryStep *> by_event;
     std::map<uint64_t, StoryStep *> by_operation;
+    StoryStep *latest = nullptr;
 
     for (StoryStep &step : story->steps)
         for (const size_t index : step.events)
@@ -84,14 +86,18 @@ void AttachNotes(const StoryScope &scope, Story *story)
         const TraceEvent &event = scope.trace.events[i];
         const EventLink &link = scope.links.events[i];
 
+        if (by_event.count(i) > 0 &&
+            (latest == nullptr || by_event[i] > latest))
+            latest = by_event[i];
         if (link.op && by_event.count(i) > 0)
             by_operation[*link.op] = by_event[i];
         if (event.kind != "note" || by_event.count(i) > 0)
             continue;
-        StoryStep *step = by_event.count(link.handler) > 0
-                              ? by_event[link.handler]
-                          : link.op ? by_operation[*link.op]
-                                    : nullptr;
+        StoryStep *step =
+            by_event.count(link.handler) > 0   ? by_event[link.handler]
+            : !link.op                         ? nullptr
+            : scope.trace.run.HasOwnProtocol() ? latest
+                                               : by_operation[*link.op];
         if (step == nullptr)
             continue;
         step->notes.push_back(NodeName(*event.n) + " " + *event.text);
@@ -102,20 +108,26 @@ void AttachNotes(const StoryScope &scope, Story *story)
     }
 }
 
+struct RewrittenReference {
+    size_t length = 0; // of the original, or 0 if there is no reference
+    std::string words = {};
+    size_t step = 0; // the number of the step that it refers to, if any
+};
+
 // Rewrites the reference at the start of `text`, such as "op 3 (get x)", "at
-// #178" or "n3". Returns the reference's length (0 if there is none) and its
-// replacement.
-std::pair<size_t, std::string> RewriteReference(const StoryScope &scope,
-                                                const Story &story,
-                                                const std::string &text)
+// #178" or "n3".
+RewrittenReference RewriteReference(const StoryScope &scope, const Story &story,
+                                    const std::string &text)
 {
     if (const auto node = Match(text, "^n([0-9]+)\\b"); !node.empty())
         return {node[0].size(), "node " + node[1]};
     if (const auto event = Match(text, "^(at )?#([0-9]{1,15})"); !event.empty())
         if (const size_t step = StepNumberOf(
                 story, FindEvent(scope.trace, std::stoull(event[2]))))
-            return {event[0].size(), (event[1].empty() ? "step " : "in step ") +
-                                         std::to_string(step)};
+            return {event[0].size(),
+                    (event[1].empty() ? "step " : "in step ") +
+                        std::to_string(step),
+                    step};
     const auto op = Match(text, R"(^op ([0-9]{1,15}))"
                                 R"(( \((get|put) ("[^"]*"|[^")]|bytes\))*\))?)"
                                 R"(( by [a-z0-9 ]{1,20} at n[0-9]+)?)");
@@ -126,13 +138,18 @@ std::pair<size_t, std::string> RewriteReference(const StoryScope &scope,
 
     if (step == 0)
         return {};
-    return {op[0].size(), "the " + *scope.trace.events[it.invoke].action +
-                              " in step " + std::to_string(step)};
+    return {op[0].size(),
+            "the " + *scope.trace.events[it.invoke].action + " in step " +
+                std::to_string(step),
+            step};
 }
 
-// Rewrites all references in `text`. Keys and values are left alone.
+// Rewrites all references in `text`. Keys and values are left alone. If
+// `mentions` is given, it receives the position in the result at which each
+// step number is first mentioned.
 std::string InStoryTerms(const StoryScope &scope, const Story &story,
-                         const std::string &text)
+                         const std::string &text,
+                         std::map<size_t, size_t> *mentions = nullptr)
 {
     std::string out;
     bool is_quoted = false, is_in_set = false;
@@ -146,10 +163,12 @@ std::string InStoryTerms(const StoryScope &scope, const Story &story,
             starts_word && !is_quoted && !is_in_set && !follows_key &&
             std::strchr("noa#", text[at]) != nullptr &&
             text.find_first_of("0123456789", at) <= at + 4;
-        auto [length, words] =
+        auto [length, words, step] =
             is_reference ? RewriteReference(scope, story, text.substr(at))
-                         : std::pair<size_t, std::string>{};
+                         : RewrittenReference{};
 
+        if (step > 0 && mentions != nullptr)
+            mentions->emplace(step, Readable(out).size());
         if (length > 0) {
             // Avoid "the get in step 2 returned "a" in step 2".
             if (words.rfind("in step", 0) == 0 &&
@@ -191,6 +210,37 @@ std::string WithoutOmittedRequest(const StoryScope &scope, const Story &story,
             text.erase(at, remark.size());
     }
     return text;
+}
+
+// Writes the story's sentence, and records which steps it mentions: by number,
+// or by quoting the value of a put.
+void AddViolationSentence(const StoryScope &scope, Story *story)
+{
+    std::map<size_t, size_t> mentions;
+
+    AppendSentence(&story->sentence,
+                   InStoryTerms(scope, *story,
+                                Abbreviated(*scope.violation.text), &mentions));
+    for (const auto &[step, position] : mentions)
+        story->steps[step - 1].mentioned_at = position;
+    for (const auto &[op, it] : scope.links.operations) {
+        const size_t step = StepNumberOf(*story, it.invoke);
+
+        if (step == 0 || !IsPut(scope.trace, it))
+            continue;
+        const std::string value = Abbreviated(
+            Readable(scope.trace.events[it.invoke].value.value_or("")));
+        size_t &position = story->steps[step - 1].mentioned_at;
+
+        position = std::min(position, story->sentence.find('"' + value + '"'));
+    }
+    if (scope.invalid_send != kNoEvent) {
+        const TraceEvent &send = scope.trace.events[scope.invalid_send];
+
+        AppendSentence(&story->sentence, NodesPhrase({*send.n}) + " sent " +
+                                             *send.invalid +
+                                             ", so it was dropped");
+    }
 }
 
 std::string StorySetting(const StoryScope &scope)
@@ -237,15 +287,8 @@ Story BuildStory(const Trace &trace, const TraceLinks &links)
     for (StoryStep &step : story.steps)
         step.text = InStoryTerms(scope, story,
                                  WithoutOmittedRequest(scope, story, step));
-    AppendSentence(
-        &story.sentence,
-        InStoryTerms(scope, story, Abbreviated(*scope.violation.text)));
-    if (scope.invalid_send != kNoEvent)
-        AppendSentence(&story.sentence,
-                       NodesPhrase({*trace.events[scope.invalid_send].n}) +
-                           " sent " +
-                           *trace.events[scope.invalid_send].invalid +
-                           ", so it was dropped");
+    AddViolationSentence(scope, &story);
+    MarkEssentialSteps(scope, &story.steps);
     return story;
 }
 

@@ -36,7 +36,8 @@ std::string PastEffect(const TraceEvent &effect)
 {
     switch (EffectKindOf(effect)) {
     case EFFECT_SEND:
-        return "sent \"" + *effect.label + "\"";
+        return effect.invalid ? "sent an invalid message"
+                              : "sent \"" + *effect.label + "\"";
     case EFFECT_TIMER:
         return "set " + TimerPhrase(effect);
     case EFFECT_PUT:
@@ -78,23 +79,17 @@ size_t MainEffectOf(const StoryScope &scope, size_t handler)
     return chosen;
 }
 
-size_t EventToLocate(const StoryScope &scope,
-                     const std::vector<StoryStep> &steps)
+size_t EventToLocate(const StoryScope &scope)
 {
-    if (scope.faulty != kNoEvent && !scope.violation.symptom) {
+    if (scope.faulty != kNoEvent) {
         const TraceEvent &event = scope.trace.events[scope.faulty];
 
         return event.kind == "return"
                    ? scope.links.operations.at(*event.op).reply
                    : scope.faulty;
     }
-    for (const StoryStep &step : steps)
-        if (step.is_wrong)
-            return step.wrong_effect;
-    if (scope.violation.symptom ||
-        (!scope.trace.run.tested && scope.violation.ops.empty()))
-        return kNoEvent;
-    const size_t handler = SuspectHandler(scope.trace, scope.links);
+    const size_t handler = CheckedHandler(scope.trace, scope.links);
+
     return handler == kNoEvent ? kNoEvent : MainEffectOf(scope, handler);
 }
 
@@ -104,7 +99,7 @@ std::optional<StoryAction> ActionToLocate(const StoryScope &scope,
                                           const std::vector<StoryStep> &steps)
 {
     const std::vector<TraceEvent> &events = scope.trace.events;
-    const size_t index = EventToLocate(scope, steps);
+    const size_t index = EventToLocate(scope);
     const size_t handler = HandlerOf(scope.trace, scope.links, index);
 
     if (handler == kNoEvent)

@@ -29,8 +29,8 @@ struct StoryAction {
     }
 };
 
-// Returns the action that broke the rule, or else the handler that the failed
-// check was about. Returns nullopt if the trace points to no handler.
+// Returns the action that broke the rule, or else the one that a single-node
+// test has checked. Returns nullopt if the trace establishes neither.
 std::optional<StoryAction> ActionToLocate(const StoryScope &scope,
                                           const std::vector<StoryStep> &steps);
 

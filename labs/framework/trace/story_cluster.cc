@@ -58,9 +58,9 @@ class ClusterNarrator
             }
         // If the last operation that the violation mentions is still pending,
         // it is probably stuck.
-        if (!scope_.ops.empty() &&
+        if (!scope_.ops.empty() && !scope_.violation.symptom &&
             links_.operations.at(*scope_.ops.rbegin()).end > scope_.end &&
-            (scope_.faulty == kNoEvent || scope_.shows_timers))
+            (scope_.detected == kNoEvent || scope_.shows_timers))
             steps.push_back(UnfinishedStep(*scope_.ops.rbegin()));
         return steps;
     }
@@ -93,7 +93,7 @@ class ClusterNarrator
                 continue;
             if (IsPut(scope_.trace, it))
                 ops_.insert(op);
-            else if (scope_.ops.empty() && scope_.faulty == kNoEvent)
+            else if (scope_.ops.empty() && scope_.detected == kNoEvent)
                 last_get = op;
             for (const uint64_t named : scope_.ops)
                 if (const OperationLink &other = links_.operations.at(named);
@@ -187,7 +187,7 @@ class ClusterNarrator
             return;
         const OperationLink &operation = links_.operations.at(*op);
         // A coordinator's crash implies that its clients get no reply.
-        if (kind == "abandon" && index != scope_.faulty && !groups_.empty() &&
+        if (kind == "abandon" && index != scope_.detected && !groups_.empty() &&
             events_[groups_.back().events.back()].kind == "crash")
             return;
         if (index == operation.invoke || index == operation.end)
@@ -246,7 +246,7 @@ class ClusterNarrator
             !IsReplyLabel(*message->label) && !IsQueryLabel(*message->label);
         const bool is_stuck =
             op && !scope_.ops.empty() && *op == *scope_.ops.rbegin() &&
-            (scope_.faulty == kNoEvent || scope_.shows_timers) &&
+            (scope_.detected == kNoEvent || scope_.shows_timers) &&
             (links_.operations.at(*op).reply == kNoEvent ||
              events_[links_.operations.at(*op).reply].code != 0);
 

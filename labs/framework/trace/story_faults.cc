@@ -10,11 +10,15 @@ namespace
 {
 
 // Returns a verb phrase for a node fault or recovery, such as "crashes".
-std::string FaultPredicate(const TraceEvent &event)
+std::string FaultPredicate(const StoryScope &scope, size_t index)
 {
-    if (event.kind == "crash" && *event.lost > 0)
-        return "crashes, losing " + std::to_string(*event.lost) +
-               (*event.lost == 1 ? " unsynced write" : " unsynced writes");
+    const TraceEvent &event = scope.trace.events[index];
+    const uint64_t lost =
+        event.kind == "crash" ? LostWrites(scope.trace, scope.links, index) : 0;
+
+    if (lost > 0)
+        return "crashes, losing " + std::to_string(lost) +
+               (lost == 1 ? " unsynced write" : " unsynced writes");
     if (event.kind == "crash")
         return "crashes";
     if (event.kind == "open")
@@ -109,6 +113,15 @@ std::string LinksClause(const Trace &trace, const std::vector<size_t> &events)
     return ListPhrase(links);
 }
 
+// In a lab's own protocol, a message without a key, such as a vote, may affect
+// any key.
+bool MayAffectStory(const StoryScope &scope, size_t index)
+{
+    return scope.keys.empty() || scope.Follows(index) ||
+           (scope.trace.run.HasOwnProtocol() && scope.trace.events[index].m &&
+            !scope.KeyOf(index));
+}
+
 // Returns the nodes involved in the story, including message recipients.
 std::set<uint64_t> NodesInvolved(const StoryScope &scope)
 {
@@ -117,7 +130,7 @@ std::set<uint64_t> NodesInvolved(const StoryScope &scope)
     for (size_t i = 0; i <= scope.end && i < scope.trace.events.size(); i++) {
         const TraceEvent &event = scope.trace.events[i];
 
-        if (i < scope.end && !scope.keys.empty() && !scope.Follows(i) &&
+        if (i < scope.end && !MayAffectStory(scope, i) &&
             scope.handlers.count(i) == 0)
             continue;
         for (const auto &node : {event.n, event.to})
@@ -178,7 +191,7 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
              kind == "skew" || (kind == "open" && event.code != 0) ||
              event.text == kStartsLying || event.text == kStopsLying))
             faults.insert(i);
-        if (!scope.keys.empty() && !scope.Follows(i))
+        if (!MayAffectStory(scope, i))
             continue;
         if (event.why == "cut" && message != nullptr)
             blame(id("cut", *message->n, *message->to));
@@ -216,20 +229,20 @@ StoryStep FaultStep(const StoryScope &scope, const std::vector<size_t> &events)
     for (size_t at = 0; at < events.size();) {
         const TraceEvent &first = all[events[at]];
         const bool is_link = first.kind == "cut" || first.kind == "join";
+        const std::string predicate =
+            is_link ? "" : FaultPredicate(scope, events[at]);
         std::vector<size_t> alike;
         std::set<uint64_t> nodes;
 
         for (; at < events.size() && all[events[at]].kind == first.kind &&
-               (is_link ||
-                FaultPredicate(all[events[at]]) == FaultPredicate(first));
+               (is_link || FaultPredicate(scope, events[at]) == predicate);
              at++) {
             alike.push_back(events[at]);
             if (!is_link)
                 nodes.insert(*all[events[at]].n);
         }
-        const std::string clause =
-            is_link ? LinksClause(scope.trace, alike)
-                    : NodesClause(nodes, FaultPredicate(first));
+        const std::string clause = is_link ? LinksClause(scope.trace, alike)
+                                           : NodesClause(nodes, predicate);
 
         if (!is_link && nodes == previous)
             step.text.insert(step.text.size() - 1,

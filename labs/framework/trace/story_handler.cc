@@ -84,7 +84,9 @@ std::string TriggerClause(const StoryScope &scope, size_t handler)
     const std::string node = NodesPhrase({*event.n});
 
     if (event.kind == "open")
-        return node + (event.code == 0 ? " starts" : " fails to start");
+        return node + (event.code != 0                   ? " fails to start"
+                       : IsRestart(scope.trace, handler) ? " restarts"
+                                                         : " starts");
     if (event.kind == "fire")
         return "at " + std::to_string(event.time_us / 1000) + " ms, " + node +
                " handles " + TimerPhrase(event);
@@ -109,16 +111,18 @@ bool IsRelevantWrite(const StoryScope &scope, size_t index)
 {
     const TraceEvent *message =
         scope.MessageOf(scope.links.events[index].handler);
-    const StoreKey::Kind kind = scope.StoreKeyOf(index).kind;
+    const StoreKey key = scope.StoreKeyOf(index);
+    const StoreKey::Kind kind = key.kind;
 
+    if (kind == StoreKey::kFormat)
+        return false;
     // The node's own operation number limit is irrelevant to deduplicating
     // forwarded puts.
     if (kind == StoreKey::kOperationLimit && scope.is_about_forwarding &&
         message != nullptr && IsForwardLabel(*message->label))
         return false;
     return scope.shows_numbers || index == scope.faulty ||
-           (kind != StoreKey::kBookkeeping &&
-            kind != StoreKey::kOperationLimit);
+           (kind != StoreKey::kBookkeeping && !key.IsKitRecord());
 }
 
 // Abbreviates `values` in `text` if the previous phrase already listed them.
@@ -227,7 +231,7 @@ bool IsLastFiring(const StoryScope &scope, size_t handler)
         return false;
     // A monitor may have stopped the run before the handler could rearm the
     // timer.
-    if (HandlerOf(scope.trace, scope.links, scope.faulty) == handler)
+    if (HandlerOf(scope.trace, scope.links, scope.detected) == handler)
         return false;
     for (size_t i = handler; i < scope.end; i++)
         if (const TraceEvent &later = scope.trace.events[i];

@@ -1,14 +1,13 @@
 // story_operation.cc: describes client operations and background changes.
 #include "judge/support/columns.h"
 #include "judge/support/contract.h"
+#include "trace/coordinator_errors.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
-#include "trace/replica_replies.h"
 #include "trace/story_phrases.h"
 #include "trace/story_steps.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <tuple>
 #include <utility>
 
@@ -83,8 +82,7 @@ class OperationWriter
         const bool is_brief =
             is_put_ && !is_named_ && name_.empty() &&
             std::count(events.begin(), events.end(), operation_.end) > 0 &&
-            events_[operation_.end].code == 0 &&
-            StoreWithStaleVersion() == kNoEvent;
+            events_[operation_.end].code == 0;
 
         step_ = {"operation", invoke_.n, "", events};
         for (const size_t index : events) {
@@ -152,16 +150,12 @@ class OperationWriter
     // Describes the get whose context the put carries.
     std::string Context()
     {
-        const auto field = OtherField(invoke_, "context_of");
-        const auto get = field ? scope_.links.operations.find(
-                                     std::strtoull(field->c_str(), nullptr, 10))
-                               : scope_.links.operations.end();
+        const OperationLink *get =
+            ContextSource(scope_.trace, scope_.links, operation_);
 
-        if (get == scope_.links.operations.end() ||
-            get->second.end == kNoEvent ||
-            events_[get->second.end].values.empty())
+        if (get == nullptr || events_[get->end].values.empty())
             return "";
-        return ", having read " + ResultPhrase(events_[get->second.end]);
+        return ", having read " + ResultPhrase(events_[get->end]);
     }
 
     void AddForward(const TraceEvent &send)
@@ -227,26 +221,8 @@ class OperationWriter
             AppendSentence(&step_.text, NodesClause(nodes, predicate));
     }
 
-    void AddStaleVersion()
-    {
-        const size_t store = StoreWithStaleVersion();
-
-        if (store == kNoEvent)
-            return;
-        Flush();
-        AppendSentence(&step_.text,
-                       Subject() + " uses version " +
-                           VersionOf(events_[store]) +
-                           ", which is not above the versions that it read");
-        step_.events.push_back(store);
-        step_.is_wrong = true;
-        step_.wrong_effect = store;
-    }
-
     void AddEnd(const TraceEvent &end)
     {
-        if (is_put_)
-            AddStaleVersion();
         if (!changes_.empty())
             Flush();
         std::string text = Subject();
@@ -273,56 +249,9 @@ class OperationWriter
             text += " after " +
                     std::to_string((end.time_us - invoke_.time_us) / 1000) +
                     " ms";
-        if (is_named_ && SkipsWriteBack()) {
+        if (is_named_ && SkipsWriteBack(scope_.trace, scope_.links, op_))
             text += " without writing it back";
-            step_.is_wrong = true;
-            step_.wrong_effect = operation_.reply;
-        }
         AppendSentence(&step_.text, text + (is_named_ ? Evidence() : ""));
-    }
-
-    // Returns a register put's first "store" if its version is not higher than
-    // those in the put's first R replies, or else kNoEvent.
-    size_t StoreWithStaleVersion() const
-    {
-        std::optional<std::pair<uint64_t, uint64_t>> highest;
-        std::set<uint64_t> replied;
-
-        // A monitor names the faulty event itself.
-        if (!scope_.violation.symptom || !scope_.trace.run.WritesBack())
-            return kNoEvent;
-        for (size_t i = operation_.invoke; i < scope_.end; i++) {
-            const TraceEvent *reply = scope_.MessageOf(i);
-
-            if (events_[i].n != invoke_.n || scope_.links.events[i].op != op_)
-                continue;
-            if (events_[i].label == "store")
-                return highest && ParsedVersion(events_[i]) <= highest
-                           ? i
-                           : kNoEvent;
-            if (reply != nullptr && reply->label == "version" &&
-                replied.size() < scope_.trace.run.r &&
-                replied.insert(*reply->n).second)
-                highest = std::max(highest, ParsedVersion(*reply));
-        }
-        return kNoEvent;
-    }
-
-    // Returns whether this is a register get that skipped a required
-    // write-back.
-    bool SkipsWriteBack() const
-    {
-        const auto replies =
-            ReplicaRepliesTo(scope_.trace, scope_.links, operation_);
-
-        if (is_put_ || replies.empty() || !replies[0].not_requested ||
-            events_[operation_.reply].values.empty())
-            return false;
-        for (size_t i = operation_.invoke; i < operation_.reply; i++)
-            if ((events_[i].kind == "put" || events_[i].label == "store") &&
-                events_[i].n == invoke_.n && scope_.Follows(i))
-                return false;
-        return true;
     }
 
     // Describes the acknowledgements and duplicate replies that the coordinator

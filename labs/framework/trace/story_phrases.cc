@@ -3,6 +3,7 @@
 #include "judge/support/columns.h"
 #include "judge/support/contract.h"
 #include "trace/event_text.h"
+#include "trace/traced_set.h"
 
 #include <algorithm>
 #include <cctype>
@@ -19,28 +20,19 @@ std::string SetPhrase(const StoryScope &scope, const std::string &escaped)
 {
     const std::string set = Readable(escaped);
     const std::string whole = "{" + Shortened(set, kMaxPhraseColumns) + "}";
-    const std::string versions = set.substr(0, set.rfind(" of <")) + " | ";
+    const auto parsed = ParseTracedSet(set);
     std::vector<std::string> values;
 
     if (set == "none" || set.empty())
         return "nothing";
-    if (scope.shows_versions || set.find("...(") != std::string::npos)
+    if (scope.shows_versions || !parsed || parsed->versions.empty())
         return whole;
-    for (size_t at = 0; at < versions.size();) {
-        const size_t next = versions.find(" | ", at);
-        const size_t close = versions.find(set[0] == '<' ? "> " : ") ", at);
-
-        if (next == std::string::npos || close >= next - 1)
-            return whole;
-        const std::string value = versions.substr(close + 2, next - close - 2);
-        values.push_back(
-            "\"" +
-            (value == "''"
-                 ? ""
-                 : (value.size() > 24 ? Shortened(value, 11) : value)) +
-            "\"");
-        at = next + 3;
-    }
+    for (const TracedVersion &version : parsed->versions)
+        values.push_back("\"" +
+                         (version.value.size() > 24
+                              ? Shortened(version.value, 11)
+                              : version.value) +
+                         "\"");
     return values.size() > 5 ? std::to_string(values.size()) + " siblings"
                              : ListPhrase(values);
 }

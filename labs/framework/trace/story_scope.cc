@@ -2,6 +2,7 @@
 
 #include "judge/support/columns.h"
 #include "judge/support/regex.h"
+#include "trace/cause_search.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/format.h"
@@ -10,6 +11,29 @@
 
 namespace judge
 {
+namespace
+{
+
+size_t StoryEnd(const Trace &trace, const TraceLinks &links, size_t detected)
+{
+    const size_t violation = links.violations.front();
+
+    if (detected >= violation || !trace.events[violation].symptom)
+        return violation;
+    const auto op = trace.events[detected].op;
+    // Include the client's receipt of a wrong reply.
+    size_t last = op && links.operations.at(*op).end < violation
+                      ? std::max(detected, links.operations.at(*op).end)
+                      : detected;
+
+    for (const uint64_t number :
+         ReferencesIn(*trace.events[violation].text, kEventPrefix))
+        if (const size_t index = FindEvent(trace, number); index < violation)
+            last = std::max(last, index);
+    return last + 1;
+}
+
+} // namespace
 
 bool IsLibraryWarning(const TraceEvent &event)
 {
@@ -18,11 +42,14 @@ bool IsLibraryWarning(const TraceEvent &event)
 }
 
 StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
-    : trace(run), links(run_links), end(links.violations.front()),
-      violation(trace.events[end]), faulty(FaultyEvent(trace, links)),
-      effects_(trace.events.size())
+    : trace(run), links(run_links),
+      violation(trace.events[links.violations.front()]),
+      detected(DetectedAt(trace, links)),
+      wrong(FindWrongStep(trace, links).value_or(WrongStep{})),
+      end(StoryEnd(trace, links, detected)), effects_(trace.events.size())
 {
-    const std::string text = *violation.rule + " " + *violation.text;
+    const std::string text =
+        *violation.rule + " " + *violation.text + " " + wrong.reason;
 
     shows_versions = !Match(text, "version [(0-9]|<[0-9]+[:/]|actor").empty();
     // A register's wrong result cannot be explained without the versions.
@@ -72,12 +99,7 @@ bool StoryScope::Follows(size_t index) const
 
 StoreKey StoryScope::StoreKeyOf(size_t write) const
 {
-    const size_t handler = links.events[write].handler;
-
-    return ParseStoreKey(*trace.events[write].key,
-                         handler == kNoEvent ? std::nullopt
-                                             : links.events[handler].key,
-                         trace.run.HasOwnProtocol());
+    return judge::StoreKeyOf(trace, links, write);
 }
 
 const std::vector<size_t> &StoryScope::EffectsOf(size_t handler) const
@@ -98,8 +120,9 @@ void StoryScope::FindOperations()
         ReferencesIn(*violation.text, kOperationPrefix);
 
     named.insert(named.end(), violation.ops.begin(), violation.ops.end());
-    if (faulty != kNoEvent && trace.events[faulty].op)
-        named.push_back(*trace.events[faulty].op);
+    for (const size_t index : {faulty, detected})
+        if (index != kNoEvent && trace.events[index].op)
+            named.push_back(*trace.events[index].op);
     for (const uint64_t op : named)
         if (links.operations.count(op) > 0 &&
             links.operations.at(op).invoke < end)
@@ -108,7 +131,7 @@ void StoryScope::FindOperations()
 
 void StoryScope::FindHandlers()
 {
-    std::vector<size_t> events = {faulty};
+    std::vector<size_t> events = {faulty, detected};
     size_t warning = kNoEvent;
 
     // Skip multi-line messages: they may contain stack frame numbers such as
@@ -130,9 +153,13 @@ void StoryScope::FindHandlers()
         FindStrayReplies(op);
     handlers.insert(stray_replies.begin(), stray_replies.end());
     if (trace.run.tested)
-        handlers.insert(SuspectHandler(trace, links));
-    else if (faulty != kNoEvent)
+        essential.insert(SuspectHandler(trace, links));
+    else if (detected != kNoEvent)
         FindCrashDemo();
+    else
+        FindInterruptedHandler();
+    FindFirstUseOfVersion();
+    handlers.insert(essential.begin(), essential.end());
     handlers.erase(handlers.lower_bound(end), handlers.end());
 }
 
@@ -143,8 +170,10 @@ void StoryScope::FindInvalidSend()
     for (size_t i = 0; i < end; i++)
         if (trace.events[i].invalid && links.events[i].handler != kNoEvent)
             invalid_send = i;
-    if (invalid_send != kNoEvent)
-        handlers.insert(links.events[invalid_send].handler);
+    if (invalid_send == kNoEvent)
+        return;
+    handlers.insert(links.events[invalid_send].handler);
+    essential.insert(links.events[invalid_send].handler);
 }
 
 // A monitor may crash and restart the faulty node at the end of the run,
@@ -164,11 +193,41 @@ void StoryScope::FindCrashDemo()
             last_sender = links.events[i].handler;
         if (event.kind == "crash") {
             has_crashed = true;
-            handlers.insert(last_sender);
+            essential.insert(last_sender);
         }
     }
     if (has_crashed)
-        handlers.insert(last_sender);
+        essential.insert(last_sender);
+}
+
+// If a register uses one version for two values, or two versions for one put,
+// selects the handler of the first use.
+void StoryScope::FindFirstUseOfVersion()
+{
+    if (faulty >= end || trace.events[faulty].label != "store")
+        return;
+    const TraceEvent &second = trace.events[faulty];
+    const auto op = links.events[faulty].op;
+
+    for (size_t i = 0; i < faulty; i++)
+        if (const TraceEvent &first = trace.events[i];
+            first.label == "store" && first.key == second.key &&
+            (first.version == second.version ||
+             (op && links.events[i].op == op))) {
+            if (first.version != second.version || first.value != second.value)
+                essential.insert(links.events[i].handler);
+            return;
+        }
+}
+
+// A lab's own invariant stops the run in the middle of a handler, without
+// naming an event.
+void StoryScope::FindInterruptedHandler()
+{
+    if (trace.run.HasOwnProtocol() && violation.ops.empty() && end > 0 &&
+        trace.events[end - 1].time_us == violation.time_us &&
+        !trace.events[end - 1].op)
+        essential.insert(HandlerOf(trace, links, end - 1));
 }
 
 // Finds replies that belong to another request but may have been counted
@@ -229,14 +288,15 @@ void StoryScope::FindKeys()
     for (const uint64_t op : ops)
         follow(links.operations.at(op).invoke);
     follow(faulty);
+    follow(detected);
     if (keys.empty() && violation.key)
-        keys.insert(*KeyOf(end));
+        keys.insert(*KeyOf(links.violations.front()));
     if (keys.empty())
         FindKeyInMessage();
     if (!Match(*violation.text, "\\bviews?\\b").empty())
         return; // membership does not depend on any key
     // Otherwise, the test was probably checking the last key that it used.
-    for (size_t i = end; keys.empty() && faulty == kNoEvent && i-- > 0;)
+    for (size_t i = end; keys.empty() && detected == kNoEvent && i-- > 0;)
         if (trace.run.tested ? trace.events[i].kind == "recv" &&
                                    trace.events[i].n == trace.run.tested
                              : trace.events[i].kind == "invoke")

@@ -3,6 +3,7 @@
 #pragma once
 
 #include "trace/event_text.h"
+#include "trace/wrong_step.h"
 
 #include <set>
 #include <string>
@@ -27,14 +28,20 @@ struct StoryScope {
 
     const Trace &trace;
     const TraceLinks &links;
-    const size_t end; // the index of the violation
     const TraceEvent &violation;
-    const size_t faulty; // see FaultyEvent
+    const size_t detected; // see DetectedAt
+    const WrongStep wrong; // has no event if nothing can be blamed
+    const size_t faulty = wrong.event;
+    // The story covers the events before this index. A history checker runs
+    // after the workload, so the run may have continued past the violation.
+    const size_t end;
 
     std::set<uint64_t> ops; // the operations that the violation names
     std::set<std::string> keys;
     // Handlers to describe in full, even if they involve other keys.
     std::set<size_t> handlers;
+    // The handlers that even a shortened story must show.
+    std::set<size_t> essential;
     // Replies that may have been counted towards the wrong operation.
     std::set<size_t> stray_replies;
     // The "send" event of the last invalid message that a node sent.
@@ -49,6 +56,8 @@ struct StoryScope {
     void FindHandlers();
     void FindInvalidSend();
     void FindCrashDemo();
+    void FindFirstUseOfVersion();
+    void FindInterruptedHandler();
     void FindStrayReplies(uint64_t op);
     void FindKeys();
     void FindKeyInMessage();

@@ -13,7 +13,8 @@ namespace judge
 {
 
 struct StoryStep {
-    // If a story must be shortened, the lowest-ranked steps are dropped first.
+    // If a story must be shortened, the lowest-ranked steps are dropped first,
+    // unless they are essential or mentioned.
     enum Rank { kDetail, kState, kEvidence, kDecisive };
 
     std::string kind; // "operation", "fault", "change" or "message"
@@ -28,9 +29,9 @@ struct StoryStep {
     bool is_wrong = false; // set only if the trace proves that it broke a rule
     uint64_t event_number = 0;           // the event to examine in a debugger
     std::vector<std::string> notes = {}; // the nodes' debug output
-    // The effect that makes this step wrong. It is unset if the violation
-    // already identifies that effect.
-    size_t wrong_effect = kNoEvent;
+    bool is_essential = false;           // see story_essentials.h
+    // The position in Story::sentence at which it first mentions this step.
+    size_t mentioned_at = std::string::npos;
 };
 
 // Returns the steps of a cluster run: operations, faults and replica changes.

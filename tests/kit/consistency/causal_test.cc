@@ -80,6 +80,14 @@ TEST(Causal, ReportsAConcurrentWriteThatWasLost)
     EXPECT_EQ(finding.pattern, "lost write");
 }
 
+TEST(Causal, ReportsTheLostSuccessorOfAReplacedValue)
+{
+    EXPECT_EQ(Check({Put(1, "a", 1, 2), Get(2, "a", 3, 4),
+                     PutAfter(3, "b", 2, 5, 6), GetAll(4, {}, 7, 8)})
+                  .missing,
+              3);
+}
+
 TEST(Causal, ListsTheDescendantsOfAPut)
 {
     // "b" descends from "a", and "d" from both "b" and "c". "e" has no

@@ -22,7 +22,8 @@ ExplainWith(const std::string &invocation,
             const std::vector<std::string> &events,
             const std::function<std::string(const Trace &, uint64_t)> &explain)
 {
-    std::string trace = "{\"trace\":1,\"nodes\":[1,2,3]}\n";
+    std::string trace = R"({"trace":1,"nodes":[1,2,3],"program":"dvv"})"
+                        "\n";
     uint64_t number = 0;
 
     const auto add = [&](const std::string &event) {
@@ -57,17 +58,17 @@ TEST(ExplainMissingValue, NamesTheLastHolder)
 {
     EXPECT_EQ(
         Explanation({Put(1, "<1:1> a"), Put(2, "<3:1> aa | <1:1> a | <2:1> c"),
-                     Put(1, "<1:2> b"), Put(2, "<1:2> b | <2:1> c")}),
+                     Put(1, "<3:2> b"), Put(2, "<3:2> b | <2:1> c")}),
         "n2 was the last node to hold \"a\", as <1:1> a, until it overwrote "
-        "that version with <1:2> b | <2:1> c at #4");
+        "that version with <3:2> b | <2:1> c at #4");
 }
 
-TEST(ExplainMissingValue, ParsesDottedVersions)
+TEST(ExplainMissingValue, NamesTheOriginOfASetThatOthersMerge)
 {
     EXPECT_EQ(
-        Explanation({Put(1, "(1, 1) a of <1:1>"), Put(1, "(1, 2) b of <1:2>")}),
-        "n1 was the last node to hold \"a\", as (1, 1) a, until it overwrote "
-        "that version with (1, 2) b of <1:2> at #2");
+        Explanation({Put(1, "(1, 1) a of <1:1>"), Put(2, "(1, 1) a of <1:1>"),
+                     Put(1, "(1, 2) b of <1:2>"), Put(2, "(1, 2) b of <1:2>")}),
+        "n1 superseded \"a\", held as (1, 1) a, with (1, 2) b of <1:2> at #3");
 }
 
 TEST(ExplainMissingValue, TracksDeletesCrashesAndWipes)
@@ -86,18 +87,18 @@ TEST(ExplainMissingValue, TracksDeletesCrashesAndWipes)
         prefix + "lost its disk at #4");
     // A crash rolls back only the number of writes given in its `lost` field.
     EXPECT_EQ(Explanation({Put(1, "<1:1> a"), R"("e":"sync","n":1)",
-                           Put(1, "<1:2> b"), R"("e":"crash","n":1,"lost":1)"}),
-              "At #5 n1 held \"a\"");
+                           Put(1, "<2:2> b"), R"("e":"crash","n":1,"lost":1)"}),
+              "At #5 n1 held \"a\" or a descendant");
     EXPECT_EQ(Explanation({Put(1, "<1:1> a"), Put(1, "", "mine"),
                            R"("e":"crash","n":1,"lost":1)"}),
-              "At #4 n1 held \"a\"");
+              "At #4 n1 held \"a\" or a descendant");
 }
 
 TEST(ExplainMissingValue, NamesTheRemainingHolders)
 {
     EXPECT_EQ(Explanation({Put(3, "<1:1> a"), Put(2, "<2:1> c | <1:1> a"),
                            Put(1, "<2:1> aa")}),
-              "At #4 n2 and n3 held \"a\"");
+              "At #4 n2 and n3 held \"a\" or a descendant");
 }
 
 TEST(ExplainMissingValue, ReportsAValueThatWasNeverStored)
@@ -118,14 +119,18 @@ TEST(ExplainMissingValue, IsEmptyIfStoresCannotBeDecoded)
     EXPECT_EQ(Explanation({Put(1, "<1:1> a"), Put(2, ""), Put(1, "<1:2> b")}),
               "");
     EXPECT_EQ(ExplainMissingValue(ReadTrace("{\"trace\":1}\n"), 7, 9), "");
-    // This value is too long to appear in full in the `holds` field.
-    const std::string value(41, 'v');
+}
+
+TEST(ExplainMissingValue, FollowsAValueThatSetsTruncate)
+{
+    const std::string shown(40, 'v'), value = shown + "w";
+
     EXPECT_EQ(Explanation(
-                  {Put(1, "<1:1> " + value), Put(1, "<1:2> b")},
+                  {Put(1, "<1:1> " + shown + "...")},
                   R"("e":"invoke","op":7,"client":0,"n":1,"do":"put","key":"x")"
                   R"(,"value":")" +
                       value + "\""),
-              "");
+              "At #2 n1 held " + Quoted(value) + " or a descendant");
 }
 
 TEST(ExplainObsoleteValue, NamesTheFirstHolder)

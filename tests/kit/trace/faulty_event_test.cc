@@ -43,7 +43,7 @@ class TestedNodeTrace
     }
     void Write()
     {
-        Add(R"("e":"put","n":1,"key":"f","value":"\\x00\\x00\\x00\\x0d")");
+        Add(R"("e":"put","n":1,"key":"c","value":"\\x00\\x00\\x00\\x0d")");
     }
     size_t Suspect() const
     {
@@ -76,7 +76,7 @@ TEST(FaultyEventTest, MapsEventsToTheirHandlers)
         EXPECT_EQ(HandlerOf(trace, links, index), 3u) << index;
     EXPECT_EQ(HandlerOf(trace, links, 15), 13u);      // a return
     EXPECT_EQ(HandlerOf(trace, links, 16), kNoEvent); // a crash
-    EXPECT_EQ(FaultyEvent(trace, links), kNoEvent);
+    EXPECT_EQ(FaultyEvent(trace, links), 14u); // the early acknowledgement
 }
 
 // The faulty event belongs to an operation that the violation does not name.

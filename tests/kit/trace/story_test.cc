@@ -67,7 +67,8 @@ TEST(StoryTest, HasOperationsFaultsAndChanges)
         StepTexts(StoryOfTrace(kStaleGet)),
         (Sentences{"Client 0 puts \"b\" at node 1. Node 1 stores a new value. "
                    "Node 2 misses a \"store\" from node 1, which is sent only "
-                   "once. The put succeeds, acknowledged by node 1 itself.",
+                   "once. The put succeeds, acknowledged by node 1 itself. "
+                   "The coordinator had only 1 of the W=2 acknowledgements.",
                    "Node 1 crashes.",
                    "Client 1's get at node 2 reads nothing from node 2 itself, "
                    "and returns nothing."}));
@@ -269,7 +270,7 @@ TEST(StoryTest, ASummaryKeepsTheWrongStepAndTheCommands)
     EXPECT_EQ(ScreenLines(FormatSummary(report)), kSummaryLines);
     report.is_run = true;
     report.story.steps.assign(100, {"fault", 1, "Node 1 crashes."});
-    report.story.steps[6].is_wrong = true;
+    report.story.steps[6].is_wrong = report.story.steps[6].is_essential = true;
     const std::string text = FormatSummary(report);
 
     EXPECT_EQ(ScreenLines(text), kSummaryLines);

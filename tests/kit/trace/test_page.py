@@ -352,7 +352,7 @@ def test_the_evidence_comes_first_and_is_never_truncated(
     text = page.text(".broken .text").replace("#", "")
     assert '"a" is older' in text
     page.run("document.querySelector('.broken .top [data-to]').click()")
-    assert page.values("[aria-current]", "class") == ["row violation"]
+    assert page.values("[aria-current]", "class") == ["row reply effect faulty"]
     assert '"a" is older' not in page.text("#details") + page.text("#list")
     assert page.console_is_clean()
 
@@ -402,9 +402,11 @@ def test_descriptions_are_not_clipped(
 def test_folds_each_handler_into_one_row(chromium: Chrome, make_page: MakePage) -> None:
     events = events_of(STALE_GET)
     page = Page(chromium, make_page(STALE_GET), height=1900, folded=True)
-    assert "replies to client 0: ok" in page.text("[aria-current]")
+    # The handler that replied too early stays unfolded.
+    assert 'replies to put x "b" (op 0): ok' in page.text("[aria-current]")
     page.view("all")
-    assert {events[i]["e"] for i in page.rows()} <= {
+    reply = int(page.values("[aria-current]", "data-row")[0])
+    assert {events[i]["e"] for i in page.rows() if abs(i - reply) > 1} <= {
         "invoke",
         "recv",
         "cut",
@@ -485,7 +487,9 @@ def test_bars_show_the_values(chromium: Chrome, make_page: MakePage) -> None:
     assert page.text(".bar[data-op='1'] .ask") == 'put "v" y'
 
 
-def test_opens_at_a_put_that_is_missing(chromium: Chrome, make_page: MakePage) -> None:
+def test_opens_at_the_get_that_misses_a_put(
+    chromium: Chrome, make_page: MakePage
+) -> None:
     events: list[dict[str, object]] = []
     for op in range(30):
         do = {"do": "put", "value": f"v{op}"} if op < 29 else {"do": "get"}
@@ -502,8 +506,9 @@ def test_opens_at_a_put_that_is_missing(chromium: Chrome, make_page: MakePage) -
     lines = [json.dumps({"i": i, "t": 0, **event}) for i, event in enumerate(events)]
     head = '{"trace":1,"program":"dvv","nodes":[1]}'
     page = Page(chromium, make_page("\n".join([head, *lines])))
+    assert page.values("#bars .bar.chosen", "data-op") == ["29"]
+    assert page.text("[data-evidence='12'] .sign") == ""
     assert page.values("#bars .bar.missing", "data-op") == ["12"]
-    assert page.values("#bars .bar.chosen", "data-op") == ["12"]
     assert 'op 12 put x "v12" → ok, client 1, #48 to #51 missing' in page.text(
         ".broken .evidence"
     )
@@ -684,7 +689,6 @@ def test_handles_ten_thousand_events(chromium: Chrome, make_page: MakePage) -> N
     page = Page(chromium, make_page(trace))
 
     # The page opens at the reply that violated the rule.
-    violation = next(e for e in events if e["e"] == "violation")
     answer = premature_reply(page, events)
     assert page.is_in_view(f"[data-row='{answer}']")
     page.view("all")
@@ -697,12 +701,11 @@ def test_handles_ten_thousand_events(chromium: Chrome, make_page: MakePage) -> N
     assert bars == kinds["invoke"]
     assert blank == 0  # no blank area at any scroll position
     assert max_elements < 4000  # only the area near the viewport is drawn
-    page.run(
-        f"document.querySelector('.broken [data-to=\"{violation['i']}\"]').click()"
-    )
-    assert page.is_in_view(".row.violation")
+    assert not page.count(f"[data-row='{answer}']")  # the walk has left it behind
     page.press("f")
-    assert page.values("[aria-current]", "data-row") == [str(answer)]
+    # The put went wrong before its reply, when it stored after too few replies.
+    (current,) = map(int, page.values("[aria-current]", "data-row"))
+    assert current < answer and events[current]["kind"] == "store"
     assert page.is_in_view("[aria-current]")
     page.view("only")
     assert page.text("#shown").endswith(f" of {len(events)} events")

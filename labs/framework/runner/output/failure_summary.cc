@@ -108,9 +108,24 @@ std::string SummaryRule(const ReportFields &fields)
                : fields.rule;
 }
 
-} // namespace
+// Removes sentences from the end of `seen` until it fits in `max_lines` lines,
+// or has only one left.
+std::string LeadingSentences(std::string seen, size_t max_lines, size_t columns)
+{
+    for (size_t end; (end = seen.rfind(". ")) != std::string::npos &&
+                     ScreenLines(SummaryLines(field::kSeen, seen, kSummaryLines,
+                                              columns)) > max_lines;)
+        seen.erase(end + 1);
+    return seen;
+}
 
-std::string FormatSummary(const ReportFields &fields, size_t columns)
+// The maximum numbers of lines for the fields that precede a story.
+struct StoryLayout {
+    size_t seen, expected;
+};
+
+std::string SummaryWithLayout(const ReportFields &fields, StoryLayout layout,
+                              size_t columns)
 {
     // For a crash, the debugger is more useful than the story and the picture.
     const bool prefers_picture =
@@ -134,8 +149,12 @@ std::string FormatSummary(const ReportFields &fields, size_t columns)
                              columns);
     };
 
-    add(field::kSeen, SummarySeen(fields), has_story ? 5 : 11);
-    add(field::kExpected, fields.expected, has_story ? 3 : 4);
+    const std::string seen =
+        has_story ? LeadingSentences(SummarySeen(fields), layout.seen, columns)
+                  : SummarySeen(fields);
+
+    add(field::kSeen, seen, has_story ? layout.seen : 11);
+    add(field::kExpected, fields.expected, has_story ? layout.expected : 4);
     add(field::kWhere, ShortWhere(fields.where, 2, columns), 2);
     add(field::kHint, fields.hint, 3);
     if (!has_story) {
@@ -144,7 +163,8 @@ std::string FormatSummary(const ReportFields &fields, size_t columns)
             text += LastCalls(fields.calls, lines_left(), columns);
         return text + commands;
     }
-    text += ReportText(FormatShortStory(fields.story, lines_left(), columns));
+    text += ReportText(
+        FormatShortStory(fields.story, lines_left(), seen.size(), columns));
     // Add the test's rule and the debugger's command only if they still fit.
     const auto if_it_fits = [&](const std::string &lines) {
         return ScreenLines(lines, columns) <= lines_left() ? lines : "";
@@ -152,6 +172,18 @@ std::string FormatSummary(const ReportFields &fields, size_t columns)
     text += if_it_fits(SummaryLines(field::kTestRule, SummaryRule(fields),
                                     kSummaryLines, columns));
     return text + commands + if_it_fits(debug);
+}
+
+} // namespace
+
+std::string FormatSummary(const ReportFields &fields, size_t columns)
+{
+    const std::string text = SummaryWithLayout(fields, {5, 3}, columns);
+
+    // Make room for the steps that the story cannot omit.
+    return ScreenLines(text, columns) <= kSummaryLines
+               ? text
+               : SummaryWithLayout(fields, {3, 2}, columns);
 }
 
 std::string Gist(const ReportFields &fields, size_t columns)

@@ -16,7 +16,7 @@ namespace judge
 constexpr size_t kSummaryLines = 18;
 
 // Returns at most kSummaryLines lines, starting with the "Seen" field. Commands
-// are never truncated.
+// and the essential steps of a story are never omitted, even if they need more.
 std::string FormatSummary(const ReportFields &fields,
                           size_t columns = kColumns);
 

@@ -51,12 +51,15 @@ FormattedField StoryHeading(const Story &story, size_t shown, size_t columns)
     return VerbatimField(field::kStory, line.substr(label.size()));
 }
 
-// Selects steps by importance, and later steps before earlier ones. Gaps in the
-// numbering show where steps were omitted.
-FormattedReport FitStory(const Story &story, size_t max_lines, bool is_detailed,
-                         size_t columns)
+// Selects the essential steps and those that the first `seen_size` bytes of the
+// story's sentence mention, even if they exceed `max_lines`. Fills the
+// remaining lines by importance, and with later steps before earlier ones. Gaps
+// in the numbering show where steps were omitted.
+FormattedReport FitStory(const Story &story, size_t max_lines, size_t seen_size,
+                         bool is_detailed, size_t columns)
 {
     constexpr size_t kRecent = 3;
+    constexpr int kRequired = 2 * StoryStep::kDecisive + 1;
     const size_t count = story.steps.size();
     std::set<std::pair<int, size_t>, std::greater<>> order;
     std::map<size_t, FormattedReport> shown;
@@ -65,17 +68,18 @@ FormattedReport FitStory(const Story &story, size_t max_lines, bool is_detailed,
     for (size_t i = 0; i < count; i++) {
         const StoryStep &step = story.steps[i];
 
-        order.insert({step.is_wrong ? 9
-                                    : std::max(2 * step.rank,
-                                               i + kRecent >= count ? 3 : 0),
-                      i});
+        order.insert(
+            {step.is_essential || step.mentioned_at < seen_size
+                 ? kRequired
+                 : std::max(2 * step.rank, i + kRecent >= count ? 3 : 0),
+             i});
     }
     for (const auto &[importance, index] : order) {
         const FormattedReport step =
             FormatStoryStep(story, index, is_detailed, columns);
 
         lines += ScreenLines(ReportText(step), columns);
-        if (lines > max_lines)
+        if (lines > max_lines && importance < kRequired)
             break;
         shown[index] = step;
     }
@@ -94,13 +98,13 @@ FormattedReport FormatStory(const Story &story)
 {
     constexpr size_t kMaxLines = 80;
 
-    return FitStory(story, kMaxLines, true, kColumns);
+    return FitStory(story, kMaxLines, story.sentence.size(), true, kColumns);
 }
 
 FormattedReport FormatShortStory(const Story &story, size_t max_lines,
-                                 size_t columns)
+                                 size_t seen_size, size_t columns)
 {
-    return FitStory(story, max_lines, false, columns);
+    return FitStory(story, max_lines, seen_size, false, columns);
 }
 
 } // namespace judge

@@ -5,6 +5,7 @@
 #include "trace/story.h"
 
 #include <cstddef>
+#include <cstdint>
 
 namespace judge
 {
@@ -12,8 +13,11 @@ namespace judge
 // Formats the story for a full report, with event numbers and debug output.
 FormattedReport FormatStory(const Story &story);
 
-// Formats as many of the most important steps as fit in `max_lines` lines.
+// Formats as many of the most important steps as fit in `max_lines` lines. The
+// essential steps are always included, as are those that the first `seen_size`
+// bytes of the story's sentence mention.
 FormattedReport FormatShortStory(const Story &story, size_t max_lines,
+                                 size_t seen_size = SIZE_MAX,
                                  size_t columns = kColumns);
 
 } // namespace judge

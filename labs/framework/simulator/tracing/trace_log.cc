@@ -7,12 +7,6 @@
 
 namespace judge
 {
-namespace
-{
-
-constexpr size_t kShown = 60; // longer keys and values are truncated
-
-} // namespace
 
 std::string TraceNote(std::string_view bytes)
 {
@@ -34,9 +28,9 @@ std::string TraceNote(std::string_view bytes)
 
 std::string TraceBytes(std::string_view bytes)
 {
-    std::string text = TraceNote(bytes.substr(0, kShown));
+    std::string text = TraceNote(bytes.substr(0, kTracedBytes));
 
-    if (bytes.size() > kShown)
+    if (bytes.size() > kTracedBytes)
         text += "...(" + std::to_string(bytes.size()) + " bytes)";
     return text;
 }

@@ -21,7 +21,7 @@ function storeList(node, index) {
           ),
         ];
   };
-  const store = storeAt(node, index);
+  const store = new Map([...storeAt(node, index)].filter(([key]) => !isKitRecord(key)));
   return html(
     "div",
     {},

@@ -9,7 +9,7 @@ function isEvidence({ index, handler }) {
 }
 
 const isBookkeeping = ({ kind, fields }) =>
-  ["sync", "timer", "cancel"].includes(kind) || (kind === "put" && isOperationLimit(fields.key));
+  ["sync", "timer", "cancel"].includes(kind) || (kind === "put" && isKitRecord(fields.key));
 
 // Returns the indexes of the events that the folded view omits: bookkeeping, timers that do nothing
 // else, and each node's first start, unless it sends or prints something.
@@ -49,13 +49,14 @@ function continuesRow(row, event) {
 
 // The fields of a send event that a brief description omits, or shows without their names.
 const envelopeFields = ["e", "i", "t", "n", "to", "m", "of", "kind", "operation", "payload"];
-const unnamedFields = ["key", "version", "value", "versions"];
+const unnamedFields = ["key", "version", "value", "versions", "invalid"];
 
 // Describes a message's contents briefly, as in: x 3.1 "b"
 function contentsOf(message) {
   const { fields, tags } = events[message.send];
   const text = (value) => (typeof value === "string" ? value : JSON.stringify(value));
   return [
+    fields.invalid && `(${fields.invalid})`,
     tags.size,
     fields.key,
     fields.version ?? (versionLabels.includes(message.label) && "0.0"),

@@ -94,12 +94,13 @@ function findMessages() {
   for (const event of events) {
     const { fields, kind, index } = event;
     if (kind === "send") {
+      const label = fields.kind === "?" ? "invalid" : fields.kind;
       messages.set(fields.m, {
         number: fields.m,
         from: fields.n,
         to: fields.to,
-        label: fields.kind,
-        title: event.tags.name ? `${fields.kind}:${event.tags.name}` : fields.kind,
+        label,
+        title: event.tags.name ? `${label}:${event.tags.name}` : label,
         version: fields.version,
         value: fields.value,
         key: event.key,
@@ -186,7 +187,7 @@ function findOperations() {
 
 // ---- Violations ----
 
-let violations, involved, missing, faulty, faultyHandler, explaining, brokenSpan;
+let violations, involved, missing, faulty, faultyHandler, detected, explaining, brokenSpan;
 
 // The numbers of the events that the explanations of the violations refer to.
 let cited;
@@ -198,9 +199,13 @@ function citedBy(violation) {
   const indexes = operationsOf(violation).flatMap(({ reply, end }) => [reply, end]);
   return [
     ...references.flatMap((text) => text.match(/\d+/g).map(Number)),
-    ...[faulty, ...indexes].map((index) => events[index]?.fields.i),
+    ...[faulty, detected, ...indexes].map((index) => events[index]?.fields.i),
   ];
 }
+
+// Returns the events of a story step that belong to no client operation, but can lose data.
+const causesInStep = (step) =>
+  step.events.filter((index) => ["crash", "wipe", "open", "delete"].includes(events[index].kind));
 
 function findViolations() {
   violations = events.filter((event) => event.kind === "violation");
@@ -213,12 +218,15 @@ function findViolations() {
   // The first event that broke a rule, and its handler. Either may be `none`.
   faulty = links.focus.faulty;
   faultyHandler = links.focus.handler;
+  // The event that revealed the violation, which may be correct, or `none`.
+  detected = links.focus.detected;
   cited = new Set(violations.flatMap(citedBy));
   // The events that explain the failure, which are shown even if they belong to other operations.
   explaining = new Set([
     faulty,
     faultyHandler,
     ...links.focus.causes,
+    ...(links.story?.steps ?? []).flatMap(causesInStep),
     ...events
       .filter((event) => faultyHandler !== none && event.handler === faultyHandler)
       .map((event) => event.index),
@@ -250,7 +258,7 @@ const hadTooFew = (operation) =>
 
 // Returns the operation that the reader should examine first for this violation. In order of
 // preference, this is:
-// - the put that a get missed;
+// - the operation whose event broke a rule;
 // - the first operation that succeeded with too few replies;
 // - the get that returned last, since the history was consistent until it returned (gets are
 //   preferred because a put returns no value that could be wrong);
@@ -262,7 +270,7 @@ function suspectOf(violation) {
   const gets = ended.filter((operation) => operation.do === "get");
   const last = (some) => some.reduce((best, one) => (best?.end > one.end ? best : one), undefined);
   return (
-    operations.get(violation.fields.missing) ??
+    ops.find(({ number }) => number === events[faulty]?.op) ??
     ops.find(hadTooFew) ??
     last(gets) ??
     last(ended) ??

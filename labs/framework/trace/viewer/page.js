@@ -57,13 +57,14 @@ function goTo(index) {
   if (!isVisible(index)) scroller.scrollTop = yOf(index) - scroller.clientHeight / 2;
 }
 
-// Selects the first event that broke the rule. If the trace does not identify one, selects the
-// reply of the failing operation and scrolls as much of the operation into view as fits. No events
-// are dimmed.
+// Selects the first event that broke the rule, or else the one that revealed the violation. If the
+// trace identifies neither, selects the reply of the failing operation and scrolls as much of the
+// operation into view as fits. No events are dimmed.
 function showBroken(violation = violations[0]) {
   if (!violation) return;
   if (faulty !== none) return goTo(faulty);
   if (faultyHandler !== none) return goTo(faultyHandler);
+  if (detected !== none) return goTo(detected);
   const suspect = suspectOf(violation);
   if (!suspect) return goTo(violation.index);
   if (!isVisible(suspect.invoke) && filter.only) showOnly(false);

@@ -175,6 +175,9 @@ function integerOf(bytes) {
   return big < little ? big : little;
 }
 
+// Returns whether the kit wrote a store entry for itself, such as the store's format.
+const isKitRecord = (key) => links.kitRecords.includes(key);
+
 const usesCoordinator = () => ["versions", "dynamo"].includes(links.protocol);
 
 // The library reserves operation numbers in batches, and stores the end of the current batch.

@@ -91,8 +91,11 @@ function drawStory() {
   else if (steps.length > maxFittingSteps || !densities.some(fits)) draw(scrollingDensity);
 }
 
+// Shows the end of the story, where the violation is, and scrolls back only as far as is needed to
+// show the wrong step.
 function revealWrongStep() {
   const heading = element("steps").querySelector(".wrong summary") ?? stepHeadings().at(-1);
+  if (!narrowScreen.matches) stepHeadings().at(-1)?.scrollIntoView({ block: "nearest" });
   heading?.scrollIntoView({ block: "nearest" });
   return heading;
 }

@@ -75,10 +75,10 @@ function evidence(operation, suspect) {
 
 // Says which event broke the rule or, if that is unknown, when the violation was detected.
 function placeOf(violation) {
-  const event = events[faulty] ?? violation;
-  const inHandler = event !== violation && faultyHandler !== none && faultyHandler !== faulty;
+  const event = events[faulty] ?? events[detected] ?? violation;
+  const inHandler = faulty !== none && faultyHandler !== none && faultyHandler !== faulty;
   return [
-    event === violation || violation.fields.symptom ? "detected at " : "at ",
+    faulty === none ? "detected at " : "at ",
     eventLink(event.index),
     `, ${timeText(event.fields.t)}`,
     ...(inHandler ? [", in the handler of ", eventLink(faultyHandler)] : []),
