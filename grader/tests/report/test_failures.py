@@ -6,15 +6,20 @@ tests/kit/journeys/test_addresses.py follows the same links with real submission
 import json
 import re
 import shutil
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote
 
 import pytest
 
+from grader.common.students import person
+from grader.report.pages.failures_page import FailurePages
 from grader.results import traces
+from grader.scores.class_results import row
 from grader.tests.support.course import HIDDEN, Course, call, grade
 from grader.tests.support.html_text import text_of
+from grader.tests.support.sample_results import graded, lab_results
 from tests.support import ROOT, git, write_files
 
 
@@ -119,3 +124,11 @@ def test_a_damaged_trace_gets_no_address(course: Course, capsys: Any) -> None:
     assert call(course, "test", "ada") == 0
     output = capsys.readouterr().out
     assert "the stored trace is damaged" in output and not pictures(output)
+
+
+def test_a_teams_page_names_every_member(course: Course) -> None:
+    ada = row(course.lab, graded(course.lab, {HIDDEN[0]: "x"}, name="Ada"))
+    team = [ada, replace(ada, student=person("Bo"))]
+    (result,) = ada.results
+    pages = FailurePages(lab_results(course.lab, result), team, 0, course.out)
+    assert "Failures of Ada, Bo " in text_of(pages.page(result))

@@ -72,3 +72,4 @@ def make_serve(folder: Path) -> Iterator[str]:
             yield next(lines).split()[1]
         finally:
             server.terminate()
+            server.communicate()
