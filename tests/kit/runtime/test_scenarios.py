@@ -290,7 +290,8 @@ def test_a_lying_node_fools_the_plain_register(tmp_path):
     status, output = run(tmp_path, REGISTER + text + "expect nothing\n")
     assert status == 0, output
     status, output = run(tmp_path, REGISTER + text + "verify\n")
-    assert status == 1 and "FAILED" in output and "forged" in output, output
+    assert status == 0 and "does not tolerate a Byzantine node" in output, output
+    assert 'returned "forged"' in output and "guarantees hold" not in output
 
 
 def test_heal_ends_a_lie(tmp_path):

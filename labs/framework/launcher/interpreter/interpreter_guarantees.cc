@@ -299,7 +299,8 @@ void Interpreter::RunVerify(const NemesisLine &line)
     ReportVerdict();
     if (FailedExpectations() == 0 &&
         verdict_.verdict == Finding::Verdict::Holds)
-        hooks_.print("the guarantees hold\n");
+        hooks_.print(limitation_ ? "no bug was found\n"
+                                 : "the guarantees hold\n");
     Steps().SetHeld(held);
 }
 
