@@ -91,11 +91,12 @@ GRADED_TEST(MaskingChoose, HandlesManyReplies,
     CompareChoice(t, replies, /*f=*/1);
 }
 
-// Runs a get and a put on five replicas, of which the first to be contacted is
-// Byzantine and replies with `lie`. The second has missed the last put and holds
-// `missed`. The others hold `latest`.
+// Runs a get and a put on five replicas, which are numbered from 0 in the order
+// in which they are contacted. Replica `liar` is Byzantine and replies with
+// `lie`. Another one has missed the last put and holds `missed`. The others hold
+// `latest`.
 void ExpectOutvoted(Trial &t, const Copy &lie, const Copy &missed,
-                    const Copy &latest)
+                    const Copy &latest, size_t liar = 0)
 {
     Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
     setup.nodes++;
@@ -110,10 +111,10 @@ void ExpectOutvoted(Trial &t, const Copy &lie, const Copy &missed,
         op.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
             const size_t index = order.emplace(to, order.size()).first->second;
 
-            replicas.Store(to, index == 1 ? missed : latest);
+            replicas.Store(to, index == (liar == 0 ? 1 : 0) ? missed : latest);
             if (!op.result)
-                op.Deliver(to, index == 0 ? ReplyTo(request, lie)
-                                          : replicas.Reply(to, request));
+                op.Deliver(to, index == liar ? ReplyTo(request, lie)
+                                             : replicas.Reply(to, request));
             op.ExpectVersionAbove(t, latest.stamp);
         });
         if (is_put) {
@@ -142,8 +143,10 @@ GRADED_TEST(Masking, IgnoresPlausibleForgeries,
 
     ExpectOutvoted(t, {{3, writer}, old.value}, old, latest);
     ExpectOutvoted(t, {latest.stamp, old.value}, old, latest);
-    ExpectOutvoted(t, {latest.stamp, common + "1"}, old,
-                   {latest.stamp, common + "2"});
+    // A get may return any of the replies that it considers equal.
+    for (size_t liar = 0; liar < setup.r; liar++)
+        ExpectOutvoted(t, {latest.stamp, common + "1"}, old,
+                       {latest.stamp, common + "2"}, liar);
     for (const int bits : {16, 32, 53}) {
         const uint64_t limit = uint64_t{1} << bits;
         const Copy below = {{limit - 1, writer}, "old"};
