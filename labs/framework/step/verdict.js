@@ -54,7 +54,7 @@ function verdictParts() {
 // and the cards then get their space back.
 function showsViolation() {
   if (!state.violation && !state.puzzle?.solved) return false;
-  return state.stopped || state.pending.length === 0 || latestEvents().includes(events[faulty]);
+  return state.stopped || state.pending.length === 0 || latestEvents().includes(events[detected]);
 }
 
 function adviceText() {

@@ -282,7 +282,7 @@ UnfinishedOperation(const Trace &trace, const TraceLinks &links, uint64_t op)
     const auto age_us = [&](size_t index) {
         return trace.events[index].time_us - request.time_us;
     };
-    size_t last_send = kNoEvent;
+    size_t last_send = kNoEvent, last_deadline = kNoEvent;
 
     if (end == operation.reply && trace.events[end].code != DYN_EUNAVAILABLE)
         return UnexplainedError(trace, links, operation);
@@ -298,6 +298,10 @@ UnfinishedOperation(const Trace &trace, const TraceLinks &links, uint64_t op)
         if (event.kind == "send" && !IsReplyLabel(*event.label) &&
             event.key == trace.events[operation.invoke].key)
             last_send = i;
+        if (event.kind == "timer" &&
+            event.timer_kind == TIMER_PENDING_DEADLINE &&
+            links.events[i].op == op)
+            last_deadline = i;
         if (event.kind == "fire" && operation.reply == kNoEvent &&
             event.timer_kind == TIMER_PENDING_DEADLINE &&
             links.events[i].op == op &&
@@ -306,6 +310,17 @@ UnfinishedOperation(const Trace &trace, const TraceLinks &links, uint64_t op)
                 i, "the client gets no reply, although give_up_ms has "
                    "passed"};
     }
+    // A timeout may come up to 2 * retry_ms late (coordinator.h). The times in a real trace are too noisy to tell.
+    if (const uint64_t limit_us =
+            (trace.run.give_up_ms + 2 * trace.run.retry_ms) * kUsPerMs;
+        operation.reply == kNoEvent && last_deadline != kNoEvent &&
+        trace.run.world != "real" && age_us(end) >= limit_us &&
+        age_us(last_deadline) +
+                *trace.events[last_deadline].after_ms * kUsPerMs >
+            limit_us)
+        return WrongStep{last_deadline,
+                         "that deadline is later than give_up_ms after the "
+                         "request's arrival"};
     // This allows more backoff than the liveness budget in register.h does.
     if (last_send == kNoEvent ||
         age_us(end) <=

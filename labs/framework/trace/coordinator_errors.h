@@ -42,7 +42,7 @@ std::optional<WrongStep> MissingRepair(const Trace &trace,
                                        const ValueHistory &value);
 
 // Finds the reason why an operation did not succeed: a request that is never
-// retransmitted, a deadline that is ignored, or an error that neither faults
+// retransmitted, a deadline that is late or ignored, or an error that neither faults
 // nor earlier data can explain.
 std::optional<WrongStep>
 UnfinishedOperation(const Trace &trace, const TraceLinks &links, uint64_t op);

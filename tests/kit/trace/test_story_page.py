@@ -162,3 +162,15 @@ def test_text_is_escaped(chromium: Chrome, make_page: MakePage) -> None:
 def test_a_passing_run_has_no_story(chromium: Chrome, make_page: MakePage) -> None:
     load(chromium, make_page("\n".join(STALE_GET.splitlines()[:-1])))
     assert shown(chromium, "#scroller") and not shown(chromium, "#story, #switch")
+
+
+def test_an_invalid_message_is_labelled(chromium: Chrome, make_page: MakePage) -> None:
+    problem = 'a "store" message whose key is empty'
+    events = [
+        {"e": "open", "n": 1, "code": 0},
+        {"e": "send", "n": 1, "to": 2, "m": 1, "kind": "?", "invalid": problem},
+        {"e": "violation", "rule": "r", "text": "t", "at": 1},
+    ]
+    lines = [json.dumps({"i": i, "t": 0, **event}) for i, event in enumerate(events)]
+    load(chromium, make_page("\n".join(['{"trace":1,"nodes":[1,2]}', *lines])))
+    assert texts(chromium, ".sketch .message") == ["invalid"]

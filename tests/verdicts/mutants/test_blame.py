@@ -44,6 +44,7 @@ CASES = [
     ("lab2-register-tells-only-w", "Register.PutReachesAllReplicas", None),
 ]
 MORE_CASES = [
+    ("lab2-register-gives-up-by-halves", "Register.TimesOutWithoutAQuorum", "later"),
     ("lab2-register-cuts-values", "Register.SupportsBinaryKeysAndValues", "different"),
     ("lab3-coordinator-forwards-never-again", "Store.RetransmitsLostMessages", "timer"),
     ("lab2-register-put-waits-for-one", PARTITION, "1 of the W=2"),

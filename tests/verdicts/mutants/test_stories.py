@@ -27,6 +27,7 @@ HARMFUL = [
     if load(name).harm
 ]
 NODES = r"[Nn]odes? ((?:\d+(?:, | and ))*\d+)"
+EARLIER_VALUE = "(?:put of|copy of|drops|supersedes|lacks) "
 # (pattern, event kind, field): the nodes that the pattern captures must appear in that
 # field of an event of that kind.
 NODE_CLAIMS = [
@@ -96,7 +97,7 @@ def unsupported_claims(step, trace, requests):
         ):
             yield pattern
     # A put is identified by its value, which may come from an earlier step.
-    for value in re.findall(r'put of "([^"]*?)(?:"|\.\.\.)', text):
+    for value in re.findall(EARLIER_VALUE + r'"([^"]*?)(?:"|\.\.\.)', text):
         if not any(
             e.get("do") and e.get("value", "").startswith(value) for e in requests
         ):
@@ -109,7 +110,8 @@ def unsupported_claims(step, trace, requests):
         for field in ("value", "holds", "versions", "kind", "text", "key", "payload")
         for string in [str(event.get(field, "")), *event.get("values", [])]
     ]
-    for quoted in re.findall(r'put of "[^"]*"|"(?:sync:)?([^"]*)"|{(.*?)}', text):
+    pattern = EARLIER_VALUE + r'"[^"]*"|"(?:sync:)?([^"]*)"|{(.*?)}'
+    for quoted in re.findall(pattern, text):
         value, dots, _ = "".join(quoted).partition("...")
         whole = re.escape(value) + ("" if dots else r"(?!\w)")
         if not any(re.search(whole, string) for string in strings):
