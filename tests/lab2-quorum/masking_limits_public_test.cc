@@ -93,8 +93,8 @@ GRADED_TEST(MaskingChoose, HandlesManyReplies,
 
 // Runs a get and a put on five replicas, which are numbered from 0 in the order
 // in which they are contacted. Replica `liar` is Byzantine and replies with
-// `lie`. Another one has missed the last put and holds `missed`. The others hold
-// `latest`.
+// `lie`. Another one has missed the last put and holds `missed`. The others
+// hold `latest`.
 void ExpectOutvoted(Trial &t, const Copy &lie, const Copy &missed,
                     const Copy &latest, size_t liar = 0)
 {

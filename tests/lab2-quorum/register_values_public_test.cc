@@ -1,5 +1,6 @@
 // register_values_public_test.cc: tests the register (part B) with values that
-// repeat or are nearly equal. A put is identified by its version, and not by its value.
+// repeat or are nearly equal. A put is identified by its version, and not by
+// its value.
 #include "consistency/linearizable.h"
 #include "lab2-quorum/script_fixture.h"
 

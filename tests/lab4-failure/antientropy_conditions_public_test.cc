@@ -392,8 +392,9 @@ GRADED_WORLD(AntiEntropy, SuspectsNoHealthyPeer, /*cases=*/0, /*explored=*/0,
     cluster.Close();
 }
 
-// Sends a node two successive versions of a key, as a peer's anti-entropy would.
-// Returns the requests with low operation numbers that the node sends in turn.
+// Sends a node two successive versions of a key, as a peer's anti-entropy
+// would. Returns the requests with low operation numbers that the node sends in
+// turn.
 SentMessages LowRequestsAfterRepairs(Trial &t, uint32_t sync_ms)
 {
     Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);

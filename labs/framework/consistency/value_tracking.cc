@@ -1,6 +1,7 @@
 #include "consistency/value_tracking.h"
 
 #include "judge/support/printable.h"
+#include "trace/escapes.h"
 #include "trace/event_text.h"
 #include "trace/value_history.h"
 

@@ -1,6 +1,7 @@
 #include "launcher/session_state.h"
 
 #include "cluster/stage/replicas.h"
+#include "trace/escapes.h"
 #include "trace/event_text.h"
 
 #include <sstream>

@@ -310,7 +310,8 @@ UnfinishedOperation(const Trace &trace, const TraceLinks &links, uint64_t op)
                 i, "the client gets no reply, although give_up_ms has "
                    "passed"};
     }
-    // A timeout may come up to 2 * retry_ms late (coordinator.h). The times in a real trace are too noisy to tell.
+    // A timeout may come up to 2 * retry_ms late (coordinator.h). The times in
+    // a real trace are too noisy to tell.
     if (const uint64_t limit_us =
             (trace.run.give_up_ms + 2 * trace.run.retry_ms) * kUsPerMs;
         operation.reply == kNoEvent && last_deadline != kNoEvent &&

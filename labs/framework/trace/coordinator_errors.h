@@ -42,13 +42,13 @@ std::optional<WrongStep> MissingRepair(const Trace &trace,
                                        const ValueHistory &value);
 
 // Finds the reason why an operation did not succeed: a request that is never
-// retransmitted, a deadline that is late or ignored, or an error that neither faults
-// nor earlier data can explain.
+// retransmitted, a deadline that is late or ignored, or an error that neither
+// faults nor earlier data can explain.
 std::optional<WrongStep>
 UnfinishedOperation(const Trace &trace, const TraceLinks &links, uint64_t op);
 
-// Finds a retry timer that fired without a retransmission, if `send` is the last
-// request of an operation that has been waiting ever since.
+// Finds a retry timer that fired without a retransmission, if `send` is the
+// last request of an operation that has been waiting ever since.
 std::optional<WrongStep> SilentRetry(const Trace &trace,
                                      const TraceLinks &links, size_t send);
 

@@ -63,14 +63,6 @@ std::string DescribeStoredValue(const TraceRun &run, const std::string &value);
 std::optional<std::pair<uint64_t, uint64_t>>
 RecordVersion(const TraceRun &run, const std::string &value);
 
-// Reverses the \xNN escapes in a key or value of a trace.
-std::string Unescaped(const std::string &text);
-
-// Prepares text from a trace for display, by reversing only the escapes that
-// encode printable UTF-8 characters. Omits a character that truncation has
-// split. viewer/model.js does the same for the page.
-std::string Readable(const std::string &text);
-
 // A parsed key from a node's local store.
 struct StoreKey {
     std::string name; // such as "the hint for n5 (key x)"

@@ -1,5 +1,6 @@
 #include "trace/replica_errors.h"
 
+#include "trace/escapes.h"
 #include "trace/event_text.h"
 #include "trace/format.h"
 #include "trace/replica_replies.h"

@@ -3,6 +3,7 @@
 #include "judge/support/columns.h"
 #include "judge/support/regex.h"
 #include "trace/decisive_messages.h"
+#include "trace/escapes.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/story_essentials.h"

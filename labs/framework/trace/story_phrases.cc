@@ -2,6 +2,7 @@
 
 #include "judge/support/columns.h"
 #include "judge/support/contract.h"
+#include "trace/escapes.h"
 #include "trace/event_text.h"
 #include "trace/traced_set.h"
 

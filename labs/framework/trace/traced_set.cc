@@ -1,5 +1,6 @@
 #include "trace/traced_set.h"
 
+#include "trace/escapes.h"
 #include "trace/event_text.h"
 
 #include <algorithm>

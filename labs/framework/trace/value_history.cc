@@ -1,5 +1,6 @@
 #include "trace/value_history.h"
 
+#include "trace/escapes.h"
 #include "trace/event_text.h"
 #include "trace/replica_replies.h"
 

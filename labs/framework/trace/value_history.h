@@ -61,8 +61,8 @@ class ValueHistory
     // The first write or message with a set that lacks the value, but whose
     // clocks cover it. Every correct node that merges this set drops the value.
     std::optional<ValueDrop> superseded;
-    // Set if `superseded` is instead the event that created the value's version,
-    // because an earlier set already covered that version.
+    // Set if `superseded` is instead the event that created the value's
+    // version, because an earlier set already covered that version.
     bool is_version_reused = false;
     // Set if `superseded` may only repeat a set that the trace does not show.
     bool may_have_hidden_origin = false;

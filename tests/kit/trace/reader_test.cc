@@ -3,6 +3,7 @@
 // print on a terminal.
 #include "trace/reader.h"
 
+#include "trace/escapes.h"
 #include "trace/event_text.h"
 
 #include <gtest/gtest.h>

@@ -6,6 +6,7 @@
 #include "launcher/interpreter/show.h"
 #include "runner/output/stub_finder.h"
 #include "simulator/node_host.h"
+#include "trace/escapes.h"
 #include "trace/event_text.h"
 
 #include <algorithm>

@@ -71,8 +71,8 @@ bool MayLackAgreement(const std::string &key, Stage &stage)
            setup.r + setup.w <= setup.n + 2 * uint64_t{setup.f};
 }
 
-// Returns the reason why `get` may fail or stay pending on correct code although
-// no fault is active, if there is one. A put has no such excuse.
+// Returns the reason why `get` may fail or stay pending on correct code
+// although no fault is active, if there is one. A put has no such excuse.
 std::optional<Limitation> ExcuseFailure(const Operation &get, Stage &stage)
 {
     const NodeSetup setup = stage.SetupOf(1);
