@@ -24,13 +24,14 @@ from labs.course.lab import Test
 @dataclass
 class RerunPrinter:
     lab_results: LabResults
-    graded: Result  # the stored result of the student
+    graded: Result  # the student's stored result
     options: Options
     test_command: str  # reruns all of the student's tests
 
     def show(self, rerun: Result) -> None:
         """Prints the failures of the rerun. A failure on real processes may not recur,
-        so the graded runs of the same tests follow."""
+        so this also prints any graded failure of these tests that has a stored
+        trace."""
         lab = self.lab_results.lab
         outcomes = zip(lab.tests, rerun.tests_of(lab), self.graded.tests_of(lab))
         selected = [(test, new, old) for test, new, old in outcomes if new]
@@ -38,7 +39,7 @@ class RerunPrinter:
             print(f"\n{visible(rerun.build.log)}")
         else:
             for test, new, _ in selected:
-                # An earlier picture would show another run.
+                # Delete any old picture, because it shows a different run.
                 self._path(test, is_graded=False).unlink(missing_ok=True)
                 if not new.passed:
                     self._show_failure(test, new, is_graded=False)

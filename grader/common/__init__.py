@@ -13,5 +13,5 @@ students     students and the locations of their submissions
 submission   the files of one submission
 text         sanitizes and formats text for output
 toolchain    locates Python, the compiler and the sandbox's tools
-working_folder the folder in which the commands of a page or a log run
+working_folder the folder from which staff run the commands on a page or in a log
 """

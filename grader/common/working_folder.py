@@ -1,5 +1,5 @@
-"""The folder in which the staff run the commands of a page or a log. Paths are relative
-to this folder, so that they still work after it has been moved or cloned."""
+"""The folder from which staff run the commands shown on a page or in a log. Paths are
+relative to this folder, so that they still work after it is moved or cloned."""
 
 from __future__ import annotations
 
@@ -18,12 +18,13 @@ from labs.course.lab import ROOT
 class WorkingFolder:
     path: Path
     description: str
-    is_kit: bool = False  # commands then start with make or python3 -m grader
+    is_kit: bool = False  # if true, commands start with make or python3 -m grader
 
     @classmethod
     def of(cls, course: Course) -> WorkingFolder:
-        """A course's commands always use dynamo-labs, because python3 -m grader runs in
-        the kit and would need the course's path."""
+        """Returns the working folder for a course. Commands for a course folder always
+        use dynamo-labs, because python3 -m grader runs in the kit and would need the
+        path of the course."""
         if course.is_implicit and not INSTALLED:
             return cls(ROOT, f"the kit's folder '{ROOT.name}'", is_kit=True)
         kind = "folder" if course.is_implicit else "course folder"

@@ -2,7 +2,7 @@
 earlier. Results of 2.4.0 and earlier also lack the broken rule and the source line.
 
 Those reports also name files in the grading machine's kit, which the next submission
-replaced. The fields with such addresses are removed.
+overwrote. Fields that refer to such files are removed.
 """
 
 from __future__ import annotations
@@ -65,7 +65,7 @@ def _with_rule_and_site(test: TestResult) -> TestResult:
 
 
 def _has_address(field: Field) -> bool:
-    if field.name == "faults":  # a line count only introduced the command after it
+    if field.name == "faults":  # a bare line count is useless without its command
         return bool(re.fullmatch(r"\d+ lines", field.text))
     return field.name in ("picture", "fault_replay")
 

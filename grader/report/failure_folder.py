@@ -1,4 +1,4 @@
-"""The folder in which the staff look at a lab's failures.
+"""The folder that holds a lab's failure reports and pictures for the staff.
 
     failures/STUDENT.html              all of a student's failure reports
     failures/STUDENT/TEST.html         the picture of a rerun, drawn by the test command
@@ -25,8 +25,8 @@ NAME = "failures"
 
 
 def create(out: Path) -> Path:
-    """Creates the folder in a lab's results folder. It has its own .gitignore, which
-    works in any repository that holds the results."""
+    """Creates the failures folder inside a lab's results folder. The new folder has its
+    own .gitignore, so git ignores it in any repository that holds the results."""
     ignore = out / NAME / ".gitignore"
     if not ignore.exists():
         write_shared(ignore, b"*.html\n.gitignore\n")
@@ -34,8 +34,8 @@ def create(out: Path) -> Path:
 
 
 def authors(rows: Sequence[Row], index: int) -> dict[str, str]:
-    """Maps the file name of each result to the names of its student or team. `index` is
-    the lab's position in each row's entries."""
+    """Maps the file name of each result to the names of its authors. `index` is the
+    position of the lab in `Row.entries`."""
     names: dict[str, list[str]] = {}
     for row in rows:
         if result := row.entries[index].result:
@@ -49,14 +49,14 @@ def picture_path(out: Path, result: Result, test: Test, is_graded: bool) -> Path
 
 
 def picture(trace_tool: Path, packed_trace: str, owner: str) -> bytes:
-    """Returns the page of a trace, with `owner` as its first line."""
+    """Renders a trace as an HTML page, with `owner` as the first line."""
     head, _, events = traces.unpacked(packed_trace).partition("\n")
     head = json.dumps(json.loads(head) | {"owner": owner})
     tool = subprocess.run(
         [trace_tool, "page", "-", "-"],
         input=f"{head}\n{events}".encode(),
         capture_output=True,
-        cwd=ROOT,  # for the page's template
+        cwd=ROOT,  # the tool loads its HTML template from here
         check=False,
     )
     if tool.returncode != 0:

@@ -110,7 +110,7 @@ class TestResult:
     site: str = ""  # the source line of an error, such as "take at coordinator.c:737"
     fields: tuple[Field, ...] = ()  # the judge's failure report
     has_run: bool = False  # whether the report shows a cluster run, which can be drawn
-    trace: str = ""  # of that run, if it was kept; see traces.py
+    trace: str = ""  # the compressed trace of that run, if kept; see traces.py
 
     __test__ = False
 

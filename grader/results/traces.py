@@ -1,6 +1,6 @@
 """Compresses the trace of a failed run, so that it can be stored in the result file.
 
-A trace thereby stays with its verdict through regrades, merges and shards.
+This keeps the trace with its verdict across regrades, merges and sharded runs.
 """
 
 from __future__ import annotations
@@ -11,7 +11,7 @@ import zlib
 
 from grader.common.errors import GraderError
 
-MAX_PACKED = 64 * 1024  # grading keeps no trace that is longer when packed
+MAX_PACKED = 64 * 1024  # grading discards traces whose compressed size exceeds this
 
 
 def packed(trace: str) -> str:

@@ -21,7 +21,7 @@ follow_up        updates a result with the reruns of its failed tests
 second_grading   grades again with the student's files from earlier labs
 faulty_files     finds the files of this lab that cause failures in other parts
 evidence         tests a file as the only student file
-call_graph       the source files of a host that use each other
+call_graph       finds the dependencies between the source files of a host
 reruns           reruns tests with reference files in place of the student's
 backend          machine-dependent operations, which tests replace
 build            compiles a submission and classifies build failures

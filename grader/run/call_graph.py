@@ -1,4 +1,4 @@
-"""Finds out which source files of a host use each other, from their symbol tables."""
+"""Uses symbol tables to find the dependencies between the source files of a host."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ from grader.intake.folder_reader import Refusal, read_regular
 from grader.run.selection import Files, Selection
 
 MAX_BYTES = 16 << 20
-# The lines of `readelf -sW` that start an object, and that describe a global symbol.
+# Patterns for the output of `readelf -sW`. The first matches the header of an object
+# file, and the second matches a global symbol.
 _OBJECT = re.compile(r"^File: (.*)\.o$", re.MULTILINE)
 _SYMBOL = re.compile(r" (?:GLOBAL|WEAK) +\w+ +(\w+) (\S+)$", re.MULTILINE)
 
@@ -27,8 +28,9 @@ def read_symbols(path: Path) -> str:
 
 
 def reachable(symbols: str, files: Selection, roots: Iterable[str]) -> Files:
-    """Returns `roots` and the files that they use, directly or indirectly. Split files
-    count as their main file. Returns all of the lab's files if `symbols` is empty."""
+    """Returns `roots` and the files that they use, directly or indirectly. A file that
+    was split off from a main file counts as that main file. Returns all of the lab's
+    files if `symbols` is empty."""
     _, *sections = _OBJECT.split(symbols)
     if not sections:
         return Files(files.lab.sources)

@@ -83,8 +83,8 @@ class Gradings:
         return best
 
     def as_graded(self, needs: Sequence[Need]) -> Selection:
-        """Selects the files of a stored grade with these `needs`. That grade may come
-        from a second grading."""
+        """Selects the files that were used for a stored grade, given its `needs`. The
+        grade may have come from a second grading."""
         own = {need.file for need in needs if need.whose == "own"}
         omitted = [name for name in self.submitted.earlier if name not in own]
         return repaired(self.submitted, self.build, omitted) or self.first()

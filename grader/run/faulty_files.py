@@ -107,7 +107,8 @@ class Search:
         others = own.difference(part.files or own)
         examined: set[Test] = set()
         if self._unexplained(part) and not self.reruns.hosts.can_affect(others, part):
-            # A rerun can only change the tests that ran out of time.
+            # The other files cannot affect this part, so only rerun tests that timed
+            # out.
             examined = {t for t, o in self.failures.items() if o.kind != Kind.TIME}
         while True:
             for files in sorted(self.causes, key=lambda f: (len(f), sorted(f))):

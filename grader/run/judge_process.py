@@ -190,7 +190,7 @@ class Judge:
                     *command,
                     f"--results={self.file}",
                     "--quiet",
-                    "--steps=",  # save no files, which other submissions would replace
+                    "--steps=",  # save no files; other submissions would overwrite them
                     "--gtest_filter=" + ":".join(tests),
                 ],
                 stdin=subprocess.DEVNULL,

@@ -40,7 +40,7 @@ class Plan:
     inputs: tuple[Path, ...] = ()  # the download's files and the roster
     # Returns the command that reruns a student's stored files, given the file name.
     test_command: Callable[[str], str] | None = None
-    is_replay: bool = False  # the test command is repeating the results in `previous`
+    is_replay: bool = False  # the test command is rerunning the results in `previous`
     is_packaged: bool = False  # the lab comes from an autograder's package
     # Maps result names to LogEntry.horizon, for results that may compete with another
     # attempt by the same student.

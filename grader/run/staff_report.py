@@ -1,8 +1,8 @@
 """Adapts a judge's failure report for the staff.
 
 The report's make commands and its link to the handout are meant for the student's own
-folder. Those commands use no sandbox, so staff get one that reruns the stored files in
-the sandbox, and draws the failure.
+folder. Those commands are not sandboxed, so staff instead get a command that reruns the
+stored files in the sandbox and draws the failure.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from labs.course.lab import Test
 
 
 def rerun_command(test_command: str, test: Test) -> str:
-    """Restricts a command that runs all of a student's tests to one test."""
+    """Narrows `test_command`, which runs all of a student's tests, to a single test."""
     return f"{test_command} -- -k {shlex.quote(test.name)}"
 
 

@@ -184,12 +184,12 @@ class Entry:
 
     @property
     def final_code_score(self) -> float | None:
-        """`code_score`, or None while the gradebook holds it back."""
+        """`code_score`, or None while the score is withheld from the gradebook."""
         return None if self.is_cut_short else self.code_score
 
     @property
     def final_score(self) -> float | None:
-        """`score`, or None while the gradebook holds it back."""
+        """`score`, or None while the score is withheld from the gradebook."""
         return None if self.is_cut_short else self.score
 
     @property

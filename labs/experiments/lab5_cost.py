@@ -65,11 +65,11 @@ def _part_ms(card: Scorecard, part: str) -> float:
 
 
 def describe_events(card: Scorecard) -> str:
-    """Lists the number of events per request from which the cost was computed."""
+    """Describes the per-request event counts from which the cost was computed."""
     if not is_measured(card):
         return ""
     figures = card["figures"]
-    # After a collapse, only the requests until then count.
+    # If the system collapsed, only the requests before the collapse count.
     requests = figures["work_us"] / 1000 / figures["cost_ms"]
     calls, messages, timers, syncs = (
         figures["cost_parts"][part]["count"] / requests for part in PARTS

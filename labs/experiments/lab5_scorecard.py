@@ -33,7 +33,7 @@ from labs.experiments.program import FiguresError
 
 FORMAT = 1
 P999_MIN_REQUESTS = 1000
-# The terms that the goal's rules use, by the name of the rule.
+# Definitions of the terms used in the rules of a goal, keyed by rule name.
 DEFINITIONS = {
     "wrong": "A page is <i>wrong</i> if it lacks an item whose addition was "
     "acknowledged before the page was requested, or shows an item that had been "

@@ -19,8 +19,8 @@ RegisterReply ReplyOf(node_id from, version stamp, const std::string &value)
     return {from, stamp, {value.begin(), value.end()}};
 }
 
-// Catches a comparison of hashes, of prefixes, or of truncated numbers. A
-// Byzantine node could then add its forgery to the votes of correct nodes.
+// Catches code that compares only hashes, prefixes or truncated numbers. A
+// forged reply could then be counted together with the votes of correct nodes.
 GRADED_TEST(MaskingChoose, DistinguishesSimilarReplies,
             "Two replies match only if their versions and values are equal in "
             "every bit, and two nodes are the same only if their IDs are.")
@@ -105,7 +105,7 @@ void ExpectOutvoted(Trial &t, const Copy &lie, const Copy &missed,
     std::map<node_id, size_t> order;
 
     for (const bool is_put : {false, true}) {
-        // The put repeats the value that the outdated replica holds.
+        // The put writes the same value that the outdated replica holds.
         ScriptedOperation op(&node, is_put, missed.value);
 
         op.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {

@@ -1,6 +1,7 @@
 // register_counters_public_test.cc: tests the register (part B) with counters
-// and clocks that do not fit in a narrower type. A cluster reaches such version
-// counters after long use, or at once if some node starts from its wall clock.
+// and times that overflow narrow integer types. Version counters get this large
+// after long use, or immediately if a node initializes its counter from the
+// wall clock.
 #include "lab2-quorum/script_fixture.h"
 
 #include <algorithm>
@@ -124,8 +125,8 @@ GRADED_TEST(Register, NeverReusesVersionsWithLargeCounters,
     }
 }
 
-// Catches a coordinator that keeps a time in 32 bits, which overflow after 25
-// or 50 days.
+// Catches a coordinator that stores times in 32 bits, which overflows after 25
+// days (signed) or 50 days (unsigned).
 GRADED_WORLD(Register, TimesOutOnTimeAfterALongUptime, /*cases=*/1,
              /*explored=*/0,
              "Requests are retried and time out as usual while the node's "

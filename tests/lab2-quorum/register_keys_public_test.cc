@@ -114,8 +114,8 @@ void ExpectStoredOnPeer(Trial &t, SingleNode *node, const Setup &setup,
     t.Guards(Harm::None);
 }
 
-// Catches a coordinator that skips a second phase because of what it has cached
-// about another key.
+// Catches a coordinator that skips the second phase because of cached state
+// that belongs to another key.
 GRADED_TEST(Register, GetWritesBackEachOfManyKeys,
             "A get writes its result back, whatever versions of other keys are "
             "already stored on a quorum.")
@@ -129,7 +129,8 @@ GRADED_TEST(Register, GetWritesBackEachOfManyKeys,
     for (const std::string &key : CollidingKeys(kManyKeys))
         unfinished.push_back({key, {{1, 3}, ValueName(unfinished.size())}});
     StoreAll(t, &node, /*from=*/3, unfinished);
-    // Two puts give a key a higher version, even with one counter per key.
+    // After two puts, these keys have higher versions than the unfinished puts,
+    // even if the node keeps a separate counter for each key.
     for (size_t i = 0; i < kManyKeys / 10; i++) {
         ScriptedReplicas replicas;
 
@@ -146,8 +147,8 @@ GRADED_TEST(Register, GetWritesBackEachOfManyKeys,
     node.Close();
 }
 
-// Catches a coordinator that keeps a counter for each key, in a table from
-// which other keys can evict it.
+// Catches a coordinator that keeps per-key counters in a cache, and loses a
+// counter when it is evicted.
 GRADED_TEST(Register, NeverReusesVersionsOfManyKeys,
             "A put never gets the version of an earlier put that timed out, "
             "however many other keys were written in between.")

@@ -1,5 +1,5 @@
 // register_late_public_test.cc: tests the register (part B) with replies that
-// arrive many operations or many restarts late.
+// are delayed across many operations or many restarts.
 #include "lab2-quorum/script_fixture.h"
 #include "simulator/peer_replies.h"
 
@@ -48,8 +48,8 @@ void ExpectGetIgnores(Trial &t, SingleNode *node,
                          "which reported \"old\"");
 }
 
-// Catches operation numbers that wrap around or name a slot in a table, and
-// slots that are not released when a request times out.
+// Catches operation numbers that wrap around or are just table indexes, and
+// table slots that are not released when a request times out.
 GRADED_TEST(Register, IgnoresLateRepliesAfterManyTimeouts,
             "However many gets have timed out, the next one succeeds, and "
             "ignores the late replies to the others.")
@@ -67,7 +67,7 @@ GRADED_TEST(Register, IgnoresLateRepliesAfterManyTimeouts,
     node.Close();
 }
 
-// Catches a restart count of 8 bits, and operation numbers of 16 bits that are
+// Catches an 8-bit restart count, and 16-bit operation numbers that are
 // reserved in blocks.
 GRADED_TEST(Register, NeverReusesNumbersAfterManyRestarts,
             "Versions and operation numbers stay unique, however often a node "
@@ -97,8 +97,8 @@ GRADED_TEST(Register, NeverReusesNumbersAfterManyRestarts,
 }
 
 // Runs one operation before a restart and one after it. Replica p is outdated,
-// and r is unreachable. The replies of q to the first operation's queries of
-// kind `delayed` are held back, and delivered during the second operation.
+// and r is unreachable. When q replies to a query of kind `delayed` during the
+// first operation, the reply is held back until the second operation.
 void RunWithRepliesToRetries(Trial &t, bool is_put, message_kind delayed)
 {
     const Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
@@ -143,8 +143,8 @@ void RunWithRepliesToRetries(Trial &t, bool is_put, message_kind delayed)
     node.Close();
 }
 
-// Catches a node whose first query has a unique operation number, but whose
-// retries or later queries are numbered anew after each restart.
+// Catches a node that gives its first query a unique operation number, but
+// reuses the numbers of retries or later queries after a restart.
 GRADED_TEST(Register, IgnoresRepliesToRetriesFromBeforeARestart,
             "After a restart, a node ignores the replies to all of its earlier "
             "queries, including retries.")

@@ -94,7 +94,7 @@ GRADED_WORLD(Register, GetWritesBackARepeatedValue, /*cases=*/1, /*explored=*/0,
     RunAfterUnfinishedPut(t, std::nullopt, "", GetVia(c.u, "x"));
 }
 
-// The state of a writer's first put when the second one arrives.
+// The state of a writer's first put when its second put arrives.
 enum class FirstPut { Completed, Pending, TimedOut };
 
 // Puts "a" through `writer` twice. In between, other values are written while
@@ -109,7 +109,7 @@ void RepeatAfterOtherPuts(Trial &t, uint32_t writer, FirstPut first)
     else
         StartStalledPut(&world, c.setup, writer, "x", "a", /*reached=*/{});
     CutFromAll(&world, writer);
-    // The second of these has a higher version than the stalled put.
+    // The put of "c" gets a higher version than the stalled put.
     for (const char *value : {"b", "c"})
         ExpectCompletes(&world, c.setup, PutVia(c.q, "x", value));
     if (first == FirstPut::TimedOut)

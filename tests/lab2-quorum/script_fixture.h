@@ -14,7 +14,7 @@
 namespace judge
 {
 
-// A replica's version and value of a key.
+// The version and value that a replica holds for a key.
 struct Copy {
     version stamp = {};
     std::string value = {};
@@ -70,8 +70,8 @@ constexpr Phase kPutQuery = {/*is_put=*/true, /*is_second=*/false};
 constexpr Phase kGetWriteBack = {/*is_put=*/false, /*is_second=*/true};
 constexpr Phase kPutWrite = {/*is_put=*/true, /*is_second=*/true};
 
-// A put or a get. The script receives the coordinator's requests for the key,
-// in whatever order the coordinator contacts them.
+// A put or a get whose replies come from a script. The script receives the
+// coordinator's requests for the key, in the order in which they are sent.
 class ScriptedOperation
 {
   public:
@@ -129,8 +129,8 @@ version RunScriptedPut(Trial &t, SingleNode *node, const Setup &setup,
                        const std::string &key, const std::string &value,
                        const Copy &held, bool is_lost);
 
-// Restarts a node on its store. The node cannot tell this from a crash, but it
-// is faster than CrashAndRestart, because the node's process is reused.
+// Restarts a node with its existing store. To the node this looks like a crash,
+// but it is faster than CrashAndRestart because the process is reused.
 void Restart(SingleNode *node);
 
 // Fails if a put has reused the version of an earlier, unfinished put. `cause`

@@ -66,8 +66,9 @@ bool MemoryKeepsGrowing(Trial &t, GetLoad load)
     return grows;
 }
 
-// Catches a coordinator that frees a get only when all replicas have replied to
-// it or to a later get. It runs out of memory while a replica is down.
+// Catches a coordinator that frees the state of a get only after all replicas
+// have replied to that get or to a later one. Such a coordinator runs out of
+// memory while a replica is down.
 GRADED_TEST(ReadRepair, FreesGetsWhileAReplicaIsDown,
             "A node eventually frees the state of every get, even if a replica "
             "stays down.")
@@ -75,8 +76,9 @@ GRADED_TEST(ReadRepair, FreesGetsWhileAReplicaIsDown,
     if (!MemoryKeepsGrowing(t,
                             {/*is_replica_down=*/true, /*repeats_keys=*/false}))
         return;
-    // A cache with an entry for each key is not the state of a get. It stops
-    // growing if the keys repeat, and it also grows if all replicas are up.
+    // Do not mistake a per-key cache for a leak. Unlike leaked gets, such a
+    // cache stops growing if the keys repeat, and grows even if all replicas
+    // are up.
     if (!MemoryKeepsGrowing(
             t, {/*is_replica_down=*/true, /*repeats_keys=*/true}) &&
         MemoryKeepsGrowing(t,
@@ -149,7 +151,7 @@ GRADED_TEST(Get, MatchesRepliesAtAnyAge,
         [&] { ExpectRepliesMatchedAtAnyAge(t); });
 }
 
-// Restarts a forwarding node more often than a byte can count.
+// Restarts a forwarding node often enough to overflow an 8-bit counter.
 void ExpectNumbersOutlastRestarts(Trial &t)
 {
     constexpr int kRestarts = 260;
@@ -176,9 +178,10 @@ void ExpectNumbersOutlastRestarts(Trial &t)
     }
 }
 
-// A restart may advance a node's numbers by a large step, for example if their
-// upper bits count the restarts. Uses up more numbers than that, and then
-// restarts the node. ExpectNumbersOutlastABlock covers the small steps.
+// A restart may advance a node's operation numbers by a large step, for example
+// if their upper bits count the restarts. This check uses up more numbers than
+// one such step, and then restarts the node. ExpectNumbersOutlastABlock covers
+// small steps.
 void ExpectNumbersOutlastALargeBlock(Trial &t)
 {
     constexpr uint64_t kMaxLargeBlock = 1 << 17; // larger blocks take too long
@@ -190,7 +193,8 @@ void ExpectNumbersOutlastALargeBlock(Trial &t)
     if (block > kMaxSmallBlock && block <= kMaxLargeBlock) {
         forwarder.Get();
         forwarder.Put();
-        // Gets are faster, but may be numbered separately.
+        // Gets use up numbers faster than puts, but only if both share one
+        // counter.
         const bool gets = forwarder.Highest() > first + 1;
         uint64_t requests = 0;
 
@@ -206,9 +210,9 @@ void ExpectNumbersOutlastALargeBlock(Trial &t)
     forwarder.Node().Close();
 }
 
-// Catches numbers that consist of a restart count and a sequence number, if
-// either has too few bits. The coordinator then mistakes a new put for a
-// duplicate, and acknowledges it without applying it.
+// Catches operation numbers that combine a restart count and a sequence number,
+// if either field has too few bits. The coordinator then mistakes a new put for
+// a duplicate, and acknowledges it without applying it.
 GRADED_TEST(Forward, NumbersIncreaseAtAnyAge,
             "Forwarded puts get increasing numbers, however many requests the "
             "node has served and however often it has restarted.")
@@ -218,7 +222,8 @@ GRADED_TEST(Forward, NumbersIncreaseAtAnyAge,
     ExpectNumbersOutlastALargeBlock(t);
 }
 
-// Lets each sender's numbers pass a different power of two.
+// Forwards puts whose operation numbers cross a power of two. Each sender tests
+// a different power.
 void ExpectLargeNumbersDistinguished(Trial &t, const std::string &program,
                                      HarmlessViolations *harmless)
 {
@@ -241,8 +246,9 @@ void ExpectLargeNumbersDistinguished(Trial &t, const std::string &program,
     checker.Close();
 }
 
-// Sends more puts than a byte can count. Each of the last ones is followed by a
-// duplicate of the oldest put that the coordinator must still remember.
+// Sends enough puts to overflow an 8-bit counter. Each of the last few puts is
+// followed by a duplicate of the oldest put that the coordinator must still
+// remember.
 void ExpectLongRunDeduplicated(Trial &t, const std::string &program,
                                HarmlessViolations *harmless)
 {
@@ -258,8 +264,8 @@ void ExpectLongRunDeduplicated(Trial &t, const std::string &program,
     checker.Close();
 }
 
-// Catches records of forwarded puts that keep only the lower bits of a number,
-// or whose own counters overflow.
+// Catches a deduplication table that stores only the low bits of an operation
+// number, or whose internal counters overflow.
 GRADED_TEST(Forward, DeduplicatesAtAnyAge,
             "A forwarded put is applied exactly once, however large its "
             "number is and however many puts came before it.")

@@ -8,14 +8,14 @@ namespace judge
 namespace
 {
 
-// For each of these powers of two, some integer or floating-point type holds
-// the number before it exactly, but not the number after it.
+// For each of these bit counts n, some integer or floating-point type can
+// represent 2^n - 1 exactly, but not 2^n + 1.
 constexpr int kCounterBits[] = {8, 16, 31, 32, 53};
 
 // ---- Part A ----
 
-// Catches counters that pass through a narrow variable, and comparisons by
-// subtraction.
+// Catches counters that are truncated by a narrow variable, and comparisons
+// that use subtraction.
 GRADED_TEST(Clock, HandlesLargeCounters,
             "Counters keep growing, and clocks are compared and merged by "
             "their exact counters, however many writes a key has had.")
@@ -64,7 +64,7 @@ GRADED_TEST(SiblingsPut, HandlesLargeCounters,
         twin.Put(read, /*node=*/1, /*time_ms=*/6, "a");
         // This put's counter must come from the set.
         twin.Put(first, /*node=*/1, /*time_ms=*/7, "b");
-        // This put has not read 'b'.
+        // The context of this put does not include 'b'.
         twin.Put(first, /*node=*/2, /*time_ms=*/8, "c");
         ExpectSameVersions(t, twin.set, twin.model, "'b' and 'c'");
         stale.Merge(twin);
@@ -114,7 +114,7 @@ GRADED_TEST(Dotted, HandlesLargeCounters,
 
 // ---- Part F ----
 
-// Catches counts that pass through a narrow or signed variable.
+// Catches counts that are stored in a narrow or signed variable.
 GRADED_TEST(CartMerge, HandlesLargeCounts,
             "An item that is in several carts gets the largest count, however "
             "large the counts are.")

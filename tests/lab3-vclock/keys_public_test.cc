@@ -152,8 +152,8 @@ std::optional<int> ServeKey(SingleNode *node, SentMessages sent,
     return std::nullopt;
 }
 
-// Loses the first messages of the requests for every second key, while the
-// requests for the other keys complete. The node replicates only some keys.
+// Drops the initial messages of the requests for half of the keys, while the
+// requests for the other half complete. The node replicates only some keys.
 void ExpectStalledKeysUnaffected(Trial &t, bool is_put)
 {
     const std::vector<std::string> keys = CollidingKeys(/*count=*/140);
@@ -201,8 +201,8 @@ void ExpectStalledKeysUnaffected(Trial &t, bool is_put)
     node.Close();
 }
 
-// Catches a node that tracks the progress of requests by the hash of their
-// keys. A request then succeeds, or is no longer retried, because of another.
+// Catches a node that tracks the progress of requests by key hash. One request
+// can then cause another to succeed early or to stop retrying.
 GRADED_TEST(Store, RetriesCollidingKeysSeparately,
             "A request is retried until it has its own quorum, however many "
             "requests for similar keys complete in the meantime.")

@@ -10,12 +10,12 @@ namespace judge
 namespace
 {
 
-// Node IDs that are equal modulo the size of any small table, if that size is a
-// power of two or of ten.
+// Node IDs that collide in any small table whose size is a power of two or a
+// power of ten.
 constexpr node_id kCollidingIds[] = {1, 1 + (1 << 16), 1 + 1000000,
                                      1 + (1u << 31)};
 
-// Returns a clock that has the counter 1 for each of the nodes 1 .. entries.
+// Returns a clock in which nodes 1 to `entries` each have a counter of 1.
 Clock LongClock(node_id entries)
 {
     Clock clock;
@@ -47,7 +47,8 @@ GRADED_TEST(Clock, DistinguishesSimilarClocks,
     constexpr node_id kEntries = 260;
     const Clock common = LongClock(kEntries);
     const StudentClock base(t, common);
-    // Each pair lists the entry that is incremented in each of two copies.
+    // Each pair gives the entry to increment in `x` and the entry to increment
+    // in `y`.
     const std::pair<node_id, node_id> changes[] = {
         {kEntries - 1, kEntries}, {1, kEntries}, {kEntries + 1, kEntries + 2}};
 
@@ -133,8 +134,8 @@ void Load(Twin *twin, const Model &model)
     twin->model = model;
 }
 
-// Checks a large set by its encoding, which needs only one call. If that
-// differs, the versions decide.
+// Checks a large set by comparing its encoding, which needs only one call. If
+// the encodings differ, falls back to comparing the individual versions.
 template <class Twin>
 void ExpectLargeSet(const Twin &twin, const std::string &what)
 {
@@ -142,8 +143,8 @@ void ExpectLargeSet(const Twin &twin, const std::string &what)
         ExpectSameVersions(twin.t, twin.set, twin.model, what);
 }
 
-// Catches a merge that treats two sets or two clocks as equal because they
-// start alike, and loops that cover only the first versions.
+// Catches a merge that treats two sets or two clocks as equal because they have
+// a common prefix, and loops that stop after the first few versions.
 GRADED_TEST(Siblings, DistinguishesSimilarSets,
             "Every version and every clock entry counts, even in large sets "
             "that differ only at their end.")
@@ -204,8 +205,8 @@ GRADED_TEST(Dotted, DistinguishesVersionsWithEqualValues,
     replicate("one version that supersedes both siblings");
 }
 
-// Catches a merge that treats two sets as equal because they start alike, and
-// tables or bit masks that are indexed by position or by node ID.
+// Catches a merge that treats two sets as equal because they have a common
+// prefix, and tables or bit masks that are indexed by position or by node ID.
 GRADED_TEST(Dotted, DistinguishesSimilarSets,
             "Every version and every clock entry counts, even in large sets "
             "that differ only at their end.")

@@ -17,7 +17,7 @@ struct SimilarSets {
     VersionSet first, second;
 };
 
-// Returns a set whose only version is the write number `counter` of `node`.
+// Returns a set with a single version, written by `node` with this counter.
 VersionSet NthWrite(const std::string &program, node_id node, uint64_t counter)
 {
     const Clock read = counter > 1 ? Clock{{node, {counter - 1, 5}}} : Clock{};
@@ -67,8 +67,8 @@ void ExpectReplicaMergesSimilarSets(Trial &t, const std::string &program)
     }
 }
 
-// Catches a replica that skips a merge or a write because the size, the start,
-// the values or a checksum of the set are unchanged.
+// Catches a replica that skips a merge or a write because the new set has the
+// same size, prefix, values or checksum as the old one.
 GRADED_TEST(Replica, MergesSimilarSets,
             "A replica stores every new version, even if the received set is "
             "almost identical to its own.")
@@ -125,7 +125,7 @@ void ExpectSimilarSetRepaired(Trial &t, const SimilarSets &sets)
     node.Close();
 }
 
-// Catches a coordinator that compares sets by their values, their start or a
+// Catches a coordinator that compares sets only by their values, a prefix or a
 // checksum. The replicas then never converge.
 GRADED_TEST(ReadRepair, DistinguishesSimilarSets,
             "Read repair updates every replica that lacks a version, even if "
@@ -176,8 +176,8 @@ GRADED_WORLD(Put, ReplicatesARepeatedValue, /*cases=*/0, /*explored=*/0,
     world.Close();
 }
 
-// Forwards the same value twice. The replies to the first put's "merge"
-// messages say nothing about the second version.
+// Forwards the same value twice. Replies to the "merge" messages of the first
+// put must not count as acknowledgements of the second.
 void ExpectRepeatedValueCoordinated(Trial &t)
 {
     const Setup setup = StoreOf("vclock", /*nodes=*/4, kN3R2W2);
@@ -218,8 +218,8 @@ void ExpectRepeatedValueCoordinated(Trial &t)
     node.Close();
 }
 
-// Sends the same value through a forwarding node, for one key after a get and
-// for several keys at once.
+// Puts the same value through a forwarding node, first to several keys at once,
+// and then repeatedly to one key, with a get before each put.
 void ExpectRepeatedValueForwarded(Trial &t)
 {
     const Setup setup = StoreOf("vclock", /*nodes=*/2, kN1R1W1);

@@ -367,8 +367,8 @@ GRADED_WORLD(
     }
 }
 
-// If the rounds of two nodes coincide, each node's own comparison hides a
-// request that it has wrongly reported to the detector.
+// This test staggers the rounds of the two nodes. If they coincided, the
+// replies to a node's own comparison would mask a wrong call to detector_asked.
 GRADED_WORLD(AntiEntropy, SuspectsNoHealthyPeer, /*cases=*/0, /*explored=*/0,
              "A node calls detector_asked only for messages that get a reply, "
              "so it never suspects a healthy peer.")
@@ -393,8 +393,8 @@ GRADED_WORLD(AntiEntropy, SuspectsNoHealthyPeer, /*cases=*/0, /*explored=*/0,
 }
 
 // Sends a node two successive versions of a key, as a peer's anti-entropy
-// would. Returns the requests with low operation numbers that the node sends in
-// turn.
+// would. Returns the requests that the node sends in response, except those
+// with background operation numbers.
 SentMessages LowRequestsAfterRepairs(Trial &t, uint32_t sync_ms)
 {
     Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);

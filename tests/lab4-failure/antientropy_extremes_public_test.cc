@@ -33,7 +33,8 @@ GRADED_WORLD(AntiEntropy, FindsSmallDifferencesInLargeSets, /*cases=*/0,
         for (size_t i = 1; i < sets.size(); i++) {
             ahead = 3 - ahead;
             cluster.Write(ahead, {{key, sets[i]}});
-            // The last difference must be found in the sets on disk.
+            // Restart before the last comparison, so that it uses the sets on
+            // disk.
             if (i + 1 == sets.size())
                 cluster.RestartAll();
             cluster.ExpectConvergence(
@@ -88,7 +89,8 @@ GRADED_WORLD(AntiEntropy, KeepsManyKeysApart, /*cases=*/0, /*explored=*/0,
     cluster.step_ms = 5;
     keys.insert(keys.end(), deep.begin(), deep.end());
     for (size_t i = 0; i < keys.size(); i++) {
-        // One key of each colliding pair differs, and a few of the others.
+        // The replicas differ in one key of each colliding pair, and in a few
+        // of the other keys.
         const bool differs = i % (i < paired ? 2 : 15) == 0;
 
         (differs ? stale : others)[keys[i]] = SetOf({{7, 1, "a"}});
@@ -97,7 +99,8 @@ GRADED_WORLD(AntiEntropy, KeepsManyKeysApart, /*cases=*/0, /*explored=*/0,
     }
     cluster.Write(/*node=*/1, updated);
     cluster.Write(/*node=*/2, stale);
-    // These later writes would hide the differences of any colliding keys.
+    // If keys collide in a node's table, these later writes hide the
+    // differences.
     for (const node_id node : {1, 2})
         cluster.WriteUnchecked(node, others);
     cluster.ExpectConvergence("if they differ in " +
@@ -106,7 +109,7 @@ GRADED_WORLD(AntiEntropy, KeepsManyKeysApart, /*cases=*/0, /*explored=*/0,
     cluster.Close();
 }
 
-// Catches a count of changes that wraps around, so that a busy replica looks
+// Catches a change counter that wraps around, so that a busy replica looks
 // unchanged.
 GRADED_WORLD(AntiEntropy, NoticesABurstOfWrites, /*cases=*/0, /*explored=*/0,
              "Replicas converge however many writes one of them receives "

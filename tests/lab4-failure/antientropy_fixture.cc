@@ -372,8 +372,8 @@ std::optional<node_id> SyncCluster::FindStaleReplica()
     return std::nullopt;
 }
 
-// Returns an empty string unless the latest comparison of the key's range ended
-// at the root.
+// Explains why the latest comparison of the key's range stopped at the root.
+// Returns an empty string if it did not stop there.
 std::string SyncCluster::DescribeMatchingRoots(const std::string &key,
                                                const PairTraffic &pair) const
 {

@@ -99,10 +99,11 @@ class SyncCluster
         uint64_t messages = 0, last_round = 0;
         // The sender and kind of the latest message about each differing key.
         std::map<std::string, std::pair<node_id, message_kind>> latest;
-        // Each node's latest root hash in a "tree?", by the range's name.
+        // The latest root hash that each node sent in a "tree?", keyed by range
+        // name.
         std::map<std::string, std::map<node_id, std::string>> root_hashes;
-        // The sender of the latest "tree" for each range's root, if that reply
-        // reported matching hashes.
+        // For each range, the node that sent the latest "tree" reply for the
+        // root, if that reply reported matching hashes.
         std::map<std::string, node_id> matched_by;
     };
 
@@ -147,8 +148,8 @@ class SyncCluster
 
 // Returns a distinct single-version set for each number.
 std::string SetNumber(uint64_t number);
-// Merges two sets. In each set, a version may supersede only the earlier
-// versions of its own actor, and versions that neither set holds.
+// Merges two sets. Assumes that versions from different actors are concurrent,
+// and keeps the latest version from each actor.
 std::string MergedSets(Trial &t, const std::string &a, const std::string &b);
 
 // Checks that anti-entropy does not consume the replies to a client's get.

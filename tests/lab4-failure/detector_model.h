@@ -19,7 +19,8 @@ class CheckedDetector
     }
 
     void Asked(node_id node, uint64_t now_ms);
-    // Records `count` more requests to a node that has an outstanding one.
+    // Records `count` more requests to a node that already has an outstanding
+    // request.
     void AskedAgain(node_id node, uint64_t now_ms, uint64_t count);
     void Heard(node_id node, uint64_t now_ms);
     // Checks detector_suspects for each of `nodes`, and detector_next.

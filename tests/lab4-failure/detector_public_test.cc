@@ -188,7 +188,7 @@ GRADED_TEST(Detector, KeepsManyNodesApart,
     detector.Due(/*now_ms=*/1200, /*capacity=*/300);
 }
 
-// Catches a count of requests, or a duration, that wraps around.
+// Catches a request counter or a duration that wraps around.
 GRADED_TEST(Detector, KeepsSuspectingAtAnyAge,
             "A silent node stays suspected, however many requests it is sent "
             "and however long the outage lasts. One message clears the "

@@ -87,8 +87,9 @@ GRADED_WORLD(Handoff, DeliversTheSameSetAgain, /*cases=*/0, /*explored=*/0,
     holder.node.Close();
 }
 
-// One hint of each pair grows in flight. Its old reply arrives after the other
-// hint, which still has the old set, has been sent again.
+// One hint of each pair is updated while its handoff is in flight. The reply to
+// that handoff arrives after the other hint, which still has the old set, has
+// been retransmitted.
 void ExpectPairsKeptApart(HintHolder *holder, bool first_grows,
                           uint64_t counter)
 {
@@ -135,7 +136,7 @@ GRADED_WORLD(Handoff, KeepsManyKeysApart, /*cases=*/0, /*explored=*/0,
 
         next = holder.history.size();
         // The replies arrive in reverse order. The first time that a hint is
-        // sent, it may grow in flight, or its "merge" may be lost.
+        // sent, it may be updated while in flight, or its "merge" may be lost.
         std::reverse(sent.begin(), sent.end());
         for (const HintHolder::Handoff &handoff : sent) {
             const std::string &key = handoff.second.key;
@@ -220,10 +221,11 @@ GRADED_WORLD(ActorId, ChangesForAnyCounter, /*cases=*/0, /*explored=*/0,
     for (const int bits : {7, 8, 15, 16, 31, 32}) {
         const uint64_t counter = uint64_t{1} << bits;
 
-        // First, the hint is the only record of any counter.
+        // In the first case, the counter appears only in this hint.
         holder.Keep(hint, own(counter));
         holder.ExpectDelivered();
-        // Then another hint has a lower counter, whose low bits are higher.
+        // In the second case, another hint has a counter that is lower, but
+        // would be higher if both were truncated.
         holder.Keep(other, own(counter - 1));
         holder.Keep(hint, own(counter + 1));
         holder.Acknowledge(holder.AwaitHandoff(hint));

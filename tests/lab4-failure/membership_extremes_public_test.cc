@@ -56,7 +56,8 @@ GRADED_TEST(ViewMembers, KeepsManyNodesApart,
     for (const node_id node : nodes)
         view.Join(/*by=*/1, node, /*weight=*/1);
     other.Merge(view);
-    // The concurrent leaves have equal stamps, and similar IDs in all fields.
+    // The concurrent leave records have equal stamps, and all of their node IDs
+    // are similar.
     for (size_t i = 0; i + 3 < nodes.size(); i += 4) {
         view.Leave(/*by=*/nodes[i], nodes[i]);
         other.Leave(/*by=*/nodes[i + 1], nodes[i + 3]);
@@ -142,7 +143,8 @@ GRADED_WORLD(Gossip, MergesViewsOfAnySize, /*cases=*/0, /*explored=*/0,
     GossipNode subject(t, SmallRingOf(/*nodes=*/6, /*first=*/4), /*self=*/2);
     Changes changes = subject.view.All();
 
-    // Leaves of a non-member make the ring cheap to build.
+    // Pad the view with leave records for a non-member, so that the ring stays
+    // cheap to build.
     while (changes.size() < 3125)
         changes.push_back({changes.size() + 1, 1, 5, VIEW_LEAVE, 0});
     for (const uint32_t weight : {1, 2}) {

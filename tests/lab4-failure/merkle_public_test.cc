@@ -169,8 +169,8 @@ GRADED_TEST(MerkleHash, CoversTheWholeValue,
     }
 }
 
-// Catches a count of updates that wraps around, so that a cached hash looks
-// current.
+// Catches an update counter that wraps around, so that a stale cached hash
+// looks current.
 GRADED_TEST(MerkleHash, StaysCurrentAtAnyAge,
             "A hash reflects every update, however many updates there were "
             "since the last merkle_hash.")
@@ -423,7 +423,8 @@ GRADED_TEST(MerkleExchange, KeepsSimilarKeysApart,
     std::vector<std::pair<std::string, std::string>> pairs = CollidingPairs();
     MerkleTwin ours(t), theirs(t);
 
-    // Their MD5 digests share five bytes, or both start with a zero byte.
+    // The MD5 digests of the first pair share five bytes. Those of the second
+    // pair both start with a zero byte.
     pairs.emplace_back(ManyKey(628527), ManyKey(1210466));
     pairs.emplace_back(ManyKey(243), ManyKey(895));
     for (const auto &[first, second] : pairs) {
@@ -431,7 +432,8 @@ GRADED_TEST(MerkleExchange, KeepsSimilarKeysApart,
         theirs.Put(second, "v");
     }
     expect_exchange(&ours, &theirs);
-    // The pairs also serve as values, which overwrite each other.
+    // Also use the colliding strings as values, and overwrite one with the
+    // other.
     for (const auto &[first, second] : pairs) {
         ours.Put(second, second);
         ours.Put(second, first);

@@ -58,11 +58,13 @@ std::map<std::string, std::vector<std::string>> SubtleUpdates()
         actors.pop_back();
         return SetOf({{current, counter, value}}, actors);
     };
-    // The size of this set is 4 if it is truncated to 8 or 16 bits.
+    // Pad the set to 2^16 + 4 bytes, so that its size reads as 4 if the size is
+    // truncated to 8 or 16 bits.
     const std::string padding((1 << 16) + 4 - set_of(600, 1, "").size(), 'v');
     std::map<std::string, std::vector<std::string>> sets;
 
-    // Truncating these counters to 8, 16 or 32 bits makes two neighbours equal.
+    // Truncating these counters to 8, 16 or 32 bits makes two consecutive ones
+    // equal.
     for (const uint64_t counter :
          {0x1ull, 0x101ull, 0x10101ull, 0x100010101ull})
         sets["counters"].push_back(set_of(/*retired=*/0, counter, "a"));

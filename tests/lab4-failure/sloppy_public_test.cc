@@ -70,8 +70,8 @@ GRADED_PROPERTY(SloppyTargets, HandlesRandomFailures, /*cases=*/60,
     ExpectTargets(t, list, suspected, n);
 }
 
-// Catches a set of nodes that is a bitmap of their IDs or of their positions in
-// the list.
+// Catches a node set that is implemented as a bitmap, indexed by node ID or by
+// position in the list.
 GRADED_TEST(SloppyTargets, KeepsManyNodesApart,
             "The targets are correct for any N, even if the preference list "
             "has dozens of nodes with similar IDs.")

@@ -64,8 +64,8 @@ def _count(counts: dict[str, OutcomeCounts], entry: Entry, student: str) -> None
 
 
 def _add_parts(sums: dict[str, float], shown: LabView) -> None:
-    """Adds the scores of the parts, as on the student's page, if the gradebook has the
-    student's score."""
+    """Adds a student's score for each part to `sums`, using the scores shown on the
+    student's page. Skips students who have no score in the gradebook."""
     if shown.entry.final_code_score is not None:
         _add(sums, {each.part.id: each.score for each in shown.parts})
 
@@ -172,7 +172,7 @@ class TableContext:
     failures: dict[str, FailurePages]  # by lab ID
 
     def failures_link(self, entry: Entry) -> str:
-        """Returns the path of an entry's page of failures, or "" if there is none."""
+        """Returns the path of the failures page for an entry, or "" if it has none."""
         pages = self.failures.get(entry.lab.id)
         return pages.link(entry.result) if pages and entry.result else ""
 

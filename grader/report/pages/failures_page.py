@@ -1,7 +1,7 @@
 """Writes a page with all of a student's failure reports in one lab, for the staff.
 
 Unlike the log, the page is generated from the stored result. It therefore shows the
-failures that count, even after a second grading or a merge of results.
+graded failures, even after a second grading or a merge of results.
 """
 
 from __future__ import annotations
@@ -37,8 +37,8 @@ def has_page(result: Result) -> bool:
 
 
 class FailurePages:
-    """The pages of the lab whose position in each row's entries is `index`. `out` is
-    the folder of the overview."""
+    """The failures pages of one lab. `index` is the position of the lab in
+    `Row.entries`, and `out` is the folder that contains the overview."""
 
     def __init__(
         self, lab_results: LabResults, rows: Sequence[Row], index: int, out: Path

@@ -1,6 +1,6 @@
 """Computes the overview's figures for one lab.
 
-The means, the median and the histogram cover exactly the scores that the gradebook has.
+The means, the median and the histogram use exactly the scores in the gradebook.
 """
 
 from __future__ import annotations
@@ -106,7 +106,8 @@ def rates(
 
 @dataclass(frozen=True)
 class MarkSummary:
-    """The class's marks for one question or the check-off, or the totals with marks."""
+    """The marks of the whole class for one question or for the check-off, or the total
+    scores including marks."""
 
     title: str
     max: float
@@ -141,11 +142,11 @@ class LabSummary:
     versions: list[tuple[str, str]]
     most_failed: list[TestRate]
     part_means: list[tuple[Part, float]]
-    # The mean score minus the parts' means: the instructor's adjustments, scaling, and
-    # deductions that exceed the points of their parts.
+    # The difference between the mean score and the sum of the per-part means. It comes
+    # from instructor adjustments, scaling, and deductions that exceed a part's points.
     outside_parts: float
     fell: list[tuple[Row, Entry]]
-    attempts: list[tuple[Row, list[attempt_list.Item]]]  # only if more than one
+    attempts: list[tuple[Row, list[attempt_list.Item]]]  # only if there are several
     waivers: Waivers
     marks: list[MarkSummary]
 
@@ -159,7 +160,7 @@ def _part_means(
 def lab_summary(
     lab_results: LabResults, students: Sequence[Row], index: int, statistics: Statistics
 ) -> LabSummary:
-    """Summarizes one lab. `index` is the lab's position in each row's entries."""
+    """Summarizes one lab. `index` is the position of the lab in `Row.entries`."""
     lab, worth = lab_results.lab, lab_results.scheme.worth
     lab = lab.with_tests(replace(t, points=worth(t.name, t.points)) for t in lab.tests)
     entries = [row.entries[index] for row in students]

@@ -96,8 +96,8 @@ def _to_review(rows: list[Row], statistics: Statistics) -> list[ReviewItem]:
 
 
 def _commands(lab_results: LabResults) -> dict[str, str]:
-    """Returns the commands that run a student's code, with placeholders. There are none
-    for a class whose rules this kit does not support."""
+    """Returns templates for the commands that run a student's code. The result is empty
+    if this kit does not support the rules that the class was graded under."""
     course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
     if not lab.has_current_rules:
         return {}

@@ -43,8 +43,8 @@ BATCH_SIZE = 50  # the number of students per batch of work for a worker process
 def _write(target: Path, text: str) -> None:
     page = text.encode("utf-8")
     if not _same(target, page):
-        # Pages can be regenerated, so they are not synced. Two workers may write the
-        # page of a team at the same time.
+        # Pages can be regenerated, so they are not synced to disk. Two workers may
+        # write the same team's page concurrently.
         write_atomically(target, page, wait=False, shared=True)
 
 

@@ -79,7 +79,7 @@ def test_the_reports_of_earlier_releases_lose_only_their_addresses() -> None:
     for report in reports:
         test = migrated(report)
         lost = [line for line in report.split("\n") if line not in test.text]
-        # Each command is followed by a line that ends its parenthesis.
+        # The line after each command is removed too. It ends with a parenthesis.
         assert all(re.search(r"build/failures|Faults +\d|\)$", each) for each in lost)
         assert "build/failures" not in test.text and test.violated
         assert test.has_run == ("  Picture   " in report)

@@ -26,9 +26,10 @@ _UNSET_OUTPUT = "did not set its output argument"
 
 
 def is_fair_question(candidate: Candidate, source: bytes, report: Report) -> bool:
-    """Returns false if the statement assigns a variable that the sheet does not show,
-    if the outcome is a count, which means nothing without the expected result, if the
-    outcome reveals the answer, or if the run is too large to follow on paper."""
+    """Returns whether the candidate makes a fair question. It is unfair if the
+    statement assigns a variable that the sheet does not show, if the outcome is only a
+    count (which is meaningless without the expected count), if the outcome reveals the
+    answer, or if the run is too large to follow on paper."""
     before, removed, after = map(" ".join, excerpt(candidate, source))
     shown = set(re.findall(r"\w+", f"{before} {after}"))
     assigned = set(_ASSIGNED_VARIABLE.findall(removed))

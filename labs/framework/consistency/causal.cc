@@ -189,7 +189,8 @@ class CausalChecker
         return MustSee(get, ancestry_.Put(put)) && !Sees(get, put);
     }
 
-    // If a client has replaced a value, it is the replacement that was lost.
+    // Returns whether `get` misses a later put that replaced `put`. In that
+    // case, the later put is the lost write.
     bool MissesSuccessor(const Operation &get, size_t put) const
     {
         for (size_t later = put + 1; later < ancestry_.Size(); later++)

@@ -34,7 +34,8 @@ std::string HowValueWasLost(const TraceEvent &last)
     return "it crashed" + at + " without having synced the write";
 }
 
-// Returns whether the trace shows the put `op`, in a store with version sets.
+// Returns whether `op` is a put that appears in the trace, and the store uses
+// version sets.
 bool IsPutOfVersionSet(const Trace &trace, const TraceLinks &links, uint64_t op)
 {
     return trace.run.facts.protocol != PROTOCOL_REGISTER &&
@@ -42,13 +43,15 @@ bool IsPutOfVersionSet(const Trace &trace, const TraceLinks &links, uint64_t op)
            IsPut(trace, links.operations.at(op));
 }
 
-// Returns the index of the event `number`, or else the end of the trace.
+// Returns the index of the event with this number, or the length of the trace
+// if there is no such event.
 size_t IndexOrEnd(const Trace &trace, uint64_t number)
 {
     return std::min(FindEvent(trace, number), trace.events.size());
 }
 
-// Returns the set that a put's node held when it acknowledged the put, if any.
+// Returns the version set, if any, that the node held at the time that it
+// acknowledged the put `op`.
 std::optional<std::string> SetAtReply(const Trace &trace,
                                       const TraceLinks &links, uint64_t op)
 {

@@ -6,8 +6,8 @@
  * result, all storage engines behave the same, and AddressSanitizer can catch a
  * use after free or an out-of-bounds read in a handler.
  *
- * Repeated reads of a key share one copy. A loop over the store that never ends
- * therefore uses no more memory over time, and is reported as a hang. */
+ * Repeated reads of a key share one copy. An infinite loop over the store
+ * therefore uses bounded memory, and is reported as a hang. */
 #ifndef ENV_BORROWED_H
 #define ENV_BORROWED_H
 

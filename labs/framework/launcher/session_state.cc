@@ -72,7 +72,7 @@ json SessionState::PendingOperations() const
     return pending;
 }
 
-// Returns the clients' operations that have ended since the previous call.
+// Returns the client operations that have finished since the previous call.
 json SessionState::TakeResults()
 {
     json results = json::array();

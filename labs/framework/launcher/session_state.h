@@ -16,8 +16,8 @@ class SessionState
     {
     }
 
-    // Adds the new events, the time, the cuts, the clients' operations and the
-    // verdict on them.
+    // Adds the new events, the current time, the cut links, the client
+    // operations and the consistency verdict to `reply`.
     void AddProgress(nlohmann::json *reply);
     // Adds "nodes" and "owners". Decoding them runs student code, so after a
     // crash or a hang, pass false to report the last decoded values instead.

@@ -21,14 +21,15 @@ struct ScenarioCluster {
     std::string line; // a `cluster` line that recreates the cluster
 };
 
-// The nodes have refused to start with settings that their contract rules out.
+// Thrown if the nodes refuse to start because their contract does not allow the
+// settings.
 struct RejectedSettings : UsageError {
     using UsageError::UsageError;
 };
 
 struct SimulatedRun {
-    // Starts the nodes. Throws RejectedSettings, or a Violation if one of them
-    // fails for another reason.
+    // Starts the nodes. Throws RejectedSettings if they reject the settings, or
+    // a Violation if a node fails for another reason.
     SimulatedRun(const LaunchOptions &options, const ScenarioCluster &cluster,
                  const std::function<void(const std::string &)> &print);
 

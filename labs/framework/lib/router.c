@@ -162,7 +162,8 @@ static int place(void *arg, struct env *env, struct pending *op)
     route->next = router->routes;
     router->routes = route;
     restart_timer(router, env, route);
-    /* A hint keeps its owner, even if its handler opens an operation. */
+    /* A hint must keep its original owner, even if the handler that receives it
+     * opens an operation. */
     if (router->received == MESSAGE_HINT)
         router->route = route;
     else

@@ -12,7 +12,7 @@ step_settings = $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES)
 # Three nodes are the easiest to follow, but lab 4 needs fallback nodes.
 step_cluster = cluster $(if $(N)$(filter dynamo lab4,$(or $(PROGRAM),$(step_labs))),,nodes 3)
 step_build = env $(rebuild) $(step_hosts)
-# The variables of the commands that the page suggests for a saved run.
+# The make variables to include in the commands that the page suggests for a saved run.
 step_test_variables = $(if $(filter-out $(default_src),$(SRC)),SRC=$(call quoted,$(typed)))
 step_replay_variables = $(if $(PROJECT),,$(if $(word 2,$(all_labs)),LAB=$(labs))) $(step_test_variables) \
     $(call flag,SEED=,$(SEED)) $(call flag,MONITORS=,$(MONITORS))

@@ -34,8 +34,9 @@ def words_of(line: str) -> list[str]:
 
 
 def finding_of(reply: Json) -> Json:
-    """Returns the verdict on the clients' history that decides a puzzle. A write that
-    plain vector clocks lose counts as a violation, because one puzzle asks for it."""
+    """Returns the consistency verdict that decides whether a puzzle is solved. A lost
+    write caused by plain vector clocks counts as a violation, because it is the goal of
+    one puzzle."""
     limitation = reply["limitation"]
     is_goal = limitation and limitation["cause"] == "coordinator"
     finding: Json = limitation["anomaly"] if is_goal else reply["history"]

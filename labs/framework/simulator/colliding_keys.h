@@ -1,5 +1,5 @@
-// colliding_keys.h: generates keys and values that a node confuses if it
-// compares only their hashes, or only some of their bytes.
+// colliding_keys.h: generates keys and values that a node cannot tell apart if
+// it compares only their hashes or only some of their bytes.
 #pragma once
 
 #include <string>
@@ -14,10 +14,10 @@ namespace judge
 // key, and occurs in only one pair.
 std::vector<std::pair<std::string, std::string>> CollidingPairs();
 
-// Returns `count` different keys, starting with those of CollidingPairs. The
-// others are pseudorandom, so with any hash function, about count^2 / (2 * M)
-// pairs of them share a slot in a table of M slots. To use all of these pairs,
-// a test must check every key, and not only one.
+// Returns `count` distinct keys, starting with the keys from CollidingPairs.
+// The rest are pseudorandom, so with any hash function, about count^2 / (2 * M)
+// pairs of them share a slot in a table of M slots. To benefit from all of
+// these collisions, a test must check every key.
 std::vector<std::string> CollidingKeys(size_t count);
 
 } // namespace judge

@@ -64,8 +64,8 @@ function suggestRequest() {
   value.placeholder = unusedName([..."abcdefgh"], "v", written);
 }
 
-// Fetches the replicas of a key while the user types it. This bypasses the queue of actions, which
-// would ignore a click on Put in the meantime.
+// Fetches the replicas of a key while the user types it. This bypasses the action queue, because a
+// click on Put would be ignored while the queue is busy.
 async function previewKey() {
   const shown = state;
   const key = requestFields.key.value;

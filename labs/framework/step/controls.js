@@ -38,7 +38,7 @@ function onPress(target, action) {
   return target;
 }
 
-// Whether the first click of the current double click was on an element that expects repeats.
+// Whether the current double click started on an element that accepts repeated clicks.
 let isRepeatable = false;
 
 // An action usually moves another button under the pointer, such as the ✕ of the next message, so

@@ -100,7 +100,7 @@ class Debugger:
         return {"output": result.stdout}
 
     def _prepare_file(self, steps: list[scenario.Step], path: Path) -> tuple[str, str]:
-        """Returns the text to save, and the remark to show once it has been saved."""
+        """Returns the text to save, and the message to show after saving it."""
         try:
             run, _ = self._simulate(steps)
         except UserError:  # the steps are still worth keeping

@@ -44,7 +44,7 @@ def render(template: str, **values: str) -> str:
 
 
 def content_type(path: Path) -> str:
-    """Returns "" for a file that must not be served."""
+    """Returns the file's content type, or "" if the file must not be served."""
     if path.suffix not in CONTENT_TYPES and path.match(ATTACHMENTS):
         return mimetypes.guess_type(path.name)[0] or "application/octet-stream"
     return CONTENT_TYPES.get(path.suffix, "")

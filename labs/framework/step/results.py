@@ -4,8 +4,8 @@
     # expect nothing   # bob get x
 
 The `finish` line selects the operation that `expect` checks. It has no other effect on
-the recorded run. Fixed code may need more messages, though, and the line then completes
-the operation at the same point, so that the clients' operations keep their order.
+the recorded run. After a bug fix, however, the code may need more messages. The line
+then completes the operation at the same point, which preserves the order of operations.
 """
 
 from __future__ import annotations
@@ -26,12 +26,12 @@ def _is_bare_finish(line: str) -> bool:
 
 
 def _selects(line: str) -> bool:
-    """Returns whether the line changes the operation that `expect` checks."""
+    """Returns whether the line changes which operation `expect` checks."""
     return command_of(line) in ("put", "get", "finish") and not _is_bare_finish(line)
 
 
 def _needs_selection(steps: Sequence[Step]) -> bool:
-    """Returns whether the steps refer to the operation that is selected before them."""
+    """Returns whether the steps depend on which operation was selected before them."""
     for line in (line for step in steps for line in step.lines):
         if _selects(line):
             break
@@ -43,11 +43,11 @@ def _needs_selection(steps: Sequence[Step]) -> bool:
 class _Recorder:
     def __init__(self) -> None:
         self._unrecorded: list[Json] = []
-        self._selected: str | None = None  # by the original steps
+        self._selected: str | None = None  # as selected by the original steps
         self._is_redirected = False  # an added line has selected another operation
 
     def record(self, step: Step, progress: Progress, later: Sequence[Step]) -> Step:
-        """Returns the step, with the results that can be recorded at this point."""
+        """Returns the step, extended with the results that can be recorded so far."""
         self._selected = progress.selected
         if any(map(_selects, step.lines)):
             self._is_redirected = False
@@ -68,8 +68,8 @@ class _Recorder:
         return Step(lines + self._flush(later), step.caption)
 
     def ending(self) -> list[Step]:
-        """Makes an `expect` at the end of the file check the same operation as it would
-        without the added lines."""
+        """Returns the steps to append so that an `expect` at the end of the file checks
+        the same operation as it would without the added lines."""
         if self._is_redirected and self._selected:
             return [Step([self._selected])]
         return []
@@ -84,7 +84,7 @@ class _Recorder:
         finishes = [str(result["finish"]) for result in self._unrecorded]
         following = later[0].lines[:1] if later else []
         if any(line in finishes or _is_bare_finish(line) for line in following):
-            return []  # the next step is a better place, so that no line is doubled
+            return []  # leave it to the next step, to avoid a duplicate finish line
         if finishes and _needs_selection(later):
             finishes = [finish for finish in finishes if finish == self._selected]
         lines = []
@@ -96,7 +96,8 @@ class _Recorder:
 
 
 def with_results(steps: list[Step], progress: list[Progress]) -> list[Step]:
-    """`progress` describes the steps that ran, which are fewer if the run stopped."""
+    """Returns the steps with their results added. `progress` has an entry for each step
+    that ran, so it is shorter than `steps` if the run stopped early."""
     recorder, later = _Recorder(), deque(steps)
     recorded = [recorder.record(later.popleft(), seen, later) for seen in progress]
     return [*recorded, *recorder.ending(), *later]

@@ -14,7 +14,8 @@ MAX_FILE_BYTES = 1 << 20
 SILENT = ("expect", "show", "messages", "hold", "lenient")
 # These lines apply to the whole run, wherever they appear in the file.
 SETTINGS = ("lose message", "copy message", "delay message", "drawn", "scripted")
-# A result that results.py has recorded. It is not a caption, and saving regenerates it.
+# Matches a result that results.py has recorded. Such a comment is not a caption, and is
+# regenerated on every save.
 RECORDED_RESULT = re.compile(r"# expect .+   # .+")
 
 

@@ -16,7 +16,7 @@ async function request(name, body = {}) {
   return response.json();
 }
 
-// Has the server run `steps`. The reply also lists the replicas of the next request's key.
+// Asks the server to run `steps`. The reply also lists the replicas of the key in the request form.
 const requestRun = (steps) => request("run", { steps, key: requestFields.key.value || firstKey });
 
 const stepText = ({ lines, caption }) => (caption ? `# ${caption}` : lines.join("; "));

@@ -25,7 +25,7 @@ class Progress:
     """What the clients saw during one step. ../launcher/session.md has the details."""
 
     ended: list[Json]
-    selected: str | None  # the line that finishes the operation that `expect` checks
+    selected: str | None  # the `finish` line for the operation that `expect` checks
     is_held: bool
 
 
@@ -39,7 +39,7 @@ class Run:
     trace: list[str] = field(default_factory=list)
     state: Json = field(default_factory=dict)
     nodes_before: list[Json] = field(default_factory=list)  # before the last step
-    key: str = ""  # the extra key whose owners `state` lists
+    key: str = ""  # an extra key whose owners are listed in `state`
 
 
 class Simulator:
@@ -51,9 +51,9 @@ class Simulator:
         self._run = Run()
 
     def run(self, steps: list[list[str]], key: str = "") -> tuple[Run, str | None]:
-        """Runs as many of the steps as possible. Also returns the reason why the next
-        step was refused, if it was. Raises UserError if the first one is refused.
-        The state lists the owners of `key`, even if no step uses it."""
+        """Runs as many of the steps as possible. If a step is rejected, also returns
+        the reason. Raises UserError if the first step is rejected. The resulting state
+        lists the owners of `key`, even if no step uses that key."""
         if steps[: len(self._run.steps)] != self._run.steps:
             self._run = Run()
         run = self._run
@@ -74,7 +74,7 @@ class Simulator:
         return run, None
 
     def cached(self, steps: list[list[str]]) -> Run | None:
-        """Returns the previous run, if running these steps would repeat it."""
+        """Returns the previous run if these steps would reproduce it, or None."""
         run = self._run
         reached = steps[: len(run.steps)] if run.state.get("stopped") else steps
         return run if reached == run.steps else None

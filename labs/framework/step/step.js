@@ -92,7 +92,7 @@ function begin() {
     perform(() => seek(valueAsNumber)),
   );
   element("list").addEventListener("dblclick", onRowDoubleClick);
-  // A failure also affects the next action, which reports it.
+  // Ignore errors here. The next action will hit the same error and report it.
   requestFields.key.addEventListener("input", () => previewKey().catch(() => {}));
   for (const kind of ["click", "dblclick"]) addEventListener(kind, ignoreRepeatedClick, true);
   addEventListener("mousedown", onMouseDown);

@@ -1,9 +1,9 @@
-// verdict.js: says what the run has shown so far, and what the user can do next.
+// verdict.js: displays the verdict on the run so far, and suggests what the user can do next.
 
 const isVerifyStep = () =>
   session.steps[session.position].lines.some((line) => /^\s*verify\s*(#|$)/i.test(line));
 
-// Explains why a run may look correct although it is not.
+// Returns a warning if the checks so far could have missed an anomaly in this configuration.
 function caveat() {
   if (!hasQuorums() || links.protocol === "ping") return "";
   if (links.protocol === "dynamo") return "To check for lost writes, heal and verify.";
@@ -20,7 +20,7 @@ function statusLine() {
   return html("p", { class: "holds" }, `✔ No guarantee has been broken so far. ${remark}`);
 }
 
-// Shows an anomaly that correct code can produce too.
+// Renders an anomaly that even correct code can produce.
 function limitationBox({ cause, reason, anomaly }) {
   const isStaleRead = ["quorums", "sloppy", "membership"].includes(cause);
   const isUnverified = isStaleRead && links.protocol === "dynamo" && !isVerifyStep();
@@ -50,8 +50,8 @@ function verdictParts() {
   return [state.puzzle?.solved ? "" : statusLine(), limitationBox(state.limitation)];
 }
 
-// Returns whether the diagram matters more than the cards. A run can continue after a wrong result,
-// and the cards then get their space back.
+// Returns whether to give the diagram extra space to show a violation. If the run continues after a
+// wrong result, the cards return to their normal size.
 function showsViolation() {
   if (!state.violation && !state.puzzle?.solved) return false;
   return state.stopped || state.pending.length === 0 || latestEvents().includes(events[detected]);

@@ -78,7 +78,8 @@ struct TraceLinks {
 // request that is not part of the client history.
 bool BeginsHandler(const TraceEvent &event);
 
-// Returns whether the node of the event `open` has crashed before.
+// Returns whether the event `open` is a restart, that is, whether its node
+// crashed earlier in the trace.
 bool IsRestart(const Trace &trace, size_t open);
 
 // Returns "R" if `label` denotes a reply to a read, "W" for a reply to a write,
@@ -107,7 +108,8 @@ std::string RequestLabelOf(const std::string &label);
 size_t FindEvent(const Trace &trace, uint64_t number);
 
 // Returns the event at which a monitor or a checker detected the first
-// violation, if it names one. That event may be correct (see wrong_step.h).
+// violation, if the violation names an event. The event itself is not
+// necessarily wrong (see wrong_step.h).
 size_t DetectedAt(const Trace &trace, const TraceLinks &links);
 
 // Computes the links for a trace. Inconsistent events, such as the receipt of a

@@ -24,7 +24,8 @@ class CauseSearch
                 links.operations.at(op).request < end_ &&
                 links.operations.at(op).invoke != kNoEvent)
                 named_.push_back(op);
-        // Without a symptom, the test has checked the latest operation.
+        // If the violation is not a symptom, it comes from a test's check of
+        // the latest operation, so put that operation first.
         if (!violation_.symptom)
             std::sort(named_.rbegin(), named_.rend());
         else if (const auto op = trace.events[end_].op)
@@ -33,8 +34,8 @@ class CauseSearch
         key_ = named_.empty() ? violation_.key : Invocation(named_[0]).key;
     }
 
-    // Returns the earliest error that concerns the violation's operations, or
-    // the values that they should have seen.
+    // Returns the earliest error that affects the operations named in the
+    // violation, or the values that those operations should have seen.
     std::optional<WrongStep> Run()
     {
         for (const uint64_t op : named_)
@@ -75,7 +76,8 @@ class CauseSearch
             Consider(WrongStep{operation.reply});
     }
 
-    // Returns the puts whose values the violation may be about, latest first.
+    // Returns the acknowledged puts whose values may have been lost, latest
+    // first.
     std::vector<uint64_t> AcknowledgedPuts() const
     {
         constexpr size_t kMaxPuts = 16; // each costs a pass over the trace
@@ -93,8 +95,9 @@ class CauseSearch
         return puts;
     }
 
-    // Looks for the reason why the violation's get misses the value of `put`.
-    // If there is no such get, the replicas are expected to converge.
+    // Looks for the reason why the get named in the violation did not return
+    // the value of `put`. If the violation names no operation, looks for the
+    // reason why the replicas did not converge.
     void CheckValue(uint64_t put)
     {
         const OperationLink *get =
@@ -127,7 +130,7 @@ class CauseSearch
     std::optional<WrongStep> earliest_;
 };
 
-// Returns the last message that a tested node sent about a key.
+// Returns the last message with a key that the node under test sent.
 size_t LastKeyedSend(const Trace &trace, const TraceLinks &links)
 {
     for (size_t i = links.violations.front(); i-- > 0;)
@@ -152,8 +155,9 @@ std::optional<WrongStep> FindWrongStep(const Trace &trace,
         return is_named ? std::optional(WrongStep{detected}) : std::nullopt;
     if (!is_named && !trace.run.tested)
         return CauseSearch(trace, links).Run();
-    // Correct code sends a wrong message if the node's data is already damaged.
-    // If a node falls silent, a monitor can only name its last message.
+    // Even correct code sends a wrong message if the node's data is already
+    // corrupt. If a node stops sending, a monitor can only point to its last
+    // message. In both cases, look for an earlier cause.
     const size_t sent = is_named ? detected : LastKeyedSend(trace, links);
 
     if (sent != kNoEvent && trace.events[sent].kind == "send")

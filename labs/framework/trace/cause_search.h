@@ -1,4 +1,4 @@
-// cause_search.h: searches a trace for the cause of its violation.
+// cause_search.h: searches a trace for the cause of a violation.
 #pragma once
 
 #include "trace/wrong_step.h"
@@ -8,8 +8,8 @@
 namespace judge
 {
 
-// Returns the cause of the first violation, or nullopt if the trace does not
-// establish one.
+// Returns the cause of the first violation, or nullopt if it cannot be
+// determined from the trace.
 std::optional<WrongStep> FindWrongStep(const Trace &trace,
                                        const TraceLinks &links);
 

@@ -32,7 +32,7 @@ std::vector<size_t> ArrivalsDuring(const Trace &trace, const TraceLinks &links,
     return arrivals;
 }
 
-// Returns the send events of the replies to reads among `arrivals`.
+// Returns the send event of each read reply in `arrivals`.
 std::vector<const TraceEvent *> ReadReplies(const Trace &trace,
                                             const TraceLinks &links,
                                             const std::vector<size_t> &arrivals)
@@ -46,8 +46,8 @@ std::vector<const TraceEvent *> ReadReplies(const Trace &trace,
     return replies;
 }
 
-// Returns the event that decided an operation's result. For a forwarded put,
-// that is the "forwarded" message, and otherwise the reply to the client.
+// Returns the event that decided an operation's result: the "forwarded" message
+// for a forwarded put, or the reply to the client for any other operation.
 size_t DecisionOf(const Trace &trace, const TraceLinks &links,
                   const OperationLink &operation)
 {
@@ -88,8 +88,9 @@ std::string Shortfall(size_t count, const char *quorum, uint64_t required,
            quorum + "=" + std::to_string(required) + " " + noun;
 }
 
-// Finds an error code that can only be the coordinator's own decision. Timeouts
-// depend on faults, and some other errors on stored data or on a get's context.
+// Detects an error code that only the coordinator itself can have caused. This
+// excludes timeouts, which depend on faults, and errors that depend on stored
+// data or on the context from a get.
 std::optional<WrongStep> UnexplainedError(const Trace &trace,
                                           const TraceLinks &links,
                                           const OperationLink &operation)
@@ -310,8 +311,8 @@ UnfinishedOperation(const Trace &trace, const TraceLinks &links, uint64_t op)
                 i, "the client gets no reply, although give_up_ms has "
                    "passed"};
     }
-    // A timeout may come up to 2 * retry_ms late (coordinator.h). The times in
-    // a real trace are too noisy to tell.
+    // A timeout may be up to 2 * retry_ms late (see coordinator.h). Timestamps
+    // from real processes are too noisy for this check.
     if (const uint64_t limit_us =
             (trace.run.give_up_ms + 2 * trace.run.retry_ms) * kUsPerMs;
         operation.reply == kNoEvent && last_deadline != kNoEvent &&
@@ -322,7 +323,8 @@ UnfinishedOperation(const Trace &trace, const TraceLinks &links, uint64_t op)
         return WrongStep{last_deadline,
                          "that deadline is later than give_up_ms after the "
                          "request's arrival"};
-    // This allows more backoff than the liveness budget in register.h does.
+    // This threshold tolerates more backoff than the liveness budget in
+    // register.h allows.
     if (last_send == kNoEvent ||
         age_us(end) <=
             3 * age_us(last_send) + 8 * trace.run.retry_ms * kUsPerMs)

@@ -12,25 +12,25 @@
 namespace judge
 {
 
-// Finds a put's success before W nodes had acknowledged it.
+// Detects a put that reported success before W nodes had acknowledged it.
 std::optional<WrongStep> ShortWriteQuorum(const Trace &trace,
                                           const TraceLinks &links,
                                           const ValueHistory &value);
 
-// Finds a get's result, or a register's choice of a version, that is based on
-// fewer than R replies.
+// Detects a get that returned, or a register operation that chose a version,
+// after fewer than R replies.
 std::optional<WrongStep> ShortReadQuorum(const Trace &trace,
                                          const TraceLinks &links, uint64_t op);
 
-// Finds a register put's first "store" if its version is not higher than those
-// in the put's first R replies.
+// Detects a register put whose version is not higher than the versions in its
+// first R replies. Blames the put's first "store" message.
 std::optional<WrongStep> StaleVersion(const Trace &trace,
                                       const TraceLinks &links, uint64_t op);
 
 // Returns whether `op` is a register get that skipped a required write-back.
 bool SkipsWriteBack(const Trace &trace, const TraceLinks &links, uint64_t op);
 
-// Finds a get's result that lacks a value from one of its R replies.
+// Detects a get whose result omits a value contained in one of its R replies.
 std::optional<WrongStep> OmittedValue(const Trace &trace,
                                       const TraceLinks &links, uint64_t op,
                                       const ValueHistory &value);
@@ -41,14 +41,14 @@ std::optional<WrongStep> MissingRepair(const Trace &trace,
                                        const TraceLinks &links,
                                        const ValueHistory &value);
 
-// Finds the reason why an operation did not succeed: a request that is never
-// retransmitted, a deadline that is late or ignored, or an error that neither
-// faults nor earlier data can explain.
+// Finds the reason why an operation did not succeed: a request that was never
+// retransmitted, a deadline that was set too late or ignored, or an error that
+// cannot be explained by faults or by stored data.
 std::optional<WrongStep>
 UnfinishedOperation(const Trace &trace, const TraceLinks &links, uint64_t op);
 
-// Finds a retry timer that fired without a retransmission, if `send` is the
-// last request of an operation that has been waiting ever since.
+// Detects a retry timer that fired without causing a retransmission. Applies
+// only if `send` is the last request of an operation that is still waiting.
 std::optional<WrongStep> SilentRetry(const Trace &trace,
                                      const TraceLinks &links, size_t send);
 

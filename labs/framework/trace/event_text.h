@@ -58,8 +58,8 @@ std::string DescribeKey(const std::string &key);
 // a version and a value. Other values are quoted.
 std::string DescribeStoredValue(const TraceRun &run, const std::string &value);
 
-// Returns the counter and the writer of a stored value, if it is a register's
-// record.
+// If a stored value is a register record, returns the counter and the writer of
+// its version.
 std::optional<std::pair<uint64_t, uint64_t>>
 RecordVersion(const TraceRun &run, const std::string &value);
 
@@ -78,7 +78,7 @@ struct StoreKey {
     std::optional<std::string> client_key = {}; // set for kData
     std::optional<uint64_t> owner = {};         // set for a hint
 
-    // Returns whether the kit wrote the entry for itself.
+    // Returns whether the entry is the kit's internal metadata.
     bool IsKitRecord() const
     {
         return kind == kFormat || kind == kOperationLimit ||
@@ -99,8 +99,8 @@ std::string DescribeStoreKey(const std::string &key,
 // Parses the key of the put or delete event `write`.
 StoreKey StoreKeyOf(const Trace &trace, const TraceLinks &links, size_t write);
 
-// Returns the number of writes that the event `crash` loses, not counting the
-// kit's own records.
+// Returns the number of writes lost in the event `crash`, not counting the
+// kit's internal metadata.
 uint64_t LostWrites(const Trace &trace, const TraceLinks &links, size_t crash);
 
 // Returns a field of TraceEvent::others. A string is returned without quotes.

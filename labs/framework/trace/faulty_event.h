@@ -27,7 +27,7 @@ bool IsTestSender(const TraceRun &run, uint64_t node);
 // relay it. Tests use queries to check the result of earlier events.
 bool IsQuery(const Trace &trace, const TraceLinks &links, size_t handler);
 
-// Returns the event that broke a rule, if the trace establishes one.
+// Returns the event that broke a rule, if the trace identifies one.
 size_t FaultyEvent(const Trace &trace, const TraceLinks &links);
 
 // Returns the event that started the handler that is responsible for `index`.
@@ -35,8 +35,8 @@ size_t FaultyEvent(const Trace &trace, const TraceLinks &links);
 // it is the handler that received the request or sent the reply.
 size_t HandlerOf(const Trace &trace, const TraceLinks &links, size_t index);
 
-// Returns the handler whose result a single-node test has found to be wrong, if
-// nothing but the test's queries has happened since.
+// Returns the handler whose result failed a check in a single-node test,
+// provided that only the test's own queries have run since that handler.
 size_t CheckedHandler(const Trace &trace, const TraceLinks &links);
 
 // Returns the handler that a student should examine first. This is the handler

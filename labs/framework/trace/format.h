@@ -6,7 +6,7 @@
 namespace judge
 {
 
-// A longer key or value is truncated, and ends with "...(N bytes)".
+// Keys and values longer than this are truncated and end with "...(N bytes)".
 constexpr size_t kTracedBytes = 60;
 
 // The size of the version at the start of a register's record.

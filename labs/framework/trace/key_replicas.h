@@ -21,8 +21,8 @@ class KeyReplicas
 
     KeyReplicas(const Trace &trace, const TraceLinks &links, std::string key);
 
-    // Applies the next event. If it changes a node's entries for the key, this
-    // returns the entries that the node had before.
+    // Applies the next event. If the event changes a node's entries for the
+    // key, returns the node's previous entries.
     std::optional<Entries> Apply(size_t index);
 
     const std::map<uint64_t, Entries> &ByNode() const
@@ -35,7 +35,7 @@ class KeyReplicas
     const TraceLinks &links_;
     const std::string key_;
     std::map<uint64_t, Entries> entries_;
-    // For each node, its entries before each write that is not yet synced.
+    // For each node, a snapshot of its entries before each unsynced write.
     std::map<uint64_t, std::vector<Entries>> unsynced_;
 };
 

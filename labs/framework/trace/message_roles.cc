@@ -183,7 +183,8 @@ TraceLinks LinkTraceWithRoles(const Trace &trace)
 
     for (size_t i = 0; i < trace.events.size(); i++)
         linker.Link(i);
-    // A handler for a timer or a start has no key for its writes to inherit.
+    // Timer and startup handlers have no key that their writes could inherit,
+    // so derive the key from the store key.
     for (size_t i = 0; i < trace.events.size(); i++)
         if (const std::string &kind = trace.events[i].kind;
             (kind == "put" || kind == "delete") && !links.events[i].key)

@@ -7,9 +7,9 @@
 namespace judge
 {
 
-// Like LinkTrace, but also sets the members of EventLink from `task` on, which
-// the descriptions of events (event_text.h) include, and the keys of background
-// writes.
+// Like LinkTrace, but also sets `task` and the later members of EventLink,
+// which are used in event descriptions (event_text.h). Also sets the keys of
+// background writes.
 TraceLinks LinkTraceWithRoles(const Trace &trace);
 
 } // namespace judge

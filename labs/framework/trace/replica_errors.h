@@ -21,14 +21,14 @@ std::optional<WrongStep> FalseAcknowledgement(const Trace &trace,
                                               const TraceLinks &links,
                                               const ValueHistory &value);
 
-// Finds the last restart at which a node deleted its data for a key. `later` is
-// a later write or message of that node for that key.
+// Finds the last restart during which a node deleted its data for a key. The
+// node and the key are taken from `later`, a subsequent write or message.
 std::optional<WrongStep> DeletionWhileStarting(const Trace &trace,
                                                const TraceLinks &links,
                                                size_t later);
 
-// Finds the write at which a register's replica altered the value that the
-// message `send` passes on.
+// Finds the write in which a register replica stored a different value than it
+// received, if the message `send` carries that altered value.
 std::optional<WrongStep> AlteredRecord(const Trace &trace,
                                        const TraceLinks &links, size_t send);
 

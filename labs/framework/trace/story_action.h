@@ -29,8 +29,9 @@ struct StoryAction {
     }
 };
 
-// Returns the action that broke the rule, or else the one that a single-node
-// test has checked. Returns nullopt if the trace establishes neither.
+// Returns the action that broke the rule. If that is unknown, returns the
+// action that failed a check in a single-node test. Returns nullopt if neither
+// can be identified from the trace.
 std::optional<StoryAction> ActionToLocate(const StoryScope &scope,
                                           const std::vector<StoryStep> &steps);
 

@@ -18,8 +18,9 @@ bool EndsFault(const TraceEvent &fault, const TraceEvent &later)
             (fault.kind == "pause" && later.kind == "resume"));
 }
 
-// Returns the moments that the violation is about: the wrong event, the end of
-// the story, and the results of the first operations that it names.
+// Returns the trace positions that matter most for the violation: the faulty
+// event, the end of the story, and the ends of the first operations named in
+// the violation.
 std::set<size_t> DecisiveMoments(const StoryScope &scope)
 {
     constexpr size_t kMaxOperations = 2; // such as a get and the put it missed
@@ -33,9 +34,10 @@ std::set<size_t> DecisiveMoments(const StoryScope &scope)
     return moments;
 }
 
-// Returns the faults among `events` that are in effect at a decisive moment,
-// those that destroy data, and the last crash and restart before the wrong
-// event and before the end. If a node is blamed, only its crashes count.
+// Returns the faults in `events` that a story must keep: faults that are active
+// at a decisive moment, faults that destroy data, and the last crash and
+// restart before the faulty event and before the end of the story. If a node is
+// blamed, the last crash is chosen among that node's crashes.
 std::set<size_t> EssentialFaults(const StoryScope &scope,
                                  const std::set<size_t> &events)
 {

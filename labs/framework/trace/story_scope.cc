@@ -21,7 +21,7 @@ size_t StoryEnd(const Trace &trace, const TraceLinks &links, size_t detected)
     if (detected >= violation || !trace.events[violation].symptom)
         return violation;
     const auto op = trace.events[detected].op;
-    // Include the client's receipt of a wrong reply.
+    // Extend the story to the point where the client receives the wrong reply.
     size_t last = op && links.operations.at(*op).end < violation
                       ? std::max(detected, links.operations.at(*op).end)
                       : detected;
@@ -201,7 +201,7 @@ void StoryScope::FindCrashDemo()
 }
 
 // If a register uses one version for two values, or two versions for one put,
-// selects the handler of the first use.
+// marks the handler that sent the earlier "store" as essential.
 void StoryScope::FindFirstUseOfVersion()
 {
     if (faulty >= end || trace.events[faulty].label != "store")
@@ -220,8 +220,8 @@ void StoryScope::FindFirstUseOfVersion()
         }
 }
 
-// A lab's own invariant stops the run in the middle of a handler, without
-// naming an event.
+// When a lab-specific invariant fails, it stops the run in the middle of a
+// handler without naming an event. Marks that handler as essential.
 void StoryScope::FindInterruptedHandler()
 {
     if (trace.run.HasOwnProtocol() && violation.ops.empty() && end > 0 &&

@@ -1,5 +1,5 @@
-// traced_set.h: parses the readable form in which a trace shows a version set,
-// such as "<1:2> a | <2:1> b" or "(1, 2) a | (1, 3) b of <1:3>".
+// traced_set.h: parses version sets in the human-readable format used in
+// traces, such as "<1:2> a | <2:1> b" or "(1, 2) a | (1, 3) b of <1:3>".
 #pragma once
 
 #include "trace/reader.h"
@@ -40,8 +40,8 @@ std::optional<TracedSet> SetOfEvent(const TraceEvent &event);
 // Returns whether every counter of `other` is at most the one in `clock`.
 bool ClockIncludes(const TracedClock &clock, const TracedClock &other);
 
-// Returns the leading bytes of an escaped value that a set shows, so that it
-// can be compared with a client's value.
+// Unescapes a value and truncates it to the length shown in a traced set, so
+// that values from sets and from clients can be compared.
 std::string ValueId(const std::string &value);
 
 } // namespace judge

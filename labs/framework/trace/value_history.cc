@@ -15,8 +15,8 @@ ValueHistory::ValueHistory(const Trace &trace, const TraceLinks &links,
       trace_(trace), links_(links),
       is_register_(trace.run.facts.protocol == PROTOCOL_REGISTER)
 {
-    // A longer key is truncated in the store key of a hint, and may then be
-    // confused with another one.
+    // A longer key is truncated when it appears in the store key of a hint, and
+    // could then be confused with a different key.
     constexpr size_t kMaxKeyBytes = 55;
     KeyReplicas replicas(trace, links, *put.key);
 
@@ -124,8 +124,9 @@ void ValueHistory::ObserveSet(size_t index)
         for (const auto &[id, version] : versions_)
             if (lineage_.count(id) > 0 && set->Covers(version))
                 superseded = ValueDrop{index, version.value, version.text};
-    // A set may introduce only the value of the put that its node coordinates.
-    // Any other new value comes from a write that a killed node did not trace.
+    // The only new value that a set may contain is that of the put being
+    // coordinated. Any other new value must come from a write that is missing
+    // from the trace because the node was killed.
     const auto op = links_.events[index].op;
     const size_t invoke = op ? links_.operations.at(*op).invoke : kNoEvent;
     const auto own =

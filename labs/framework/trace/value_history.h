@@ -1,10 +1,10 @@
 // value_history.h: follows the value of a put through the nodes' stores and
 // messages, in a trace of a simulated or a real cluster.
 //
-// A value lives on in its successors. In a store with version sets, those are
-// the values of the clients that had read it, directly or transitively. In a
-// register, they are the values with higher versions. Wherever this file says
-// "the value", a successor counts too.
+// A value is not lost as long as one of its successors exists. In a store with
+// version sets, the successors are the values written by clients that had read
+// it, directly or transitively. In a register, they are the values with higher
+// versions. In this file, "the value" includes its successors.
 #pragma once
 
 #include "trace/key_replicas.h"
@@ -35,22 +35,23 @@ class ValueHistory
     ValueHistory(const Trace &trace, const TraceLinks &links, uint64_t op,
                  size_t until);
 
-    // Returns false if the trace does not tell this value apart from others, or
-    // if it cannot decode a store. The members below are then incomplete.
+    // Returns false if this value cannot be distinguished from others in the
+    // trace, or if a stored entry cannot be decoded. The members below are then
+    // incomplete.
     bool IsKnown() const
     {
         return is_known_;
     }
 
-    // These test what a put event stores, a send event carries or a reply event
-    // returns. Both are false if the trace does not show it.
+    // These check for the value in the data of a put, send or reply event. Both
+    // return false if the trace does not show that data.
     bool IsIn(const TraceEvent &event) const;
     bool IsMissingFrom(const TraceEvent &event) const;
 
     // Returns whether `node` had stored the value at any time before `index`.
     bool WasStoredBy(uint64_t node, size_t index) const;
 
-    // Returns the clock with which a value of this key was first seen.
+    // Returns the clock that `value` had when it first appeared in the trace.
     TracedClock ClockOf(const std::string &value) const;
 
     const TraceEvent &put; // the invoke event
@@ -58,13 +59,15 @@ class ValueHistory
     std::set<uint64_t> holders; // the nodes that store the value at the end
     // The overwrites, deletions, crashes and wipes that removed a copy.
     std::vector<ValueDrop> drops;
-    // The first write or message with a set that lacks the value, but whose
-    // clocks cover it. Every correct node that merges this set drops the value.
+    // The first write or message whose set lacks the value even though the
+    // set's clocks cover it. Every correct node that merges this set drops the
+    // value.
     std::optional<ValueDrop> superseded;
-    // Set if `superseded` is instead the event that created the value's
-    // version, because an earlier set already covered that version.
+    // True if the value's version was already covered by an earlier set when it
+    // was created. `superseded` is then the event that created the version.
     bool is_version_reused = false;
-    // Set if `superseded` may only repeat a set that the trace does not show.
+    // True if the set in `superseded` may have originated in an earlier event
+    // that the trace does not show.
     bool may_have_hidden_origin = false;
 
   private:
@@ -84,10 +87,10 @@ class ValueHistory
     const TraceLinks &links_;
     const bool is_register_;
     bool is_known_ = true;
-    std::set<std::string> lineage_; // the ValueIds of the value and successors
+    std::set<std::string> lineage_; // the value and its successors, as ValueIds
     std::optional<RegisterVersion> version_;
     std::map<RegisterVersion, std::string> register_values_;
-    std::map<std::string, TracedVersion> versions_; // the first, by ValueId
+    std::map<std::string, TracedVersion> versions_; // first seen, by ValueId
     std::map<std::string, TracedSet> sets_;         // all so far, by text
     std::map<uint64_t, size_t> first_stored_;       // by node
 };

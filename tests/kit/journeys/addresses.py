@@ -1,4 +1,5 @@
-"""Follows the links on pages, in a browser, because scripts build some of them."""
+"""Follows the links on HTML pages. Uses a browser, because scripts create some
+links."""
 
 from __future__ import annotations
 
@@ -49,8 +50,8 @@ def follow(browser: webdriver.Chrome, *start: str) -> set[str]:
 
 
 def printed_addresses(text: str, folder: Path) -> list[str]:
-    """Returns the URL of each file that a command's output or a report names. Relative
-    paths start in `folder`."""
+    """Returns the URL of each file named in a command's output or in a report. Relative
+    paths are resolved against `folder`."""
     paths = re.findall(r"(?<![\w/.-])(?:build|handouts|grades)/[\w/.#-]*\w", text)
     urls = re.findall(r"file://\S+", text)
     return urls + [f"{folder.as_uri()}/{path}" for path in paths]

@@ -24,7 +24,8 @@ LAB = CORE_LABS["lab2"]
 HIDDEN = "Register.AcknowledgedWritesAreDurable"
 PUBLIC = "Register.IsLinearizableWhileNodesCrash"
 REAL = "RealRegister.KeepsAcknowledgedWritesWhenAllNodesAreKilled"
-# Each student's mutant, and a phrase that only their failure of HIDDEN contains.
+# Maps each student to a mutant, and to a phrase that appears only in that student's
+# failure report for the test HIDDEN.
 STUDENTS = {
     "ada": ("lab2-register-no-write-back", "a get returns a value only"),
     "ben": ("lab2-register-deletes-values-on-restart", "a replica keeps the highest"),
@@ -93,7 +94,7 @@ def test_in_a_students_folder(browser, ben):
 
 
 def draw(browser, shell, link):
-    """Runs the command that a failure's page gives. Returns the pictures' URLs."""
+    """Runs the command shown on a failures page, and returns the picture URLs."""
     browser.get(link)
     command = browser.find_element("css selector", ":target code").text
     output = shell(command, status=1)
@@ -122,7 +123,7 @@ def test_in_a_moved_course(browser, instructor):
         assert browser.find_element("id", "owner").text.startswith(f"{student}: ")
         rule = browser.find_element("id", "story-rule").text.lower()
         assert [s for s, (_, seen) in STUDENTS.items() if seen in rule] == [student]
-        # The log gives the same command.
+        # The log shows the same command.
         (log,) = grades.glob(f"logs/{picture.split('/')[-2]}.log")
         assert f"test {log.stem} --lab lab2 -- -k {HIDDEN}\n" in log.read_text()
 

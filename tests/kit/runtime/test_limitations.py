@@ -11,8 +11,8 @@ HOSTS = reference_hosts("lab2", "lab3", "lab4")
 STALE_READ = "cut 1 from 2 3; put x a at 1; finish; get x at 2; finish"
 WIPE = "cut 1 from 2 3; put x a at 1; finish; wipe 1; verify"
 RACE = "alice put x a at {}; finish; bob put x b at {}; finish; verify"
-# Each node adds an entry to the clock. The first node's entry is finally truncated, so
-# its old version becomes concurrent with the latest one.
+# Each node adds an entry to the clock. Eventually truncation removes the entry of the
+# first node, so that node's old version becomes concurrent with the latest version.
 TRUNCATION = "put x v1 at 1; finish; get x; finish; crash 1; " + "".join(
     f"put x v{node} at {node}; finish; get x; finish; wait 5; " for node in range(2, 13)
 )
@@ -23,7 +23,7 @@ INTERRUPTED_PUTS = "".join(
     f"deliver store to {node}; drop all store; crash {node}; restart {node}; "
     for node in range(1, 5)
 )
-# Each case is the cause, the cluster's settings and the steps.
+# Each case consists of the expected cause, the cluster settings and the steps.
 LIMITATIONS = [
     ("coordinator", "vclock nodes 3", RACE.format(1, 1)),
     ("coordinator", "vclock nodes 3", "put x a; finish; put x b; finish; verify"),

@@ -182,7 +182,7 @@ def test_one_click_sends_a_request_or_toggles_a_link(page: Page) -> None:
     page.press("kzoe\tcafé\tmilk")
     page.click("#node-1", "Put")
     page.press("f")
-    page.reload()  # the key is then suggested from the run
+    page.reload()  # after a reload, the suggested key comes from the run
     page.click("#node-2", "Get")
     page.press("f")
     assert page.texts(".result b") == ['"milk"', "ok"] and "zoe" in page.text(".result")

@@ -1,4 +1,4 @@
-"""Tests that the debugger page describes the run truthfully, and stays usable."""
+"""Tests that the debugger page describes the run accurately and stays usable."""
 
 from __future__ import annotations
 
@@ -57,7 +57,8 @@ def test_a_reload_after_a_failed_build_loses_nothing(
         page.press("s\n")
         assert "# expect a" in (home / "starter/scenarios/my-run.scenario").read_text()
 
-        # A new tab starts with other steps, which cannot run at all.
+        # A new tab has no cached run to fall back on, so nothing runs while the build
+        # is broken.
         first_tab, link = page.browser.current_window_handle, page.browser.current_url
         page.browser.switch_to.new_window()
         other = Page(page.browser, link)

@@ -17,7 +17,7 @@ from tests.verdicts.workbench import SEED
 
 
 def suggested(page: Page, target: str) -> list[str]:
-    """Returns the arguments of the make command that the notice gives."""
+    """Returns the arguments of the make command that the notice suggests."""
     found = re.search(rf"  make ({target} .*)", page.text("#notice"))
     assert found, page.text("#notice")
     return shlex.split(found[1])

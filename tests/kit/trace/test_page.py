@@ -701,9 +701,9 @@ def test_handles_ten_thousand_events(chromium: Chrome, make_page: MakePage) -> N
     assert bars == kinds["invoke"]
     assert blank == 0  # no blank area at any scroll position
     assert max_elements < 4000  # only the area near the viewport is drawn
-    assert not page.count(f"[data-row='{answer}']")  # the walk has left it behind
+    assert not page.count(f"[data-row='{answer}']")  # the row is no longer rendered
     page.press("f")
-    # The put went wrong before its reply, when it stored after too few replies.
+    # The put's first error precedes its reply: it sent "store" after too few replies.
     (current,) = map(int, page.values("[aria-current]", "data-row"))
     assert current < answer and events[current]["kind"] == "store"
     assert page.is_in_view("[aria-current]")

@@ -1,5 +1,5 @@
-// wrong_step_test.cc: tests which event a report blames, and above all that it
-// blames none if the trace leaves room for a correct node.
+// wrong_step_test.cc: tests which event a report blames. Above all, a report
+// must not blame any event if the node could have behaved correctly.
 #include "trace/cause_search.h"
 
 #include "kit/trace/sample.h"
@@ -89,7 +89,8 @@ class ClusterTrace
         Add("recv", {{"n", to}, {"from", from}, {"m", m}});
         return m;
     }
-    // Adds a whole put that only its coordinator stores.
+    // Adds a put, from request to reply, whose value is stored only on the
+    // coordinator.
     int Put(int node, const std::string &value, const std::string &set,
             int context_of = -1)
     {
@@ -116,7 +117,8 @@ class ClusterTrace
         Restart(node);
         return Add("delete", {{"n", node}, {"key", key}});
     }
-    // Adds a get that misses the put `missing`, and returns the violation.
+    // Adds a get that does not return the value of the put `missing`, and
+    // returns the resulting violation.
     Json Miss(int node, int missing,
               const std::vector<std::string> &values = {})
     {
@@ -397,7 +399,7 @@ TEST(KitRecordTest, IsNeitherALostWriteNorAKey)
     EXPECT_EQ(DescribeEvent(trace, links, second_crash).what,
               "CRASHES, and 1 unsynced write is lost");
     EXPECT_EQ(links.events[format].key, std::nullopt);
-    EXPECT_EQ(links.events[data].key, "f"); // a client may use that name too
+    EXPECT_EQ(links.events[data].key, "f"); // "f" is also a valid client key
 }
 
 } // namespace

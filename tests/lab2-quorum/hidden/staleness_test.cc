@@ -88,7 +88,7 @@ GRADED_PROPERTY(StalenessMonteCarlo, SamplesDelaysIndependently, /*cases=*/12,
              "the same 60 outcomes again, or an unchanged generator state");
 }
 
-// Catches an index or a count of 16 bits, and a buffer of a fixed size.
+// Catches a 16-bit index or count, and a fixed-size buffer.
 GRADED_TEST(Staleness, UsesAllOfALongArray,
             "Every sample and every outcome counts, including those at the "
             "end of a long array.")

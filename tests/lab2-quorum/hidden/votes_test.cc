@@ -63,7 +63,7 @@ GRADED_TEST(Quorum, SupportsManyVoters,
                  "quorum_open with the last voter equal to the first");
 }
 
-// Catches a record of votes that covers only the first voters.
+// Catches code that tracks votes only for the first voters in a long list.
 GRADED_TEST(Quorum, CountsEachOfManyVotersOnce,
             "A second vote is rejected, whatever the voter's position in a "
             "long list of voters.")

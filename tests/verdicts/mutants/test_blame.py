@@ -1,7 +1,7 @@
-"""Checks that a report blames only what it has established.
+"""Checks that a report blames a step only if the trace shows that it is wrong.
 
 `violations` states the invariant, and is applied to what the judge prints for mutants,
-on simulated and real clusters. CASES adds the step that each mutant's edit makes wrong.
+on simulated and real clusters. CASES also lists the expected wrong step of each mutant.
 """
 
 from __future__ import annotations
@@ -65,7 +65,7 @@ class Report:
     summary: str  # the last screen of the run
     steps: list[dict[str, Any]]  # the whole story, as the page shows it
     events: list[dict[str, Any]]
-    keys: set[str]  # those that the page's filter offers
+    keys: set[str]  # the keys that the page's filter offers
 
 
 def report_of(name: str, test: str, out: Path) -> Report:
@@ -149,6 +149,6 @@ def test_a_report_blames_only_the_mutants_edit(
         assert "serve_read" not in summary
     if "already used" in summary:
         assert 'sends "store" with "a"' in summary
-    # The checker must notice a report that has lost its mark.
+    # The checker must reject a report in which no step is marked as wrong.
     unmarked = [step | {"wrong": False} for step in report.steps]
     assert list(violations(replace(report, steps=unmarked)))

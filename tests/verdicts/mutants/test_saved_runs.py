@@ -1,5 +1,5 @@
-"""Tests the runs that students save in the debugger. A run of a bug must fail until the
-bug is fixed, and its recorded results must work as `expect` lines."""
+"""Tests the runs that students save in the debugger. A run that exposes a bug must fail
+until the bug is fixed, and its recorded results must work as `expect` lines."""
 
 import random
 import re
@@ -47,7 +47,8 @@ BUGS = {
         "alice put x a at 1; crash 1; bob get x at 2; finish bob",
         "a",
     ),
-    # The first key shows a limitation, which must not hide the bug on the second.
+    # The first key triggers a protocol limitation, which must not hide the bug that the
+    # second key exposes.
     "lab3-siblings-last-write-wins": (
         "vclock nodes 3",
         """alice put y c at 1; finish; bob put y d at 1; finish; get y at 1; finish;
@@ -71,7 +72,7 @@ def steps_of(settings: str, commands: str) -> list[scenario.Step]:
 
 
 def simulator_of(hosts: Hosts) -> Simulator:
-    """Disables the monitors, so that a bug reaches the clients."""
+    """Returns a simulator without monitors, so that a bug reaches the clients."""
     return Simulator(
         [str(ROOT / "build/judge/dynamo-cluster"), "session", "--monitors=0"]
         + [f"--lab={ROOT}/labs/lab1-ring/lab.toml"]

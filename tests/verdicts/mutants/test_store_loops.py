@@ -1,4 +1,4 @@
-"""A loop over the store that never ends is reported as a hang, with its line."""
+"""An infinite loop over the store is reported as a hang, with its source line."""
 
 import re
 

@@ -271,8 +271,9 @@ void HostProcess::ThrowExitDiagnosis()
     auto deadline = Clock::now() + std::chrono::seconds(2);
 
     ReadOutputUntilExit(deadline);
-    // A process releases its memory before its descriptors. On a busy machine,
-    // the fork server may then need much longer to report the exit status.
+    // An exiting process releases its memory before it closes its descriptors.
+    // If the memory is gone, wait longer for the exit status, because the fork
+    // server may be slow to report it on a busy machine.
     const ForkServer::Usage usage = server_->UsageOf(index_);
     if (usage.pid == 0 || usage.resident_mb == 0)
         deadline = Clock::now() + std::chrono::seconds(limits_.hang_s);

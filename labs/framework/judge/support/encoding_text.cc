@@ -79,8 +79,8 @@ std::string HexByte(unsigned char byte)
     return {"0123456789abcdef"[byte >> 4], "0123456789abcdef"[byte & 15]};
 }
 
-// Formats a key or value, escaped as in a trace. A long one is truncated, and
-// ends with "...".
+// Formats a key or value with the same escapes as a trace. Long input is
+// truncated and ends with "...".
 std::string EscapedPrefix(std::string_view bytes)
 {
     constexpr size_t kShownBytes = 40;

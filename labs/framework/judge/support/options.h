@@ -20,8 +20,8 @@ struct Options {
     std::vector<std::string> symbolizer;
     std::string lab;     // path of lab.toml
     std::string results; // JSON Lines output file, if not empty
-    // Whether `results` includes the traces of simulated failures. It always
-    // includes those of failures on real processes.
+    // Whether `results` includes the traces of simulated failures. Traces of
+    // failures on real processes are always included.
     bool all_traces = false;
     std::string steps = "build/failures"; // directory for failure files
     std::string source; // the value of SRC= in printed commands

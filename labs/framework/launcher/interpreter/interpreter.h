@@ -68,7 +68,8 @@ class Interpreter
     {
         return last_op_;
     }
-    // Returns whether `finish` with the client's name refers to this operation.
+    // Returns whether `op` is the latest operation of its client, and therefore
+    // the one that `finish CLIENT` refers to.
     bool IsLatestOfClient(int op) const;
     // Returns the line numbers of failed checks, and of commands that turned
     // out to have no effect.

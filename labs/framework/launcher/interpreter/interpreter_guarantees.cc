@@ -35,7 +35,7 @@ RunConditions ConditionsOf(Stage &stage)
             conditions.byzantine.insert(node);
     }
     if (Speaks(stage.SetupOf(1).program, PROTOCOL_DYNAMO))
-        return conditions; // its long traces contain nothing relevant
+        return conditions; // skip the trace, which is long and irrelevant
     std::istringstream trace(stage.Simulator()->Trace().Text());
 
     for (std::string line; std::getline(trace, line);) {
@@ -58,7 +58,8 @@ RunConditions ConditionsOf(Stage &stage)
     return conditions;
 }
 
-// Returns whether too few of the replies to a masking get may agree.
+// Returns whether a masking get of `key` may fail because too few replies
+// agree.
 bool MayLackAgreement(const std::string &key, Stage &stage)
 {
     const NodeSetup setup = stage.SetupOf(1);
@@ -71,8 +72,9 @@ bool MayLackAgreement(const std::string &key, Stage &stage)
            setup.r + setup.w <= setup.n + 2 * uint64_t{setup.f};
 }
 
-// Returns the reason why `get` may fail or stay pending on correct code
-// although no fault is active, if there is one. A put has no such excuse.
+// Returns the limitation, if any, that lets `get` fail or stay pending even
+// though the code is correct and no fault is active. Always returns nullopt for
+// a put.
 std::optional<Limitation> ExcuseFailure(const Operation &get, Stage &stage)
 {
     const NodeSetup setup = stage.SetupOf(1);
@@ -152,7 +154,8 @@ void Interpreter::NoteLimitation(Limitation limitation, const std::string &text)
         limitation_ = std::move(limitation);
 }
 
-// Returns the finding's text, and what happened to the value that it misses.
+// Returns the text of the finding. If the finding reports a missing value,
+// appends an explanation of what happened to that value.
 std::string Interpreter::Explain(const Finding &finding)
 {
     const std::string holders = DescribeHolders(stage_.Trace(), finding);

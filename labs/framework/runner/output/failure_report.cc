@@ -340,7 +340,8 @@ void FailureReport::AddCommands(uint64_t number, const Outcome &outcome,
 
     fields->again = Command("test", number);
     if (info_.real || !FailedInNode(outcome)) {
-        // If no files are saved, the command runs the test again to save them.
+        // If saving files is disabled, the debug command reruns the test to
+        // create them.
         if (!outcome.session->Script().empty() &&
             (TheOptions().steps.empty() || files_.SaveCalls(*outcome.session)))
             fields->debug = Command("debug", number);

@@ -108,8 +108,8 @@ std::string SummaryRule(const ReportFields &fields)
                : fields.rule;
 }
 
-// Removes sentences from the end of `seen` until it fits in `max_lines` lines,
-// or has only one left.
+// Removes sentences from the end of `seen` until it fits in `max_lines` lines
+// or only one sentence remains.
 std::string LeadingSentences(std::string seen, size_t max_lines, size_t columns)
 {
     for (size_t end; (end = seen.rfind(". ")) != std::string::npos &&
@@ -119,7 +119,7 @@ std::string LeadingSentences(std::string seen, size_t max_lines, size_t columns)
     return seen;
 }
 
-// The maximum numbers of lines for the fields that precede a story.
+// Line limits for the fields that precede a story.
 struct StoryLayout {
     size_t seen, expected;
 };

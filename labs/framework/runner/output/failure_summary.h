@@ -16,7 +16,8 @@ namespace judge
 constexpr size_t kSummaryLines = 18;
 
 // Returns at most kSummaryLines lines, starting with the "Seen" field. Commands
-// and the essential steps of a story are never omitted, even if they need more.
+// and the essential steps of a story are never omitted, even if the summary
+// then exceeds that limit.
 std::string FormatSummary(const ReportFields &fields,
                           size_t columns = kColumns);
 

@@ -19,7 +19,8 @@ std::string HandoutSection(const std::string &anchor)
 
 std::string HandoutLink(const std::string &anchor)
 {
-    // The reports in a results file are read later, in the student's folder.
+    // A report in a results file is read later in the student's folder, so the
+    // handout does not have to exist here.
     const bool is_read_here = TheOptions().results.empty();
 
     if (is_read_here && access(HandoutSection("").c_str(), R_OK) != 0)

@@ -14,8 +14,8 @@ namespace judge
 FormattedReport FormatStory(const Story &story);
 
 // Formats as many of the most important steps as fit in `max_lines` lines. The
-// essential steps are always included, as are those that the first `seen_size`
-// bytes of the story's sentence mention.
+// essential steps are always included, and so are the steps mentioned in the
+// first `seen_size` bytes of the story's sentence.
 FormattedReport FormatShortStory(const Story &story, size_t max_lines,
                                  size_t seen_size = SIZE_MAX,
                                  size_t columns = kColumns);

@@ -166,7 +166,7 @@ SetRef AfterPut(const SetRef &set, const Counters &context,
 
 std::string Text(const Counters &clock)
 {
-    // Only the two ends of a very long clock are shown.
+    // For a very long clock, show only the first and last few entries.
     constexpr size_t kMaxEntries = 30, kEnd = 2;
     std::string text;
 

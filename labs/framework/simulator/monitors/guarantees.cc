@@ -49,7 +49,8 @@ bool MayTruncateClocks(const History &history, const RunConditions &conditions)
         [](const auto &key) { return key.second.size() > VCLOCK_PAIRS_MAX; });
 }
 
-// Returns the reason why the cluster may return values that nobody wrote.
+// Returns the limitation, if any, that lets the cluster return values that no
+// client wrote.
 std::optional<Limitation> UnmaskedLies(const NodeSetup &setup,
                                        const RunConditions &conditions)
 {
@@ -70,7 +71,8 @@ std::optional<Limitation> UnmaskedLies(const NodeSetup &setup,
                       {}};
 }
 
-// Returns the reason why the replicas may lose or misorder versions for good.
+// Returns the limitation, if any, that lets the replicas permanently lose or
+// misorder versions.
 std::optional<Limitation> LostState(const NodeSetup &setup,
                                     const History &history,
                                     const RunConditions &conditions)
@@ -92,7 +94,8 @@ std::optional<Limitation> LostState(const NodeSetup &setup,
     return std::nullopt;
 }
 
-// Returns the reason why a read quorum may miss a write quorum.
+// Returns the limitation, if any, that lets a read quorum and a write quorum be
+// disjoint.
 std::optional<Limitation> DisjointQuorums(const NodeSetup &setup)
 {
     const program_facts &program = FactsOf(setup.program);
@@ -122,7 +125,7 @@ std::optional<Limitation> DisjointQuorums(const NodeSetup &setup)
     return std::nullopt;
 }
 
-// ---- Writes that plain vector clocks lose ----
+// ---- Lost writes caused by plain vector clocks ----
 
 // Returns whether `anomaly` is a lost write that plain vector clocks cannot
 // avoid. That is the case if the get returned a version whose clock covers the
@@ -171,7 +174,8 @@ Finding CheckStrictly(const program_facts &program, const History &history,
     }
 }
 
-// Like CheckStrictly, but skips the writes that plain vector clocks lose.
+// Like CheckStrictly, but ignores lost writes that are caused by plain vector
+// clocks.
 Finding CheckPlainClocks(const program_facts &program, const History &history,
                          const RunConditions &conditions)
 {
@@ -179,7 +183,7 @@ Finding CheckPlainClocks(const program_facts &program, const History &history,
     Finding finding = CheckStrictly(program, relaxed);
 
     while (IsHiddenByLaterPut(finding, history, conditions)) {
-        // No get is required to see a put whose outcome is unknown.
+        // Mark the put's outcome as unknown, so that no get has to see it.
         relaxed[size_t(*finding.missing)].code = DYN_EUNAVAILABLE;
         finding = CheckStrictly(program, relaxed);
     }

@@ -1,5 +1,5 @@
 // guarantees.h: checks a client history against the store's consistency
-// guarantees, and tells bugs apart from the limitations of the protocol.
+// guarantees, and distinguishes bugs from limitations of the protocol.
 #pragma once
 
 #include "consistency/history.h"

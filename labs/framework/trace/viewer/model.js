@@ -17,9 +17,9 @@ function loadTrace(text, traceLinks) {
   findIntervals();
 }
 
-// Prepares text from a trace for display, like Readable in the judge's event_text.h.
+// Prepares text from a trace for display, like Readable in the judge's escapes.h.
 function readable(text) {
-  // A multi-byte character has two to four bytes, as its first byte specifies.
+  // A multi-byte character is two to four bytes long. Its first byte determines the length.
   const character = /\\x[cd].(\\x[89ab].)?|\\xe.(\\x[89ab].){0,2}|\\xf.(\\x[89ab].){0,3}/g;
   const invisible = /[\x80-\x9f\u200b-\u200f\u2028-\u202e\u2060-\u206f\ufeff]/;
   const whole = text.replace(/\\x([cd].|e.(\\x[89ab].)?|f.(\\x[89ab].){0,2})(?=\.\.\.)/g, "");
@@ -203,7 +203,7 @@ function citedBy(violation) {
   ];
 }
 
-// Returns the events of a story step that belong to no client operation, but can lose data.
+// Returns the events in a story step that can lose data but are not part of a client operation.
 const causesInStep = (step) =>
   step.events.filter((index) => ["crash", "wipe", "open", "delete"].includes(events[index].kind));
 
@@ -218,7 +218,7 @@ function findViolations() {
   // The first event that broke a rule, and its handler. Either may be `none`.
   faulty = links.focus.faulty;
   faultyHandler = links.focus.handler;
-  // The event that revealed the violation, which may be correct, or `none`.
+  // The event that revealed the violation, or `none`. The event itself is not necessarily wrong.
   detected = links.focus.detected;
   cited = new Set(violations.flatMap(citedBy));
   // The events that explain the failure, which are shown even if they belong to other operations.

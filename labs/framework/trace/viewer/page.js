@@ -57,9 +57,9 @@ function goTo(index) {
   if (!isVisible(index)) scroller.scrollTop = yOf(index) - scroller.clientHeight / 2;
 }
 
-// Selects the first event that broke the rule, or else the one that revealed the violation. If the
-// trace identifies neither, selects the reply of the failing operation and scrolls as much of the
-// operation into view as fits. No events are dimmed.
+// Selects the first event that broke the rule or, if that is unknown, the event that revealed the
+// violation. If both are unknown, selects the reply of the failing operation and scrolls as much of
+// the operation into view as fits. No events are dimmed.
 function showBroken(violation = violations[0]) {
   if (!violation) return;
   if (faulty !== none) return goTo(faulty);

@@ -175,7 +175,7 @@ function integerOf(bytes) {
   return big < little ? big : little;
 }
 
-// Returns whether the kit wrote a store entry for itself, such as the store's format.
+// Returns whether a store entry is the kit's internal metadata, such as the storage format.
 const isKitRecord = (key) => links.kitRecords.includes(key);
 
 const usesCoordinator = () => ["versions", "dynamo"].includes(links.protocol);
