@@ -182,10 +182,11 @@ size_t CheckedHandler(const Trace &trace, const TraceLinks &links)
     if (at == handlers.end())
         return kNoEvent;
     const TraceEvent *message = MessageReceivedBy(trace, links, suspect);
-    // It may be right to ignore a timer or a duplicate reply, so those count
-    // only if the node acted on them.
+    // It may be right to ignore a timer or a duplicate reply, and a note may
+    // stand for many untraced handlers. These count only if they had an effect.
     const bool is_due =
         trace.events[suspect].kind != "fire" &&
+        trace.events[suspect].kind != "note" &&
         links.events[suspect].relation.kind != MessageRelation::kDuplicateReply;
 
     if (!is_due && !HasNewEffect(trace, links, suspect))

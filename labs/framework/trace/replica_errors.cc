@@ -188,15 +188,17 @@ std::optional<WrongStep> UnjustifiedDrop(const Trace &trace,
 {
     if (value.superseded)
         return SupersedingStep(trace, links, value);
-    for (auto drop = value.drops.rbegin(); drop != value.drops.rend(); ++drop) {
+    std::optional<WrongStep> latest;
+
+    for (const ValueDrop &drop : value.drops) {
         const uint64_t deprived =
-            drop->owner.value_or(*trace.events[drop->event].n);
+            drop.owner.value_or(*trace.events[drop.event].n);
 
         if (value.holders.count(deprived) == 0 &&
-            IsUnjustified(trace, links, value, *drop))
-            return WrongStep{drop->event, DropReason(*drop)};
+            IsUnjustified(trace, links, value, drop))
+            latest = WrongStep{drop.event, DropReason(drop), !latest};
     }
-    return std::nullopt;
+    return latest;
 }
 
 std::optional<WrongStep> FalseAcknowledgement(const Trace &trace,

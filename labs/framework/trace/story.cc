@@ -65,6 +65,7 @@ void MarkWrongStep(const StoryScope &scope, Story *story)
         StoryStep &step = story->steps[number - 1];
 
         step.is_wrong = true;
+        step.is_first_wrong = scope.wrong.is_first;
         AppendSentence(&step.text, Abbreviated(scope.wrong.reason));
     }
 }

@@ -27,7 +27,8 @@ struct StoryStep {
     std::map<uint64_t, std::string> holds = {};
     Rank rank = kDetail;
     bool is_wrong = false; // set only if the trace proves that it broke a rule
-    uint64_t event_number = 0;           // the event to examine in a debugger
+    bool is_first_wrong = true; // false if an earlier step is wrong too
+    uint64_t event_number = 0;  // the event to examine in a debugger
     std::vector<std::string> notes = {}; // the nodes' debug output
     bool is_essential = false;           // see story_essentials.h
     // The position in Story::sentence at which it first mentions this step.

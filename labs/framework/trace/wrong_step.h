@@ -20,6 +20,8 @@ struct WrongStep {
     // A sentence that explains what is wrong with the event. Empty if the
     // violation or the description of the event already does.
     std::string reason = {};
+    // False if an earlier event made the same mistake with another copy.
+    bool is_first = true;
 };
 
 } // namespace judge

@@ -115,6 +115,23 @@ TEST(FaultyEventTest, SuspectsTheLastWriteBeforeAQuery)
     EXPECT_EQ(trace.Suspect(), after_query);
 }
 
+TEST(FaultyEventTest, BlamesNoHandlerOfAnUntracedBatch)
+{
+    for (const bool is_batch : {false, true}) {
+        TestedNodeTrace run;
+        const size_t handler =
+            is_batch
+                ? run.Add(R"("e":"note","n":1,"text":"300 merges","request":0)")
+                : run.Message(2, 1, "merge", 9);
+
+        run.Add(R"("e":"violation","rule":"a rule","text":"no reply")");
+        const Trace trace = ReadTrace(run.text);
+
+        EXPECT_EQ(CheckedHandler(trace, LinkTrace(trace)),
+                  is_batch ? kNoEvent : handler);
+    }
+}
+
 TEST(FaultyEventTest, ALongStoryKeepsTheCrashAndTheFirstDelivery)
 {
     TestedNodeTrace trace;

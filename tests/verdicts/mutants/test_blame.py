@@ -104,7 +104,7 @@ def violations(report: Report) -> Iterator[str]:
     wrong = [number for number, step in enumerate(steps, 1) if step["wrong"]]
     fields = " ".join(fields.split())
 
-    if len(wrong) > 1 or bool(wrong) != ("first wrong step" in story):
+    if len(wrong) > 1 or bool(wrong) != ("wrong step" in story):
         yield "the terminal and the page disagree about the wrong step"
     if (" Where " in fields or "where" in violation) and not wrong:
         yield "source lines are blamed without a wrong step"
@@ -147,6 +147,8 @@ def test_a_report_blames_only_the_mutants_edit(
     if "restarts" in wrong_step:
         assert "crash" in summary.partition("What happened")[2], report.summary
         assert "serve_read" not in summary
+    if name == "lab3-keeps-sets-in-memory" and test.startswith("Real"):
+        assert "first wrong step" not in summary  # other nodes deleted copies earlier
     if "already used" in summary:
         assert 'sends "store" with "a"' in summary
     # The checker must reject a report in which no step is marked as wrong.

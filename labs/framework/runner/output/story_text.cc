@@ -23,7 +23,8 @@ FormattedReport FormatStoryStep(const Story &story, size_t index,
         WrappedField(field::kStoryStep, label, step.text + event, columns)};
 
     if (step.is_wrong) {
-        const std::string mark = "<- first wrong step";
+        const std::string mark =
+            step.is_first_wrong ? "<- first wrong step" : "<- wrong step";
         std::string &text = fields[0].text;
         const std::string last_line = text.substr(text.rfind('\n') + 1);
         const bool fits = Width(label + last_line + "  " + mark) <= columns;

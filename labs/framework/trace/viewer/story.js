@@ -39,7 +39,8 @@ function eventList(step) {
 }
 
 function stepElement(step, position) {
-  const flag = step.wrong ? [" ", html("b", { class: "flag" }, "✖ first wrong step")] : [];
+  const label = step.first ? "✖ first wrong step" : "✖ wrong step";
+  const flag = step.wrong ? [" ", html("b", { class: "flag" }, label)] : [];
   const heading = html(
     "summary",
     {},
@@ -123,6 +124,7 @@ function buildStory() {
     element("verdict").append(html("dt", {}, "Where"), html("dd", { id: "story-where" }, where));
   element("steps").append(...steps.map(stepElement));
   element("to-wrong").hidden = wrong === none;
-  element("to-wrong").textContent = `First wrong step: ${wrong + 1} of ${steps.length}`;
+  const label = steps[wrong]?.first ? "First wrong step" : "Wrong step";
+  element("to-wrong").textContent = `${label}: ${wrong + 1} of ${steps.length}`;
   element("to-wrong").addEventListener("click", storyKeys.f);
 }
