@@ -1,4 +1,4 @@
-"""Prints the failures that the test command finds, and draws their pictures."""
+"""Prints the failures that the test command finds, and renders a diagram of each."""
 
 from __future__ import annotations
 

@@ -37,8 +37,8 @@ class Job:
     kit_watch: KitWatch = KitWatch()
     test_command: str = ""  # reruns the stored files; see staff_report.py
     command_folder: str = ""  # describes the folder in which to run that command
-    # When the test command reruns a graded submission, this is the stored result. The
-    # job then builds the same files as that grading did, and keeps all failure traces.
+    # The stored result of the submission that the test command is rerunning, if any.
+    # The job then builds the files that were graded, and keeps all failure traces.
     replayed: Result | None = None
 
     @property

@@ -54,7 +54,7 @@ GRADED_TEST(Register, IgnoresLateRepliesAfterManyTimeouts,
             "However many gets have timed out, the next one succeeds, and "
             "ignores the late replies to the others.")
 {
-    constexpr int kGets = 1030;
+    constexpr int kGets = 4100;
     const Setup setup = SingleReplicaOf(/*nodes=*/2);
     SingleNode node(t, NonReplicaOf(setup));
     std::vector<OwnedMessage> late;

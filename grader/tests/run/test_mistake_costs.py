@@ -134,7 +134,7 @@ def test_a_standalone_part_reaches_no_stub_of_another_file(grade, lab, part):
 
 
 class RefusesVariants(NeverBusyBackend):
-    """Fails the grading if it links a host with the reference's hedge.c."""
+    """Makes grading fail if a host is linked with the reference version of hedge.c."""
 
     def build(self, slot, kit, target, names, *rest, **options):
         assert "hedge.o" not in names

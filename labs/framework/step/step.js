@@ -37,7 +37,7 @@ const commands = {
 const keyAliases = { PageUp: "ArrowLeft", PageDown: "ArrowRight" };
 const keyNames = { " ": "Space", ArrowDown: "↓", ArrowUp: "↑", ArrowLeft: "←", ArrowRight: "→" };
 
-// If the steps cannot run, the user can still fix the cause or save them.
+// Even if the steps cannot run, the user can still save them or fix the underlying problem.
 const keysWithoutRun = ["r", "e", "s", "?"];
 
 function actionOf(name) {

@@ -70,7 +70,8 @@ size_t SuspectOfTestedNode(const Trace &trace, const TraceLinks &links)
     return *last;
 }
 
-// Returns whether a handler wrote, replied, or sent more than retransmissions.
+// Returns whether a handler wrote, replied, or sent any message other than a
+// retransmission.
 bool HasNewEffect(const Trace &trace, const TraceLinks &links, size_t handler)
 {
     for (size_t i = handler; i < trace.events.size(); i++)
