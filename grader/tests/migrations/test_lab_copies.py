@@ -47,6 +47,7 @@ def test_a_copy_is_graded(tmp_path, release, part):
 
 def test_a_copy_gets_the_files_of_its_parts(tmp_path):
     text = re.sub(r"(?m)^(anchor = .*\n)files = .*\n", r"\1", KIT.path.read_text())
+    text = text.replace("standalone = true\n", "")
     lab = migrations.load_lab(copy_of(text, tmp_path))
     assert lab.parts[1].files == ("load.c",) and lab.given == ("race.c",)
 

@@ -123,7 +123,7 @@ def test_the_displayed_costs_add_up_to_the_points_lost(seed):
         lost = Decimal(shown[2]) - Decimal(shown[1])
         listed = costs("<i>{}</i></h3>", page)
         assert sum(listed) == lost and listed == sorted(listed, reverse=True), lab.id
-        assert not listed or f'"total">{abs(lost)}'.removesuffix(".00") in page
+        assert not listed or f"lost</span><span>{abs(lost)}".removesuffix(".00") in page
         assert costs(": {}$", converted(page.encode(), "a.txt").decode()) == listed
         assert not re.search(r"-[\d.]+ of ", page)
         if stated := re.search(r"parts add up to ([\d.]+)", page):
