@@ -59,7 +59,9 @@ SHORTCUTS = [
     Shortcut("detector", "lab4-detector-never-probes", "DetectorProbes.*"),
     Shortcut("sloppy", "lab4-sloppy-knows-owners-only", "Sloppy*"),
     Shortcut("handoff", "lab4-handoff-never-looks", "Handoff.Repairs*"),
-    Shortcut("merkle", "lab4-merkle-compare-asks-for-all", "*Differ* *Tree *Model*"),
+    Shortcut(
+        "merkle", "lab4-merkle-compare-asks-for-all", "*Differ* *Similar* *Tree *Model*"
+    ),
     Shortcut("antientropy", "lab4-sync-without-trees"),
     Shortcut("shop", "lab5-shop-no-hedge"),
 ]
