@@ -27,8 +27,9 @@ class WorkingFolder:
         path of the course."""
         if course.is_implicit and not INSTALLED:
             return cls(ROOT, f"the kit's folder '{ROOT.name}'", is_kit=True)
-        kind = "folder" if course.is_implicit else "course folder"
-        return cls(course.folder, f"the {kind} '{course.folder.name}'")
+        if course.is_implicit:
+            return cls(course.folder, f"the folder '{course.folder.name}'")
+        return cls(course.folder, "the course folder")  # a clone may have another name
 
     def relative(self, text: str) -> Advice:
         """Rewrites the paths and commands in a message to be relative to the folder."""

@@ -302,6 +302,7 @@ def test_a_result_may_not_describe_the_missing_code(code, seen, expected):
         (Report(calls=["ring_decode(0102... (4096 bytes)) -> 0"]), False),
         (Report(calls=[f"quorum_add({', '.join(['1'] * 80)}) -> 0"]), False),
         (Report(story=['1. A puts "vvv"...(300 bytes).']), False),
+        (Report(seen="<1:1 2:1 (36 more) 39:1 40:1>"), False),
         (Report(seen="missing: a; b; c; d and 96 more"), False),
         (Report(calls=["vclock_merge(<1:1, 2:1>) -> 0"], seen="<1:1>"), True),
     ],

@@ -237,7 +237,7 @@ def test_the_next_steps_have_paths_relative_to_the_course(
     assert ">grades/lab1 is full" in page
     assert ">dynamo-labs collect --lab lab1 --roster canvas.csv</code>" in page
     assert "upload grades/lab1/feedback.zip" in page and str(tmp_path) not in page
-    assert f"Run commands in the course folder '{name}'" in text_of(page)
+    assert "Run commands in the course folder." in text_of(page)
 
 
 def test_a_groups_report_hides_one_members_adjustment(

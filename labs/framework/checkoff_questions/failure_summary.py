@@ -13,7 +13,7 @@ STORY_ROWS, STORY_COLUMNS = 7, 105
 _AFTER_OUTCOME = re.compile(r"; expected | instead of |\. [A-Z]|(?<!:)\n")
 _LARGE_NUMBER = re.compile(r"\b(?<!\b0\.)\d{10,}\b")
 # The judge abbreviates a large value as in "... 300 entries" or "and 96 more".
-_ABBREVIATED = re.compile(r"\.\.\. ?\(?\d+ [a-z]+|\band \d+ more\b")
+_ABBREVIATED = re.compile(r"\.\.\. ?\(?\d+ [a-z]+|(and |\()\d+ more\b")
 _MARGIN = 10
 
 
