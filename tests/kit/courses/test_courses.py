@@ -210,12 +210,13 @@ def normalize_space(text: str) -> str:
     return re.sub(r"\s+", " ", text).strip()
 
 
-# These mutants patch a function of part A, but only to get a strategy of part B wrong.
-# A course without part B does not ask students to handle that strategy in the function.
-MISTAKES_OF_PART_B = {
-    "lab1-strategy2-is-strategy1",
-    "lab1-lookup-of-next-owner",
-    "lab1-lookup-without-partitions",
+# These mutants patch code of an earlier part, but are wrong only if the course has the
+# part that is listed here.
+MISTAKES_OF_LATER_PARTS = {
+    "lab1-strategy2-is-strategy1": "B",
+    "lab1-lookup-of-next-owner": "B",
+    "lab1-lookup-without-partitions": "B",
+    "lab2-register-forged-counter-raises-next-put": "C",
 }
 
 
@@ -227,7 +228,7 @@ def test_mutants_lose_points(name: str) -> None:
     texts = {file: normalize_space(written_text(lab, file)) for file in lab.files}
     missed, seen = [], 0
     for each in mutant.NAMES:
-        if each in MISTAKES_OF_PART_B and not lab.of(part="B"):
+        if (part := MISTAKES_OF_LATER_PARTS.get(each)) and not lab.of(part=part):
             continue
         wrong = mutant.load(each)
         edits = wrong.edits
