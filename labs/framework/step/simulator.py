@@ -22,7 +22,8 @@ class SimulatorFailure(UserError):
 
 @dataclass
 class Progress:
-    """What the clients saw during one step. ../launcher/session.md has the details."""
+    """The operations that ended during one step, and the session's state after it.
+    ../launcher/session.md describes the fields."""
 
     ended: list[Json]
     selected: str | None  # the `finish` line for the operation that `expect` checks
