@@ -13,5 +13,6 @@ overview          the instructor's overview of the class
 lab_summary       the overview's figures for one lab
 class_statistics  per-test and per-submission statistics for the overview
 leaderboard       ranks students by their measurements
+page_commands     the commands that the instructor's pages show
 templating        the Jinja environment and its filters
 """

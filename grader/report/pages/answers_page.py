@@ -19,10 +19,11 @@ from grader.common.working_folder import WorkingFolder
 from grader.decisions import marks
 from grader.intake.answers_file import NOT_KEPT_HASH
 from grader.report.pages.marks_table import table_to_paste
+from grader.report.pages.page_commands import command
 from grader.report.pages.templating import render
 from grader.results import file_store
 from grader.results.result import Result, write_shared
-from grader.scores import class_results, stale_marks
+from grader.scores import stale_marks
 from grader.scores.entries import Entry, LabResults, Row
 from grader.scores.stored_answers import answer_code, answers_of, inert_name
 from labs.course import questions
@@ -193,12 +194,6 @@ def _paragraphs(text: str) -> Markup:
     )
 
 
-def _command(lab_results: LabResults, name: str) -> str:
-    course, lab = lab_results.course, lab_results.lab
-    command = class_results.command(course, lab, lab_results.folder, name)
-    return WorkingFolder.of(course).relative(command)
-
-
 def write(
     lab_results: LabResults, rows: Sequence[Row], index: int, out: Path
 ) -> list[AnswersLink]:
@@ -225,8 +220,8 @@ def write(
             _section(n, each, authors, index) for n, each in enumerate(assigned, 1)
         ],
         base=WorkingFolder.of(lab_results.course).description,
-        report=_command(lab_results, "report"),
-        collect=_command(lab_results, "collect"),
+        report=command(lab_results, "report"),
+        collect=command(lab_results, "collect"),
         inline=_inline,
         paragraphs=_paragraphs,
     )

@@ -13,12 +13,12 @@ from pathlib import Path
 
 from grader.common.working_folder import WorkingFolder
 from grader.report import failure_folder
+from grader.report.pages.page_commands import test_command
 from grader.report.pages.templating import render
 from grader.results import report_fields
 from grader.results.result import Result, TestResult
 from grader.results.statuses import Kind
 from grader.run.staff_report import picture_note, rerun_command, staff_fields
-from grader.scores import class_results
 from grader.scores.entries import LabResults, Row
 from labs.course.lab import Test
 
@@ -88,10 +88,3 @@ class FailurePages:
             test_command and rerun_command(test_command, test),
             test_command and picture_note(test, stored),
         )
-
-
-def test_command(lab_results: LabResults, student: str) -> str:
-    """Returns the command that reruns all of a student's tests, for use on a page."""
-    course, out = lab_results.course, lab_results.folder.resolve()
-    command = class_results.test_command(course, lab_results.lab, out, student)
-    return WorkingFolder.of(course).relative(command)

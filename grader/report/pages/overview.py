@@ -15,14 +15,14 @@ from grader.report.pages.class_statistics import (
     collect_statistics,
     table_context,
 )
-from grader.report.pages.failures_page import test_command
 from grader.report.pages.lab_summary import lab_summary
+from grader.report.pages.page_commands import command, test_command
 from grader.report.pages.similar_page import Similar
 from grader.report.pages.student_page import StudentView
 from grader.report.pages.templating import environment
 from grader.results.result import Result
 from grader.results.statuses import Status
-from grader.scores.class_results import command, label, rows
+from grader.scores.class_results import label, rows
 from grader.scores.entries import Entry, LabResults, Row
 
 
@@ -98,13 +98,11 @@ def _to_review(rows: list[Row], statistics: Statistics) -> list[ReviewItem]:
 def _commands(lab_results: LabResults) -> dict[str, str]:
     """Returns templates for the commands that run a student's code. The result is empty
     if this kit does not support the rules that the class was graded under."""
-    course, lab, out = lab_results.course, lab_results.lab, lab_results.folder
-    if not lab.has_current_rules:
+    if not lab_results.lab.has_current_rules:
         return {}
-    fix = command(course, lab, out.resolve(), "grade", "FILE", "--only", "STUDENT")
     return {
         "test": f"{test_command(lab_results, 'STUDENT')} -- -k TEST",
-        "fix": WorkingFolder.of(course).relative(fix),
+        "fix": command(lab_results, "grade", "FILE", "--only", "STUDENT"),
     }
 
 
