@@ -39,6 +39,7 @@ dependencies:
   - pyyaml
   - beautifulsoup4
   - python-libarchive-c
+  - requests
   - bubblewrap
   - hypothesis
   - redis-server

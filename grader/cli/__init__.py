@@ -22,6 +22,7 @@ stored_files    the regrade, test and extract commands
 rerun_output    prints and draws the failures that the test command finds
 collect         the collect command
 import_files    the part of collect that fills in a platform's export
+sync            the sync command
 checkoffs       the checkoffs command
 commands        the other commands
 output          writes the gradebook and the pages, and prints warnings

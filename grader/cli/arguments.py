@@ -159,7 +159,8 @@ def _update_settings(
             new = stored_options.updated(kept, setup.lab, args)
             setup.notices += stored_options.changes(setup.options, new)
             setup.settings.options = new
-        for line in stored_options.reminders(before, setup.settings):
+        reminders = stored_options.reminders(before, setup.settings)
+        for line in reminders if args.command != "sync" else ():  # cron must stay quiet
             print(f"{setup.lab.id}: {line}", file=sys.stderr)
 
 
@@ -198,7 +199,7 @@ def remember(
             roster_check.check_download(
                 setup.lab, setup.out, submitters, given, platforms
             )
-    if args.same_class and given is None and args.command != "grade":
+    if args.same_class and given is None and args.command not in ("grade", "sync"):
         raise GraderError("--same-class requires --roster")
     if args.new_teams and (given is None or len(setups) > 1):
         raise GraderError("--new-teams requires --roster, and one lab named with --lab")
@@ -209,7 +210,7 @@ def remember(
             args.course, setup.out, written_cells.last_grades
         )
         # Record the grades and marks before anything that they depend on changes.
-        grades = args.command in ("grade", "regrade")
+        grades = args.command in ("grade", "regrade", "sync")
         if setup.notices or grades or args.add or args.new_teams:
             grade_changes.ensure_snapshot(
                 args.course, setup.stored_lab, setup.out, platforms
@@ -218,6 +219,7 @@ def remember(
                 args.course, setup.stored_lab, setup.out, platforms
             )
         if given is not None:
+            written_cells.follow_roster(setup.out, given, platforms)
             setup.notices += stored_roster.save(
                 setup.lab, setup.out, given, platforms, args.new_teams, args.same_class
             )

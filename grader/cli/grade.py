@@ -133,10 +133,10 @@ def grade(args: argparse.Namespace) -> int:
         warnings.append(
             f"No grade for {format_names(names)}: no files were submitted for any lab"
         )
-    for _, path in () if named else targets:
+    for (_, path), sources in () if named else zip(targets, queues):
         location = Path(args.submissions)
         for each in platforms:
-            warnings += each.record_download(path, location, found.sources, args.again)
+            warnings += each.record_download(path, location, sources, args.again)
     output.finish_grading(args, shown, out, warnings)
     return status
 
@@ -158,6 +158,8 @@ def _sources(
             alone = len(targets) == 1
             sources = [one_student.as_attempt(sources[0], args.course, lab, out, alone)]
         roster = stored_roster.load(lab, out, registry.PLATFORMS)
+        for platform in registry.PLATFORMS:
+            sources = platform.with_known_names(sources, out, roster)
         yield teams.with_teams([sources[i] for i in selected], roster, out)
 
 

@@ -21,6 +21,7 @@ from grader.cli import (
     handout_parser,
     init_parser,
     stored_files_parser,
+    sync_parser,
     unsandboxed,
 )
 from grader.cli.constants import EXIT_ERROR, EXIT_INTERRUPTED, FAILED
@@ -37,6 +38,7 @@ from labs.course.file_url import in_container
 COMMAND_PARSERS = (
     init_parser,
     handout_parser,
+    sync_parser,
     grade_parser,
     stored_files_parser,
     checkoffs_parser,

@@ -23,7 +23,7 @@ from labs.course.course_file import Course
 
 USES = ".secret-uses"
 REPLACED = ".secret-replaced"  # exists once the course's first secret is gone
-NEED_SECRET = ("handout", "grade", "regrade", "checkoffs", "package-gradescope")
+NEED_SECRET = ("handout", "sync", "grade", "regrade", "checkoffs", "package-gradescope")
 
 
 def _derived_files(grades: Path) -> list[Path]:

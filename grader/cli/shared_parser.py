@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import argparse
+from collections.abc import Sequence
 from typing import TYPE_CHECKING
 
 from grader.cli import stored_options
@@ -48,13 +49,17 @@ def add_command(
     return sub
 
 
-def add_course(sub: argparse.ArgumentParser) -> None:
+def add_course_folder(sub: argparse.ArgumentParser) -> None:
     sub.add_argument(
         "--course",
         dest="course_folder",
         metavar="DIR",
         help="the course folder (default: the one that contains the current folder)",
     )
+
+
+def add_course(sub: argparse.ArgumentParser) -> None:
+    add_course_folder(sub)
     sub.add_argument("--track", help="without a course: core or full")
     sub.add_argument(
         "--parts", metavar="A,B", help="without a course: a list of parts, or all"
@@ -86,15 +91,19 @@ def add_class_options(sub: argparse.ArgumentParser) -> None:
         "platform; later commands remember it",
     )
     sub.add_argument(
+        "--new-teams",
+        action="store_true",
+        help="apply the roster's teams to a lab that was graded with other teams",
+    )
+    add_decisions(sub)
+
+
+def add_decisions(sub: argparse.ArgumentParser) -> None:
+    sub.add_argument(
         "--same-class",
         action="store_true",
         help="accept a roster or download that seems to be from another term or "
         "assignment",
-    )
-    sub.add_argument(
-        "--new-teams",
-        action="store_true",
-        help="apply the roster's teams to a lab that was graded with other teams",
     )
     sub.add_argument(
         "--confirm-marks",
@@ -121,10 +130,13 @@ def add_forget(sub: argparse.ArgumentParser) -> None:
     )
 
 
-def add_hidden_scores(sub: argparse.ArgumentParser) -> None:
+def add_hidden_scores(
+    sub: argparse.ArgumentParser,
+    choices: Sequence[str] = ("visible", "after_due_date", "after_published"),
+) -> None:
     sub.add_argument(
         "--hidden-scores",
-        choices=("visible", "after_due_date", "after_published"),
+        choices=choices,
         help="when students see their scores on hidden tests (default: "
         "after_due_date)",
     )

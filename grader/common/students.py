@@ -107,7 +107,7 @@ class Source:
 
 # Matches names that end in a hash, as sanitized names do, and names that are reserved
 # for the grader.
-_RESERVED = re.compile(r"-[0-9a-f]{12}$|\.next$|^canvas-|^moodle-\d+$")
+_RESERVED = re.compile(r"-[0-9a-f]{12}$|\.next$|^canvas-|^moodle-(user-)?\d+$")
 
 
 def is_participant_file(file: str) -> bool:

@@ -20,6 +20,8 @@ from grader.common.errors import GraderError
 from grader.exports import cell_basis
 from grader.exports.cell_basis import Basis
 from grader.results import json_lines
+from grader.rosters import participants, stored_roster
+from grader.rosters.roster import Formats, Roster
 from grader.scores.grade_changes import Grade
 
 NAME = "written.jsonl"
@@ -111,3 +113,19 @@ def save(out: Path, written: WrittenCells) -> None:
         lines[BASIS + key] = [json.dumps(each) for each in bases]
     lines |= {KEPT + key: list(cell) for key, cell in written.kept.items()}
     json_lines.write(out / NAME, lines.items())
+
+
+def follow_roster(out: Path, new: Roster, formats: Formats) -> None:
+    """Moves the records to the keys of a roster that is about to be stored, if a lab
+    changes between a platform's exports and its web services. One of them identifies
+    students by participant number, and the other by user ID."""
+    old = stored_roster.own(out, formats) if (out / NAME).is_file() else None
+    if old is None or not new.platform or old.platform != new.platform:
+        return
+    before, after = list(old.students.values()), list(new.students.values())
+    if any(s.participant for s in before) != any(s.participant for s in after):
+        written = load(out)
+        for index, student in participants.pairs(after, before):
+            if index is not None:
+                written.rename(student.key, after[index].key)
+        save(out, written)

@@ -7,6 +7,7 @@ the platforms as an argument. A platform overrides only what differs from the de
     GradebookFormat  rosters/roster.py          reads an exported gradebook
     ImportFormat     exports/import_format.py   writes the file to import
     Platform         this module                delivers reports, and gives advice
+    RemoteLab        remote.py                  uses the platform's web services
 """
 
 from __future__ import annotations
@@ -46,7 +47,11 @@ class Platform(Download, GradebookFormat, ImportFormat):
         """Returns the lab and folder that an export is for, if it is for only one."""
         return None
 
-    def awaits_roster(self, entry: Entry, roster: Roster) -> bool:
+    def is_synced(self, lab_results: LabResults) -> bool:
+        """Returns whether the sync command delivers the lab's grades and reports."""
+        return False
+
+    def awaits_roster(self, entry: Entry, lab_results: LabResults) -> bool:
         """Returns whether only this lab's own export can identify a submission."""
         return False
 
@@ -66,6 +71,12 @@ class Platform(Download, GradebookFormat, ImportFormat):
         self, roster: Roster, lab: Lab, out: Path, submitters: Sequence[Student]
     ) -> None:
         """Raises GraderError if the roster cannot identify this platform's uploads."""
+
+    def with_known_names(
+        self, sources: list[Source], out: Path, roster: Roster | None
+    ) -> list[Source]:
+        """Names a download's submissions after any results that sync has stored."""
+        return sources
 
     def record_download(
         self, out: Path, path: Path, sources: Sequence[Source], is_chosen: bool

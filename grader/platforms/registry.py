@@ -16,13 +16,14 @@ from grader.platforms.interface import Platform
 from grader.results.result import Result
 from grader.rosters.roster import Roster
 
+SYNCED = moodle.Moodle()  # the platform that the sync command uses
 # A roster belongs to the first platform that recognizes it. If a download matches
 # several platforms equally well, it belongs to the last one.
 PLATFORMS: tuple[Platform, ...] = (
     canvas.Canvas(),
     ilias.Ilias(),
     sakai.Sakai(),
-    moodle.Moodle(),
+    SYNCED,
     brightspace.Brightspace(),
     blackboard.Blackboard(),
     github_classroom.GitHubClassroom(),

@@ -113,8 +113,7 @@ def _submitted(entries: Entries) -> list[tuple[Row, Entry, Result]]:
 
 
 def _awaits_roster(entry: Entry, lab_results: LabResults) -> bool:
-    roster = lab_results.roster
-    return bool(roster and registry.of_roster(roster).awaits_roster(entry, roster))
+    return registry.of_roster(lab_results.roster).awaits_roster(entry, lab_results)
 
 
 def _identity_findings(lab_results: LabResults, entries: Entries) -> Iterator[Finding]:
@@ -248,6 +247,8 @@ def _deadline_findings(lab_results: LabResults, entries: Entries) -> Iterator[Fi
 
 def _new_team_finding(lab_results: LabResults, entries: Entries) -> Finding:
     roster = lab_results.roster
+    if registry.of_roster(roster).is_synced(lab_results):
+        roster = None  # sync holds these students
     return Finding(
         "In another team on the latest roster",
         [

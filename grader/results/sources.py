@@ -29,6 +29,7 @@ _NOT_HASHED = (
     "platforms/__init__.py",
     "platforms/interface.py",
     "platforms/recipients.py",
+    "platforms/remote.py",
     "report/",
     "rosters/",
     "run/fork_server.py",

@@ -22,7 +22,7 @@ def numbers_in(aliases: Iterable[str]) -> set[str]:
     return {alias for alias in aliases if alias.startswith(PREFIX)}
 
 
-def _pairs(
+def pairs(
     current: Sequence[Student], earlier: Sequence[Student], strict: bool = False
 ) -> Iterator[tuple[int | None, Student]]:
     """Yields each earlier student with their index in `current`, or with None if they
@@ -37,7 +37,7 @@ def _pairs(
 
 
 def missing(current: Sequence[Student], earlier: Sequence[Student]) -> list[Student]:
-    return [student for index, student in _pairs(current, earlier) if index is None]
+    return [student for index, student in pairs(current, earlier) if index is None]
 
 
 def with_former_names(roster: Roster, previous: Roster | None) -> Roster:
@@ -73,7 +73,7 @@ def with_former_numbers(roster: Roster, earlier: Iterable[Student]) -> Roster:
     current = [*(roster.students[line] for line in lines), *roster.former]
     changed = {
         lines[index]: old.participant
-        for index, old in (_pairs(current, numbered, strict=True) if lines else ())
+        for index, old in (pairs(current, numbered, strict=True) if lines else ())
         if index is not None and index < len(lines)
         if old.participant != current[index].participant
     }

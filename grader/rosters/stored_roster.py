@@ -92,6 +92,8 @@ def _aliases(student: Student, earlier: Seen) -> set[str]:
         # If the address differs, this may be a former student with the same name.
         numbers = numbers_in(aliases) if old.email != student.email else set()
         found.update(set(aliases) - numbers, (old.login, old.id, old.email))
+        if student.participant:  # a roster with participant numbers has no user IDs
+            found.add(old.canvas)
     return found - {""}
 
 

@@ -36,6 +36,7 @@ class Plan:
     named: bool = False  # the instructor selected the students with --only
     # Do not regrade unchanged files just because another kit graded them.
     keeps_grades: bool = False
+    is_live: bool = False  # the submissions are current, whatever their timestamps say
     has_new_options: bool = False  # the command line sets an option that affects grades
     inputs: tuple[Path, ...] = ()  # the download's files and the roster
     # Returns the command that reruns a student's stored files, given the file name.

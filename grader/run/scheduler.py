@@ -259,7 +259,8 @@ class Grading:
     def _is_superseded(self, fresh: Result, known: list[Result]) -> bool:
         """Returns whether work from a later attempt is stored. That happens when an old
         download is graded after a newer one."""
-        return not (self.options.again or self.plan.previous) and any(
+        is_current = self.options.again or self.plan.previous or self.plan.is_live
+        return not is_current and any(
             attempts.is_older(fresh, each)
             and not attempts.is_edited_in_place(fresh, each)
             for each in known

@@ -23,7 +23,15 @@ AGENTS = "student-AGENTS.md"
 RECOMMENDED = Path(__file__).with_name("recommended")
 DEFAULT = "ten-weeks"
 INCLUDES_CHECKOFF = "column_includes_checkoff"  # a key in a lab's table
-_LAB_KEYS = ("track", "parts", "due", "puzzles", "checkoff", INCLUDES_CHECKOFF)
+_LAB_KEYS = (
+    "track",
+    "parts",
+    "due",
+    "assignment",
+    "puzzles",
+    "checkoff",
+    INCLUDES_CHECKOFF,
+)
 _CHECKOFF_LABS = ("lab2", "lab3", "lab4")  # the labs for which we recommend one
 _TEXTS = ("name", "term", "policy")
 _TOP = """\
@@ -36,15 +44,18 @@ policy = {policy}  # for example, your rules on collaboration and language model
 timezone = {timezone}
 
 # One table for each lab that you assign.
-#   track     "core" (the central algorithms) or "full" (students write everything)
-#   parts     "all", or a list of names or letters, such as "voting,register"
-#   due       optional; later submissions are listed as late, without a penalty
-#   puzzles   optional, in labs 2 to 4; the points for each of the lab's puzzles
-#   checkoff  optional; the points for a supervised quiz of about fifteen minutes, in
-#             addition to the code's 100. A coding assistant can earn all other points,
-#             so we recommend checkoff = 40 for labs 2 to 4. Give each check-off its own
-#             column on your platform, with a title such as "Lab 2 check-off". To use
-#             one column for the sum instead, add column_includes_checkoff = true.
+#   track       "core" (the central algorithms) or "full" (students write everything)
+#   parts       "all", or a list of names or letters, such as "voting,register"
+#   due         optional; later submissions are listed as late, without a penalty
+#   assignment  optional; the address of the lab's Moodle assignment, in quotes. The
+#               sync command then grades that assignment.
+#   puzzles     optional, in labs 2 to 4; the points for each of the lab's puzzles
+#   checkoff    optional; the points for a supervised quiz of about fifteen minutes, in
+#               addition to the code's 100. A coding assistant can earn all other
+#               points, so we recommend checkoff = 40 for labs 2 to 4. Give each
+#               check-off its own column on your platform, with a title such as "Lab 2
+#               check-off". To use one column for the sum instead, add
+#               column_includes_checkoff = true.
 """
 _LAB = """
 [{lab}]
@@ -70,6 +81,7 @@ class Course:
     checkoff_points: dict[str, float] = field(default_factory=dict)  # by lab ID
     # Whether a lab's column on the platform includes its check-off, if it is stated.
     includes_checkoff: dict[str, bool] = field(default_factory=dict)  # by lab ID
+    assignments: dict[str, str] = field(default_factory=dict)  # URLs, by lab ID
 
     @property
     def folder(self) -> Path:
@@ -139,6 +151,7 @@ def load(path: Path) -> Course:
     top.check_keys([*_TEXTS, "timezone", *ids])
     zone = _zone(top)
     labs, due, puzzle_points, checkoffs, includes = {}, {}, {}, {}, {}
+    assignments: dict[str, str] = {}
     for lab in (each for each in ids if each in table):
         reader = Reader(path, f"[{lab}]", table[lab])
         reader.check_keys(_LAB_KEYS)
@@ -146,6 +159,10 @@ def load(path: Path) -> Course:
         if "due" in table[lab]:
             typed = typed_toml.due_date(f"{path}: in [{lab}],", table[lab]["due"])
             due[lab] = in_zone(typed, zone)
+        if address := reader.text("assignment", "").strip():
+            if address in assignments.values():
+                raise reader.error("has the assignment of another lab; correct one")
+            assignments[lab] = address
         if points := reader.other_points("puzzles", "for each puzzle"):
             if lab in valid and not puzzles.paths(valid[lab]):
                 raise reader.error("has no puzzles; remove that line")
@@ -168,6 +185,7 @@ def load(path: Path) -> Course:
         zone,
         checkoff_points=checkoffs,
         includes_checkoff=includes,
+        assignments=assignments,
     )
 
 

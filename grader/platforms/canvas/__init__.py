@@ -11,7 +11,7 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 
 from grader.platforms.canvas.download import CanvasDownload
-from grader.platforms.canvas.groups import GroupColumn, looks_like_a_group
+from grader.platforms.canvas.groups import GroupColumn, is_upload, looks_like_a_group
 from grader.platforms.canvas.recipients import CanvasRecipients
 from grader.platforms.interface import Platform
 from grader.results.result import Result
@@ -53,7 +53,7 @@ class Canvas(CanvasDownload, CanvasLike):
         return set(range(roster.columns[SECTION] + 1))  # all later ones are editable
 
     def is_origin(self, result: Result) -> bool:
-        return bool(result.student.canvas) or super().is_origin(result)
+        return is_upload(result)
 
     def identity_findings(self, entries: Entries) -> Iterator[Finding]:
         yield Finding(
@@ -77,7 +77,7 @@ class Canvas(CanvasDownload, CanvasLike):
             (row, entry.result.student)
             for row, entry in entries
             if entry.result and entry.lines and not entry.result.receipt.team
-            if team_sizes[entry.team] == 1
+            if is_upload(entry.result) and team_sizes[entry.team] == 1
         ]
         yield Finding(
             "Possible group submissions",

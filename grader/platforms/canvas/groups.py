@@ -15,6 +15,7 @@ from typing import NamedTuple
 from grader.common.students import Student
 from grader.common.text import Reason
 from grader.exports.lab_column import LabColumn
+from grader.platforms.canvas.download import NAME
 from grader.results import attempt_log
 from grader.results.result import Result
 from grader.rosters.identity import flatten_name
@@ -35,6 +36,12 @@ class Group(NamedTuple):
     # Whether the only known member has a personal grade, which the import would give to
     # teammates whom the grader does not know.
     hides_personal_grade: bool = False
+
+
+def is_upload(result: Result) -> bool:
+    """Earlier releases recorded only the user ID, and not the platform."""
+    platform = result.receipt.platform
+    return platform == NAME or bool(result.student.canvas and not platform)
 
 
 def looks_like_a_group(submitter: Student, listed: Student) -> bool:
@@ -64,7 +71,9 @@ def is_named_after(submitter: Student, student: Student, on_canvas: bool) -> boo
 def _uploads(entry: Entry) -> list[Result]:
     """Returns all of a student's results from Canvas, whether or not they count."""
     results = (entry.newer, entry.result, *entry.others, *entry.overruled)
-    return [each for each in results if each and each.student.canvas]
+    return [
+        each for each in results if each and each.student.canvas and is_upload(each)
+    ]
 
 
 def file_ids(result: Result) -> set[float]:

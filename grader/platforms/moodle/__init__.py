@@ -11,6 +11,10 @@ import_check     checks whether exported grades have reached Moodle
 progress         tracks whether a lab's grades in Moodle are final
 findings         finds problems that the worksheet reveals
 recipients       addresses the reports
+known_names      matches a download with the results that sync has stored
+ledger           remembers what earlier runs of sync have seen and reported
+held             lists the students whom sync is holding
+sync             grades through Moodle's web services
 """
 
 from __future__ import annotations
@@ -19,14 +23,25 @@ from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from grader.common.students import Source, Student
+from grader.common.text import Advice
 from grader.platforms.interface import Platform
-from grader.platforms.moodle import findings, progress, rows, worksheet_check
+from grader.platforms.moodle import (
+    findings,
+    held,
+    known_names,
+    progress,
+    rows,
+    worksheet_check,
+)
 from grader.platforms.moodle.download import MoodleDownload
 from grader.platforms.moodle.recipients import MoodleRecipients
 from grader.platforms.moodle.worksheet import WorksheetFormat
+from grader.platforms.remote import RemoteLab
 from grader.results.result import Result
-from grader.rosters.roster import Roster
+from grader.rosters.roster import Formats, Roster
+from grader.scores import class_results
 from grader.scores.entries import Entries, Entry, Finding, LabResults
+from labs.course.course_file import Course
 from labs.course.lab import Lab
 
 
@@ -43,15 +58,29 @@ class Moodle(MoodleDownload, WorksheetFormat, Platform):
     ) -> tuple[Lab, Path]:
         return worksheet_check.lab_of(export, targets)
 
-    def awaits_roster(self, entry: Entry, roster: Roster) -> bool:
-        return findings.awaits_worksheet(entry, roster)
+    def is_synced(self, lab_results: LabResults) -> bool:
+        course, roster = lab_results.course, lab_results.roster
+        students = roster.students.values() if roster else ()
+        is_linked = course.lab_with_results(lab_results.folder) in course.assignments
+        return is_linked and not any(student.participant for student in students)
+
+    def awaits_roster(self, entry: Entry, lab_results: LabResults) -> bool:
+        assert lab_results.roster is not None
+        is_unmatched = findings.awaits_worksheet(entry, lab_results.roster)
+        return is_unmatched and not self.is_synced(lab_results)
 
     def roster_findings(
         self, lab_results: LabResults, entries: Entries
     ) -> Iterable[Finding]:
+        if self.is_synced(lab_results):
+            return held.stored_findings(lab_results, entries)
         return findings.findings(lab_results, entries)
 
     def import_status(self, lab_results: LabResults, entries: Entries) -> str:
+        if self.is_synced(lab_results):
+            where = lab_results.course, lab_results.lab, lab_results.folder
+            sync = class_results.command(*where, "sync")
+            return Advice(f"After any change, run {sync} to update Moodle.", [sync])
         state = progress.load(lab_results.folder)
         is_imported = progress.is_imported(state, lab_results, entries)
         return progress.status(state, lab_results.lab.id) if is_imported else ""
@@ -61,7 +90,24 @@ class Moodle(MoodleDownload, WorksheetFormat, Platform):
     ) -> None:
         worksheet_check.check_kind(roster, lab, out, submitters)
 
+    def with_known_names(
+        self, sources: list[Source], out: Path, roster: Roster | None
+    ) -> list[Source]:
+        return known_names.applied(sources, out, roster)
+
     def record_download(
         self, out: Path, path: Path, sources: Sequence[Source], is_chosen: bool
     ) -> list[str]:
         return progress.record_download(out, path, sources, is_chosen)
+
+    def log_in(self, addresses: Sequence[str]) -> None:
+        """Obtains a token for each site on which these assignments are."""
+        from grader.platforms.moodle.sync import site, tokens
+
+        for root in sorted({site.parse_address(each)[0] for each in addresses}):
+            tokens.log_in(root)
+
+    def connect(self, course: Course, lab: Lab, formats: Formats) -> RemoteLab:
+        from grader.platforms.moodle.sync.lab_sync import LabSync
+
+        return LabSync(course, lab, formats)

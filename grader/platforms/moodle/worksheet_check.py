@@ -73,6 +73,8 @@ def _is_ungraded_section(given: Roster, lab: Lab, out: Path) -> bool:
 
 
 def mismatch(given: Roster, lab: Lab, out: Path, submitters: Sequence[Student]) -> str:
+    if not any(student.participant for student in given.students.values()):
+        return ""  # sync has generated this roster
     stored = _stored_agreement(given, out)
     if stored < 0 and _is_ungraded_section(given, lab, out):
         stored = 0

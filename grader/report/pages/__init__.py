@@ -2,6 +2,7 @@
 
 report            writes all student pages and the overview
 student_page      the page for one student
+delivered_pages   the provisional and full reports that sync delivers
 failures_page     one student's full failure reports, for the staff
 feedback          packs the student pages for a platform's bulk upload
 report_formats    converts a student page to plain text or an archive

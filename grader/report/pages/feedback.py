@@ -199,8 +199,12 @@ def write(
 ) -> list[str]:
     """Writes the zip file for the lab at `index`, and returns warnings. `pages` is a
     folder with current pages for only this lab, which saves rendering them again."""
+    lab_results = course_results[index]
+    target = lab_results.folder / FEEDBACK_ZIP
+    if registry.of_roster(lab_results.roster).is_synced(lab_results):
+        target.unlink(missing_ok=True)
+        return []
     packer = _Packer(course_results, index, pages)
-    target = course_results[index].folder / FEEDBACK_ZIP
     data = zipped(packer.files())
     if data == zipped([]):
         target.unlink(missing_ok=True)

@@ -30,7 +30,7 @@ from grader.report.pages.class_statistics import (
 )
 from grader.report.pages.overview import overview_page
 from grader.report.pages.student_page import StudentView
-from grader.report.pages.templating import TEMPLATES
+from grader.report.pages.templating import is_generated
 from grader.results.result import write_atomically
 from grader.scores.class_results import rows
 from grader.scores.entries import LabResults, Row
@@ -147,11 +147,9 @@ def write_all(
 
 
 def _remove_obsolete(folder: Path, current: Collection[str]) -> None:
-    """Deletes pages whose student now has another file name or nothing to report. The
-    first lines of the template distinguish our pages from other files."""
-    start = (TEMPLATES / "base.html").read_bytes().partition(b"{")[0]
+    """Deletes pages whose student now has another file name or nothing to report."""
     for path in folder.glob("*.html"):
-        if path.stem not in current and path.read_bytes().startswith(start):
+        if path.stem not in current and is_generated(path.read_bytes()):
             path.unlink()
 
 

@@ -32,6 +32,11 @@ def breakable(name: str) -> markupsafe.Markup:
     return markupsafe.Markup(re.sub(r"(?<=[a-z0-9.])(?=[A-Z])", "<wbr>", safe))
 
 
+def is_generated(page: bytes) -> bool:
+    """Distinguishes our pages from other files, by the template's first lines."""
+    return page.startswith((TEMPLATES / "base.html").read_bytes().partition(b"{")[0])
+
+
 def using_folder_names(platform: str) -> bool:
     return not platform or registry.named(platform).uses_folder_names
 

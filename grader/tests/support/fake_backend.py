@@ -43,10 +43,11 @@ class FakeSlot(Slot):
 @dataclass(frozen=True)
 class FakeBackend(Backend):
     busy: bool = False
+    level: str = "none"  # the strongest sandbox that it pretends to have
     checks_tools = False
 
     def detect_sandbox(self, confine: Path, wanted: str) -> Level:
-        return Level("none" if wanted == "auto" else wanted, "a fake")
+        return Level(self.level if wanted == "auto" else wanted, "a fake")
 
     def hide(self, level: Level, paths: Sequence[Path]) -> AbstractContextManager[None]:
         return nullcontext()

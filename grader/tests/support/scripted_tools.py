@@ -24,6 +24,8 @@ def write_tools(folder: Path, confine: Path, kit: Path) -> None:
 
 def tool_flags(folder: Path, command: str) -> list[str]:
     """Returns the options that make a command use the tools in `folder`."""
-    count = {"grade": 4, "regrade": 4, "collect": 3, "report": 3}.get(command, 0)
+    count = {"grade": 4, "sync": 4, "regrade": 4, "collect": 3, "report": 3}.get(
+        command, 0
+    )
     names = ("kit", "judges", "reference", "confine")[:count]
     return [f"--{name}={folder / name}" for name in names]

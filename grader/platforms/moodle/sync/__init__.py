@@ -1,0 +1,17 @@
+"""Grades an assignment through Moodle's web services, for the sync command.
+
+site         sends requests to one site
+tokens       obtains and stores the instructor's token
+assignment   reads and writes one assignment
+refusals     detects settings under which a write would be harmful
+snapshot     the participants and their deadlines at the start of a run
+class_list   stores the participants as the lab's roster, and follows their teams
+submissions  downloads the submissions that have changed
+rules        decides whether a student is held
+planner      computes the changes that a student needs
+delivery     writes those changes, and reads them back
+lab_sync     combines these steps for one lab
+
+Only the sync command imports this package, because the other commands and the
+autograder work without the requests package.
+"""

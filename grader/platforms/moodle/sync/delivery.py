@@ -1,0 +1,134 @@
+"""Writes one student's grade and report to Moodle.
+
+Moodle has no compare-and-set, and ignores some writes without reporting an error. Each
+write is therefore recorded first, sent directly after a read, and then read back.
+"""
+
+from __future__ import annotations
+
+from grader.common.text import Reason, one_line
+from grader.exports import checkoff_column, written_cells
+from grader.exports.cell_basis import Basis
+from grader.platforms.moodle.sync import rules
+from grader.platforms.moodle.sync.assignment import Feedback, GradebookCell
+from grader.platforms.moodle.ledger import NOT_OURS, UNKNOWN
+from grader.platforms.moodle.sync.planner import Planner, Update, report_hash
+from grader.platforms.moodle.sync.rules import REPORT, Seat
+from grader.platforms.moodle.sync.snapshot import Snapshot
+from grader.platforms.remote import Pages
+from grader.scores.entries import LabResults
+
+
+def _other_files(feedback: Feedback) -> set[tuple[str, int]]:
+    return {(file.path, file.size) for file in feedback.files if file.path != REPORT}
+
+
+class Delivery:
+    def __init__(
+        self, snapshot: Snapshot, results: LabResults, pages: Pages, is_preview: bool
+    ) -> None:
+        self.assignment, self.site = snapshot.assignment, snapshot.assignment.site
+        self.ledger, self.results, self.pages = snapshot.ledger, results, pages
+        self.written, self.is_preview = written_cells.load(results.folder), is_preview
+        self.planner = Planner(snapshot, results, self.written, pages)
+        self.grades, self.cells = self.assignment.grades(), self.assignment.gradebook()
+        self.updates = 0
+
+    def save(self) -> None:
+        if self.written.values:
+            written_cells.save(self.results.folder, self.written)
+        self.ledger.save(self.results.folder)
+
+    def _read(self, seat: Seat, after_write: bool = False) -> tuple[Feedback, bool]:
+        """Returns a student's feedback, and whether their submission, team or extension
+        has changed during this run. Identifies the report if it may have changed."""
+        current, feedback = self.assignment.status(seat.member)
+        record, has_changed = seat.record, current != seat.member
+        if feedback.modified != record.modified:
+            file = next((each for each in feedback.files if each.path == REPORT), None)
+            data = self.site.download(file.url, file.size) if file else b""
+            is_known = report_hash(data) == record.report
+            record.modified, record.report = feedback.modified, report_hash(data)
+            if data and not (is_known or self.pages.is_report(data)):
+                record.report = NOT_OURS
+            elif data and not self.pages.is_provisional(data):
+                # A resubmission during our write cannot be based on that report.
+                record.has_seen_full_report |= not (after_write and has_changed)
+        return feedback, has_changed
+
+    def _plan_again(self, seat: Seat, feedback: Feedback) -> Update:
+        user = seat.member.id
+        cell = self.assignment.gradebook(user).get(user, GradebookCell())
+        return self.planner.plan(seat, feedback.grade, cell)
+
+    def _claim(self, seat: Seat, basis: Basis, is_confirmed: bool) -> None:
+        """Records a grade as the grader's own. Until it has been read back, Moodle may
+        have either this value or an earlier one."""
+        key, values = seat.member.student.key, self.written.values
+        earlier = [] if is_confirmed else values.get(key, [])
+        values[key] = [*(each for each in earlier if each != basis.value), basis.value]
+        self.written.bases.setdefault(key, {})[basis.value] = basis
+        self.written.kept.pop(key, None)
+
+    def _write(self, seat: Seat, update: Update, feedback: Feedback) -> bool:
+        """Returns False instead if anything has changed since `feedback` was read."""
+        member, draft = seat.member, None
+        is_final = update.grade or update.report and update.is_full
+        if is_final and self.assignment.due_date(member.id) != member.due:
+            return False
+        if update.report is not None:
+            # The draft area replaces all feedback files, including those of TAs.
+            others = (file for file in feedback.files if file.path != REPORT)
+            files = {
+                file.path: self.site.download(file.url, file.size) for file in others
+            }
+            files |= {REPORT: update.report} if update.report else {}
+            draft = self.site.upload(files)
+        if update.claim:
+            self._claim(seat, update.claim, is_confirmed=False)
+            checkoff_column.save(self.results)
+        seat.record.modified = UNKNOWN
+        self.save()
+        if self.assignment.status(member) != (member, feedback):
+            return False
+        self.assignment.write(member.id, update.grade, draft)
+        return True
+
+    def _finish(self, seat: Seat, update: Update) -> list[Reason]:
+        if update.claim and not (self.is_preview or update.changes):
+            self._claim(seat, update.claim, is_confirmed=True)
+        return update.reasons
+
+    def _announce(self, seat: Seat, update: Update) -> None:
+        self.updates += 1
+        late = " (submitted late)" if update.grade and seat.entry.late else ""
+        changes = ", ".join(update.changes)
+        print(f"  {one_line(seat.row.name)}: {changes}{late}", flush=True)
+
+    def deliver(self, seat: Seat) -> list[Reason]:
+        """Updates one student, and returns the reasons why they are held."""
+        user = seat.member.id
+        feedback = self.grades.get(user, Feedback())
+        if feedback.modified != seat.record.modified:
+            feedback, _ = self._read(seat)
+        update = self.planner.plan(
+            seat, feedback.grade, self.cells.get(user, GradebookCell())
+        )
+        if not update.changes:
+            return self._finish(seat, update)
+        feedback, has_changed = self._read(seat)
+        if has_changed:
+            return [rules.CHANGED]
+        update = self._plan_again(seat, feedback)
+        if update.changes and self.is_preview:
+            self._announce(seat, update)
+        if self.is_preview or not update.changes:
+            return self._finish(seat, update)
+        if not self._write(seat, update, feedback):
+            return [rules.CHANGED]
+        stored, has_changed = self._read(seat, after_write=True)
+        remaining = self._plan_again(seat, stored)
+        if remaining.changes or _other_files(feedback) - _other_files(stored):
+            return [rules.IGNORED]
+        self._announce(seat, update)
+        return self._finish(seat, remaining) + [rules.CHANGED] * has_changed

@@ -1,0 +1,251 @@
+"""Tests the students whom sync holds, and follows the remedy for each."""
+
+import re
+
+import pytest
+
+from grader.tests.sync.class_room import REPORT
+
+
+def check_held(lab, title, name="Bo Lund"):
+    """Checks that a student is reported once, is left unchanged, and stays on the
+    overview. Returns the line that names them."""
+    before, output = lab.state().get("bo"), lab.sync()
+    (line,) = (each for each in output.splitlines() if f"sync: {title}: " in each)
+    assert name in line and (name != "Bo Lund" or lab.state().get("bo") == before)
+    lab.check_quiet()
+    lab.room.run("report", f"--lab={lab.id}")
+    assert f"Held by sync: {title}" in lab.overview()
+    return line
+
+
+def release(lab, title, grade):
+    """Accepts Bo's change with the command in the message."""
+    lab.follow(check_held(lab, title), "bo")
+    assert lab.state()["bo"] == (grade, "full")
+    rows = re.findall(r"(?s)Held by sync: [^<]*</th>.*?</tr>", lab.overview())
+    assert rows and not any("Bo Lund" in row for row in rows)
+    lab.check_quiet()
+
+
+def test_a_grade_from_somebody_else(graded):
+    for _ in range(2):  # an acceptance applies only once
+        graded.mark("bo", 70)
+        release(graded, "graded by somebody else", graded.score(graded.hidden))
+
+
+def test_a_grade_from_before_the_deadline_is_kept(lab):
+    lab.mark("bo", 0)
+    lab.hand_in("bo")
+    lab.sync()
+    lab.end()
+    release(lab, "graded by somebody else", 100)
+
+
+def test_an_earlier_grade_of_ours_that_a_ta_restores(graded):
+    graded.decide('["bo"]\nscore = 100\n')
+    graded.sync()
+    graded.mark("bo", graded.score(graded.hidden))
+    check_held(graded, "graded by somebody else")
+
+
+def test_a_ta_s_grade_survives_a_new_enrolment(lab, site):
+    lab.decide('["bo"]\nwithhold = true\n')
+    lab.sync()
+    lab.mark("bo", 70)
+    site.unenrol("bo")
+    site.enrol("bo")
+    lab.end()
+    check_held(lab, "graded by somebody else")
+    assert lab.dump()["bo"]["grade"] == 70
+
+
+def test_an_erased_grade_is_restored(graded):
+    graded.mark("ada", "")
+    assert "Ada Okoro: grade 100\n" in graded.sync()
+
+
+@pytest.mark.parametrize("action", [("override_grade", "bo", 70), ("lock_grade", "bo")])
+def test_a_correction_in_the_gradebook(graded, action):
+    getattr(graded, action[0])(*action[1:])
+    graded.decide('["bo"]\nbonus = 1\n')
+    check_held(graded, "overridden or locked in the gradebook")
+    before = graded.state()
+    assert "remove the override or lock" in graded.sync("--accept=bo")
+    assert graded.state() == before
+
+
+def test_a_draft(lab):
+    lab.configure({"submissiondrafts": 1})
+    lab.hand_in("bo")
+    lab.end()
+    release(lab, "only a draft", 100)
+    lab.decide('["bo"]\ncomment = "The acceptance still applies."\n')
+    assert "Bo Lund: full report" in lab.sync()
+
+
+def test_a_removed_submission(lab):
+    lab.remove("bo")
+    lab.end()
+    release(lab, "submission removed", lab.score(lab.hidden))
+
+
+def test_a_refused_resubmission(lab):
+    lab.submit("bo", {"notes.txt": "no code"})
+    lab.end()
+    release(lab, "latest submission refused", lab.score(lab.hidden))
+
+
+def test_a_refused_first_submission(graded):
+    graded.submit("cy", {"notes.txt": "no code"})
+    assert "add --zero-refused" in check_held(graded, "refused", "Cy O'Brien")
+    assert graded.state()["cy"] == (None, "provisional")
+    graded.sync("--zero-refused")
+    assert graded.state()["cy"] == (0, "full")
+
+
+def test_no_submission_and_an_exemption(lab):
+    lab.end()
+    assert "set a score" in check_held(lab, "no submission", "Cy O'Brien")
+    assert "Resolve" not in lab.overview()
+    lab.decide('["cy"]\nscore = 0\n["bo"]\nexcused = true\n')
+    check_held(lab, "excused")
+    assert lab.state()["cy"] == (0, "full")
+
+
+def test_a_resubmission_after_the_full_report(graded):
+    report = graded.report("bo")
+    graded.hand_in("bo")
+    graded.sync("--preview")
+    assert graded.report("bo") == report
+    release(graded, "resubmitted after the full report", 100)
+
+
+def test_only_the_change_that_was_shown_is_accepted(graded):
+    graded.hand_in("bo", graded.public)
+    graded.sync()
+    graded.hand_in("bo")
+    graded.mark("bo", 70)
+    output = graded.sync("--accept=bo")
+    assert "resubmitted" in output and "somebody else" in output
+    assert graded.state()["bo"][0] == 70
+    graded.sync("--accept=bo")
+    assert graded.state()["bo"][0] == 100
+
+
+def test_a_lower_grade_for_unchanged_code(graded):
+    graded.decide('["bo"]\nbonus = 1\n')
+    graded.sync()
+    graded.decide("")
+    release(graded, "lower grade for unchanged code", graded.score(graded.hidden))
+    graded.decide('["bo"]\nscore = 0\n')
+    graded.sync("--accept=bo")
+    assert graded.state()["bo"] == (0, "full")
+
+
+def test_accepting_everybody_only_lowers_grades(graded):
+    graded.mark("ada", 70)
+    graded.decide('["bo"]\nscore = 1\n')
+    graded.sync()
+    graded.sync("--accept=all")
+    assert graded.state() == {"ada": (70, "full"), "bo": (1, "full")}
+
+
+def test_a_lost_penalty(lab):
+    (path := lab.out / "marks/ta.toml").write_text('["bo"]\nscore = 0\n')
+    lab.end()
+    lab.sync()
+    path.unlink()
+    title = "graded with files that this copy of the course lacks"
+    release(lab, title, lab.score(lab.hidden))
+
+
+def test_a_lost_ledger_replaces_no_grade(graded):
+    for name in (".moodle-sync.json", "written.jsonl"):
+        (graded.out / name).unlink()
+    graded.decide('["bo"]\nbonus = 1\n')
+    before = graded.dump()
+    assert "graded by somebody else: Bo Lund" in graded.start()
+    assert graded.dump() == before
+
+
+def test_somebody_else_s_file_with_the_report_s_name(lab):
+    lab.mark("bo", files={REPORT: "<p>By a TA</p>"})
+    lab.decide('["bo"]\nwithhold = true\n')
+    check_held(lab, f"somebody else uploaded a {REPORT}")
+    assert lab.report("bo") == "<p>By a TA</p>"
+
+
+def test_an_override_without_a_due_date(lab):
+    lab.override("bo", 0)
+    lab.end()
+    check_held(lab, "override without a due date")
+
+
+def test_the_teacher_s_filter_hides_due_dates(lab, site):
+    site.set_filter("notsubmitted")
+    lab.end()
+    assert "set the Status filter to All" in check_held(
+        lab, "hidden by your filter in Moodle"
+    )
+    site.set_filter("")
+    lab.sync()
+    assert lab.state()["bo"][1] == "full"
+
+
+def test_teams_may_change_before_the_deadline(teams, site):
+    site.set_groups("bo", ["R&B"])
+    site.set_groups("sam1", ["Red"])
+    site.set_groups("cy", ["New"])
+    assert "Held" not in teams.sync()
+    assert "cy" not in teams.state()
+    teams.end()
+    teams.sync()
+    flawed = teams.score(teams.hidden)
+    grades = {login: grade for login, (grade, _) in teams.state().items()}
+    assert grades == {"ada": 100, "sam1": 100, "bo": flawed, "di": flawed}
+
+
+def test_a_change_of_teams_after_the_deadline(teams, site):
+    teams.end()
+    teams.sync()
+    site.set_groups("bo", ["R&B"])
+    site.set_groups("sam1", ["Red"])
+    release(teams, "in another team", teams.score(teams.hidden))
+    assert "sam1" not in teams.state()
+    teams.sync("--accept=sam1")
+    assert teams.state()["sam1"] == teams.state()["ada"] == (100, "full")
+
+
+def test_new_teams_for_the_next_lab_change_no_grade(teams, site, room):
+    teams.end()
+    teams.sync()
+    before, gradebook = teams.state(), (teams.out / "gradebook.csv").read_text()
+    site.set_groups("bo", ["R&B"])
+    site.set_groups("cy", ["Red"])
+    check_held(teams, "in another team")
+    assert (teams.out / "gradebook.csv").read_text() == gradebook
+    teams.decide('["cy"]\nsubmission = "R&B"\nbonus = 1\n')
+    teams.sync()
+    assert teams.state() == before | {"cy": (before["cy"][0] + 1, "full")}
+
+
+def test_a_renamed_team_is_the_same_team(teams, site):
+    teams.end()
+    teams.sync()
+    site.rename_group("Red", "Crimson")
+    teams.decide('["bo"]\ncomment = "Still delivered."\n')
+    assert "Held" not in teams.sync() and "Still delivered." in teams.report("bo")
+    teams.check_quiet()
+
+
+def test_the_default_group(teams, site):
+    site.set_groups("bo", ["Red", "R&B"])
+    teams.hand_in("bo", teams.public)
+    teams.sync()
+    assert "in no group" in teams.report("sam1") and "ring.c" not in teams.report(
+        "sam1"
+    )
+    teams.end()
+    release(teams, "in the default group", teams.score(teams.public))
+    assert teams.state()["sam1"] == (None, "provisional")

@@ -1,0 +1,190 @@
+"""Runs random terms on the fake site, and checks the guarantees of sync after each run.
+
+The expected grades come from a model of the students' actions, not from the course
+folder. TERMS=50 runs more terms.
+"""
+
+import html
+import os
+import random
+import re
+
+import pytest
+
+from grader.tests.sync.class_room import DAY, REPORT, STUDENTS, WRITE, kind_of
+
+TEAMS = "Red", "Blue", "Green"
+REQUESTS = WRITE, "upload.php", "pluginfile.php", "get_submission_status", "get_grades"
+STEPS = 30
+
+
+class Term:
+    def __init__(self, room, site, seed):
+        self.room, self.site, self.random = room, site, random.Random(seed)
+        self.has_teams = bool(seed % 2)
+        self.lab = room.lab(teamsubmission=int(self.has_teams))
+        self.team = dict(zip(STUDENTS, TEAMS * 2 if self.has_teams else STUDENTS))
+        for login, team in self.team.items() if self.has_teams else ():
+            site.set_groups(login, [team])
+        self.is_over, self.extended, self.absent = False, set(), set()
+        self.scores = {}  # of each team's latest valid files
+        self.bonus, self.withheld = {}, set()
+        self.typed, self.notes = {}, {}  # what TAs have entered
+        self.unusual = set()  # the students who may be held
+        self.log = []
+        self.lab.start()
+
+    def mates(self, login):
+        return {s for s in STUDENTS if self.team[s] == self.team[login]} - self.absent
+
+    def is_due(self, login):
+        return self.is_over and login not in self.extended
+
+    # ---- Actions ----
+
+    def submit(self, login):
+        failed = self.random.choice([(), (self.lab.public,), (self.lab.hidden,)])
+        self.lab.hand_in(login, *failed, note=str(self.random.random()))
+        self.scores[self.team[login]] = self.lab.score(*failed)
+        self.unusual |= self.mates(login) if self.is_over else set()
+
+    def spoil(self, login):
+        if self.random.random() < 0.5:
+            self.lab.remove(login)
+        else:
+            self.lab.submit(login, {"notes.txt": "no code"})
+        self.scores[self.team[login]] = None
+
+    def move(self, login):
+        if self.has_teams:
+            self.team[login] = self.random.choice(TEAMS)
+            self.site.set_groups(login, [self.team[login]])
+            self.unusual.add(login)
+
+    def extend(self, login):
+        self.extended ^= {login}
+        self.lab.extend(login, self.site.now() + DAY if login in self.extended else 0)
+
+    def mark(self, login):
+        self.typed[login] = self.random.randrange(50)
+        self.lab.mark(login, self.typed[login])
+        self.unusual.add(login)
+
+    def comment(self, login):
+        self.notes[login] = str(self.random.random())
+        self.lab.mark(
+            login, comment=self.notes[login], files={"n.txt": self.notes[login]}
+        )
+
+    def adjust(self, login):
+        old, self.bonus[login] = self.bonus.get(login, 0), self.random.randrange(-3, 2)
+        self.unusual |= {login} if self.bonus[login] < old else set()
+        self.withheld ^= {login} if self.random.random() < 0.4 else set()
+        self.lab.decide(
+            "".join(
+                f'["{s}@example.com"]\nbonus = {bonus}\n'
+                f"withhold = {str(s in self.withheld).lower()}\n"
+                for s, bonus in self.bonus.items()
+            )
+        )
+
+    def leave_and_return(self, login):
+        self.site.unenrol(login)
+        self.absent.add(login)
+        self.sync()
+        self.site.enrol(login)
+        self.absent.remove(login)
+        if self.has_teams:
+            self.site.set_groups(login, [self.team[login]])
+            self.unusual.add(login)
+
+    def accept(self, login):
+        if self.scores.get(self.team[login]) is not None:
+            self.sync()
+            for _ in range(2):  # a change of teams hides any other reason
+                self.sync(f"--accept={login}@example.com", is_checked=False)
+            if self.lab.dump()[login]["grade"] not in range(50):
+                self.typed.pop(login, None)
+
+    def race(self, login):
+        # A TA's grade during the write itself would be lost, as the manual says.
+        action = self.random.choice([self.submit, self.mark, self.comment, self.move])
+        request = self.random.choice(
+            REQUESTS if action == self.submit else REQUESTS[1:3]
+        )
+        with self.room.during(
+            request, lambda: action(login), skip=self.random.randrange(3)
+        ):
+            assert self.room.main("sync") in (0, 1)
+        self.room.capsys.readouterr()
+
+    def kill(self, _):
+        request, skip = self.random.choice(REQUESTS), self.random.randrange(3)
+        self.room.kill_at(request, after=self.random.random() < 0.5, skip=skip)
+
+    # ---- Guarantees ----
+
+    def sync(self, *words, is_checked=True):
+        self.lab.sync(*words)
+        rows = re.findall(r"(?s)<th[^>]*>Held by sync: (.*?)</tr>", self.lab.overview())
+        held = html.unescape("".join(rows))
+        for login, stored in self.lab.dump().items() if is_checked else ():
+            name = (
+                f"({login}@example.com)" if login.startswith("sam") else STUDENTS[login]
+            )
+            self.check(login, stored, name in held)
+        assert self.lab.sync() == ""
+
+    def check(self, login, stored, is_held):
+        score, kind = self.scores.get(self.team[login]), kind_of(stored)
+        is_team_due = all(map(self.is_due, self.mates(login)))
+        assert (
+            stored["comment"]
+            == stored["files"].get("n.txt", "")
+            == self.notes.get(login, "")
+        )
+        assert not kind or STUDENTS[login] in html.unescape(stored["files"][REPORT])
+        assert not (kind and login in self.withheld)
+        assert kind != "full" or is_team_due or is_held and login in self.unusual
+        if login in self.typed:
+            assert stored["grade"] == self.typed[login] and is_held == self.is_due(
+                login
+            )
+        elif not self.is_due(login):
+            assert stored["grade"] is None and not is_held
+        elif is_held:
+            assert score is None or login in self.unusual
+        else:
+            assert stored["gradebook"] == min(
+                100, round(score + self.bonus.get(login, 0), 2)
+            )
+        if score is not None and not (is_held or login in self.withheld):
+            assert kind == ("full" if is_team_due else "provisional")
+
+    def run(self):
+        actions = [self.submit] * 4 + [self.adjust, self.accept, self.race] * 2
+        actions += [self.spoil, self.move, self.extend, self.extend, self.mark]
+        actions += [self.comment, self.leave_and_return, self.kill]
+        for step in range(STEPS):
+            if step == STEPS // 3:
+                self.sync()
+                self.lab.end()
+                self.is_over = True
+            action, login = self.random.choice(actions), self.random.choice(
+                list(STUDENTS)
+            )
+            self.log.append(f"{action.__name__} {login}")
+            action(login)
+            if self.random.random() < 0.4:
+                self.log.append("sync")
+                self.sync()
+        self.sync()
+
+
+@pytest.mark.parametrize("seed", range(int(os.environ.get("TERMS", 4))))
+def test_a_random_term(fake_only, room, site, seed):
+    term = Term(room, site, seed)
+    try:
+        term.run()
+    finally:
+        print(f"Seed {seed}:", ", ".join(term.log))
