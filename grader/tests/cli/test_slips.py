@@ -377,7 +377,11 @@ def test_a_codespace_keeps_courses_out_of_the_home_folder(run, monkeypatch):
 def test_the_first_example_works(run, monkeypatch, name):
     monkeypatch.setenv("HOME", str(Path.cwd()))
     monkeypatch.delenv("CODESPACES", raising=False)
-    example = (ROOT / "grader/README.md").read_text().split("```")[1]
+    pages = (ROOT / "grader" / page for page in ("README.md", "docs/platforms.md"))
+    setup, grading = (
+        page.read_text().split("```sh")[1].split("```")[0] for page in pages
+    )
+    example = setup.partition("dynamo-labs sync")[0] + grading.lstrip()
     lab = re.findall(r"--lab (\w+)", example)[0]
     selection = course_file.recommended()[name].labs[lab]
     files = {

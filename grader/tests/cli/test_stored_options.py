@@ -28,13 +28,14 @@ from tests.support import write_files
 OTHER_OPTIONS = {
     "stored in another file or field": """track parts update roster same-class new-teams
         confirm-marks drop-test pass-test restore-test earlier
-        no-earlier add overwrite adopt forget confirm-score left""",
+        no-earlier add overwrite adopt forget confirm-score left start accept
+        login""",
     "selects what the command works on": """lab course out submissions only share
         resume-shards again keep-scores folder""",
     "overrides a check": "force mixed-versions",
     "describes the machine": "jobs park-after sandbox confine",
     "part of each result's version": "kit judges reference",
-    "affects only the output": """help to no-report codes strict mutants attacks
+    "affects only the output": """help to no-report preview codes strict mutants attacks
         every-attack""",
 }
 

@@ -26,7 +26,7 @@ Acme Row,Login,Name,Quiz,Lab 1
 # Text that may contain a platform's name outside that platform's module.
 ALLOWED = (
     # Stored data: the field Student.canvas, the names of files, and column titles.
-    r'\.canvas\b|"canvas"|\bcanvas[:,]',
+    r'\.canvas\b|"canvas"|\bcanvas[:,=]',
     r"canvas-|moodle-|gradescope/\*|gradescope-lab",
     r'"canvas( user)? id"|"GitHub"|"github[ _]\w+"',
     # Messages that give an example.

@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+import re
 from pathlib import Path
 
 import pytest
@@ -12,6 +13,7 @@ from grader.platforms.moodle.sync.site import parse_address
 from grader.tests.support.course_folder import edit, work
 from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.sync.fake_state import PASSWORD, USERNAME
+from labs.course.lab import ROOT
 
 COURSE = Path("course.toml")
 REFUSALS = [
@@ -188,6 +190,15 @@ def test_only_a_class_decides_the_check_of_the_lab(room):
         lab.submit(login, other)
     assert "this download looks like lab3, not lab2" in lab.sync(status=2)
     lab.sync("--force")
+
+
+def test_the_manual_lists_the_functions_that_are_called():
+    sources = (ROOT / "grader/platforms/moodle/sync").glob("*.py")
+    name = r"(?:core|mod_assign|gradereport)_\w+"
+    called = {
+        f for path in sources for f in re.findall(f'"({name})"', path.read_text())
+    }
+    assert called == set(re.findall(name, (ROOT / "grader/docs/sync.md").read_text()))
 
 
 def test_nothing_is_graded_without_a_sandbox(room, monkeypatch):

@@ -43,6 +43,7 @@ Lab 1: The ring (71),Lab 2: Quorums (72),Lab 2 check-off (73)
 "Bello, Quinn",12,S12,quinn,A,,,
 "Cole, Ivy",13,S13,icole,A,,,
 """
+FILES = "docs/platforms.md"  # the manual's page on grading with files
 
 
 def manual(start, page="README.md"):
@@ -161,7 +162,7 @@ def handle_extension(instructor, emailed):
     with (instructor.folder / "grades/lab2/adjustments.toml").open("a") as file:
         file.write('["icole"]\ndue = 2030-10-07\n')
     instructor(f"dynamo-labs grade {emailed} --only icole")
-    overwrite = manual("dynamo-labs collect --roster export.csv --lab")
+    overwrite = manual("dynamo-labs collect --roster export.csv --lab", FILES)
     assert "kept 43" in instructor(overwrite.replace("marden", "icole"))
 
 
@@ -267,9 +268,9 @@ def test_a_class(tmp_path):
     (tmp_path / "Downloads").mkdir()
     take_lab_2(student, site, tmp_path / "Downloads/submissions.zip")
     check_programs(student.folder)
-    instructor(manual("dynamo-labs grade"))
+    instructor(manual("dynamo-labs grade", FILES))
     (instructor.folder / "export.csv").write_text(EXPORT)
-    assert "exclude the check-off" in instructor(manual("dynamo-labs collect"))
+    assert "exclude the check-off" in instructor(manual("dynamo-labs collect", FILES))
     output = instructor(manual("dynamo-labs checkoffs") + " --only icole")
     assert "Enter the marks in the check-off's own column" in output
     edit_on_platform(instructor)
