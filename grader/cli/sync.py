@@ -149,7 +149,8 @@ def _sync_lab(kit: Lab, args: argparse.Namespace) -> int:
         if sources := remote.download(work / "submissions.zip"):
             _grade(setup, remote, sources, work / "submissions.zip", args)
         remote.record_graded(sources)
-    stored = arguments.read(args, [(lab, out)])
+    with redirect_stderr(sys.stdout):  # cron must not mail every changed score
+        stored = arguments.read(args, [(lab, out)])
     outdated.check_export(stored, args.mixed_versions)
     column = remote.roster.header.index(remote.roster.format.only_column)
     results = CourseResults([checkoff_column.decided(stored[0], remote.roster, column)])

@@ -59,6 +59,7 @@ class Handler(BaseHTTPRequestHandler):
 
     def reply(self, fields):
         site = self.site
+        reply: object
         if self.path == "/login/token.php":
             is_valid = (fields["username"], fields["password"]) == (USERNAME, PASSWORD)
             failure = {"error": "Invalid login", "errorcode": "invalidlogin"}

@@ -9,6 +9,7 @@ import secrets
 import time
 from collections import defaultdict
 from dataclasses import dataclass, field
+from typing import Any
 
 USERNAME, PASSWORD = "dynamo-teacher", "Scratch-7-site!"
 SETTINGS = {
@@ -54,7 +55,8 @@ class Cell:
 
 class Assignment:
     def __init__(self, name):
-        self.name, self.settings = name, SETTINGS | EXTRA_SETTINGS
+        self.name = name
+        self.settings: dict[str, Any] = {**SETTINGS, **EXTRA_SETTINGS}
         # Keyed by user ID and group ID. A team's row has the user ID 0.
         self.submissions: dict[tuple[int, int], Submission] = defaultdict(Submission)
         self.grades: dict[int, Grade] = {}

@@ -249,3 +249,13 @@ def test_the_default_group(teams, site):
     teams.end()
     release(teams, "in the default group", teams.score(teams.public))
     assert teams.state()["sam1"] == (None, "provisional")
+
+
+def test_a_resubmission_is_held_for_everybody_who_shares_it(teams):
+    teams.decide('["bo"]\nwithhold = true\n["sam1"]\nsubmission = "Red"\n')
+    teams.end()
+    teams.sync()
+    before = teams.state()
+    teams.hand_in("ada", teams.public)
+    line = check_held(teams, "resubmitted after the full report")
+    assert "Ada" in line and "sam1" in line and teams.state() == before

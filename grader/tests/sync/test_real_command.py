@@ -36,12 +36,10 @@ def shell(line, status=0):
 def log_in():
     """Answers the prompts in a terminal, and returns everything that it shows."""
     terminal, child = pty.openpty()
-    streams = dict.fromkeys(("stdin", "stdout", "stderr"), child)
-    command = ["setsid", "--ctty", "--wait", COMMAND, "sync", "--login"]
+    command = ["setsid", "--ctty", "--wait", str(COMMAND), "sync", "--login"]
+    process = subprocess.Popen(command, stdin=child, stdout=child, stderr=child)
     shown, answers = "", {"Username on": USERNAME, "Password:": PASSWORD}
-    with subprocess.Popen(command, **streams) as process, open(
-        terminal, "r+b", 0
-    ) as screen:
+    with process, open(terminal, "r+b", 0) as screen:
         os.close(child)
         while "--start" not in shown:
             shown += screen.read(4096).decode()

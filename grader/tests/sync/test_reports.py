@@ -214,3 +214,10 @@ def test_copies_are_listed(lab):
     assert "submitted the same files as Ada Okoro" in lab.overview().replace(
         "Submitted", "submitted"
     )
+
+
+def test_cron_gets_no_mail_about_a_resubmission(lab, room):
+    lab.hand_in("bo")
+    assert room.main("sync") == 0
+    output, errors = room.capsys.readouterr()
+    assert "Bo Lund: provisional report" in output and errors == ""

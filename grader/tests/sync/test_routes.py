@@ -29,7 +29,7 @@ def grade(lab, folders, *words, status=0):
             for file, text in files.items():
                 path = f"{name}_{number}_assignsubmission_file/{file}"
                 archive.writestr(
-                    zipfile.ZipInfo(path, time.gmtime(lab.site.now())), text
+                    zipfile.ZipInfo(path, time.gmtime(lab.site.now())[:6]), text
                 )
     return lab.room.run("grade", DOWNLOAD, f"--lab={lab.id}", *words, status=status)
 
@@ -48,7 +48,7 @@ def worksheet(lab, teams={}):
             f"{login}@example.com",
         ]
         who += [teams.get(login, "Default group")] * bool(teams)
-        rows.append([*who, stored["grade"], 100, "-", ""])
+        rows.append([*who, stored["grade"], "100", "-", ""])
     with WORKSHEET.open("w", newline="") as file:
         csv.writer(file).writerows(rows)
     return f"--roster={WORKSHEET}"

@@ -13,7 +13,7 @@ from grader.platforms.moodle.sync import rules
 from grader.platforms.moodle.sync.assignment import Feedback, GradebookCell
 from grader.platforms.moodle.ledger import NOT_OURS, UNKNOWN
 from grader.platforms.moodle.sync.planner import Planner, Update, report_hash
-from grader.platforms.moodle.sync.rules import REPORT, Seat
+from grader.platforms.moodle.sync.rules import REPORT, Recipient
 from grader.platforms.moodle.sync.snapshot import Snapshot
 from grader.platforms.remote import Pages
 from grader.scores.entries import LabResults
@@ -39,11 +39,11 @@ class Delivery:
             written_cells.save(self.results.folder, self.written)
         self.ledger.save(self.results.folder)
 
-    def _read(self, seat: Seat, after_write: bool = False) -> tuple[Feedback, bool]:
+    def _read(self, who: Recipient, after_write: bool = False) -> tuple[Feedback, bool]:
         """Returns a student's feedback, and whether their submission, team or extension
         has changed during this run. Identifies the report if it may have changed."""
-        current, feedback = self.assignment.status(seat.member)
-        record, has_changed = seat.record, current != seat.member
+        current, feedback = self.assignment.status(who.member)
+        record, has_changed = who.record, current != who.member
         if feedback.modified != record.modified:
             file = next((each for each in feedback.files if each.path == REPORT), None)
             data = self.site.download(file.url, file.size) if file else b""
@@ -56,23 +56,23 @@ class Delivery:
                 record.has_seen_full_report |= not (after_write and has_changed)
         return feedback, has_changed
 
-    def _plan_again(self, seat: Seat, feedback: Feedback) -> Update:
-        user = seat.member.id
+    def _plan_again(self, who: Recipient, feedback: Feedback) -> Update:
+        user = who.member.id
         cell = self.assignment.gradebook(user).get(user, GradebookCell())
-        return self.planner.plan(seat, feedback.grade, cell)
+        return self.planner.plan(who, feedback.grade, cell)
 
-    def _claim(self, seat: Seat, basis: Basis, is_confirmed: bool) -> None:
+    def _claim(self, who: Recipient, basis: Basis, is_confirmed: bool) -> None:
         """Records a grade as the grader's own. Until it has been read back, Moodle may
         have either this value or an earlier one."""
-        key, values = seat.member.student.key, self.written.values
+        key, values = who.member.student.key, self.written.values
         earlier = [] if is_confirmed else values.get(key, [])
         values[key] = [*(each for each in earlier if each != basis.value), basis.value]
         self.written.bases.setdefault(key, {})[basis.value] = basis
         self.written.kept.pop(key, None)
 
-    def _write(self, seat: Seat, update: Update, feedback: Feedback) -> bool:
+    def _write(self, who: Recipient, update: Update, feedback: Feedback) -> bool:
         """Returns False instead if anything has changed since `feedback` was read."""
-        member, draft = seat.member, None
+        member, draft = who.member, None
         is_final = update.grade or update.report and update.is_full
         if is_final and self.assignment.due_date(member.id) != member.due:
             return False
@@ -85,50 +85,50 @@ class Delivery:
             files |= {REPORT: update.report} if update.report else {}
             draft = self.site.upload(files)
         if update.claim:
-            self._claim(seat, update.claim, is_confirmed=False)
+            self._claim(who, update.claim, is_confirmed=False)
             checkoff_column.save(self.results)
-        seat.record.modified = UNKNOWN
+        who.record.modified = UNKNOWN
         self.save()
         if self.assignment.status(member) != (member, feedback):
             return False
         self.assignment.write(member.id, update.grade, draft)
         return True
 
-    def _finish(self, seat: Seat, update: Update) -> list[Reason]:
+    def _finish(self, who: Recipient, update: Update) -> list[Reason]:
         if update.claim and not (self.is_preview or update.changes):
-            self._claim(seat, update.claim, is_confirmed=True)
+            self._claim(who, update.claim, is_confirmed=True)
         return update.reasons
 
-    def _announce(self, seat: Seat, update: Update) -> None:
+    def _announce(self, who: Recipient, update: Update) -> None:
         self.updates += 1
-        late = " (submitted late)" if update.grade and seat.entry.late else ""
+        late = " (submitted late)" if update.grade and who.entry.late else ""
         changes = ", ".join(update.changes)
-        print(f"  {one_line(seat.row.name)}: {changes}{late}", flush=True)
+        print(f"  {one_line(who.row.name)}: {changes}{late}", flush=True)
 
-    def deliver(self, seat: Seat) -> list[Reason]:
+    def deliver(self, who: Recipient) -> list[Reason]:
         """Updates one student, and returns the reasons why they are held."""
-        user = seat.member.id
+        user = who.member.id
         feedback = self.grades.get(user, Feedback())
-        if feedback.modified != seat.record.modified:
-            feedback, _ = self._read(seat)
+        if feedback.modified != who.record.modified:
+            feedback, _ = self._read(who)
         update = self.planner.plan(
-            seat, feedback.grade, self.cells.get(user, GradebookCell())
+            who, feedback.grade, self.cells.get(user, GradebookCell())
         )
         if not update.changes:
-            return self._finish(seat, update)
-        feedback, has_changed = self._read(seat)
+            return self._finish(who, update)
+        feedback, has_changed = self._read(who)
         if has_changed:
             return [rules.CHANGED]
-        update = self._plan_again(seat, feedback)
+        update = self._plan_again(who, feedback)
         if update.changes and self.is_preview:
-            self._announce(seat, update)
+            self._announce(who, update)
         if self.is_preview or not update.changes:
-            return self._finish(seat, update)
-        if not self._write(seat, update, feedback):
+            return self._finish(who, update)
+        if not self._write(who, update, feedback):
             return [rules.CHANGED]
-        stored, has_changed = self._read(seat, after_write=True)
-        remaining = self._plan_again(seat, stored)
+        stored, has_changed = self._read(who, after_write=True)
+        remaining = self._plan_again(who, stored)
         if remaining.changes or _other_files(feedback) - _other_files(stored):
             return [rules.IGNORED]
-        self._announce(seat, update)
-        return self._finish(seat, remaining) + [rules.CHANGED] * has_changed
+        self._announce(who, update)
+        return self._finish(who, remaining) + [rules.CHANGED] * has_changed

@@ -9,13 +9,14 @@ from pathlib import Path
 from grader.common.students import Source
 from grader.common.text import Reason
 from grader.decisions import adjustments
+from grader.decisions.adjustments import Adjustments
 from grader.exports import written_cells
 from grader.platforms.moodle import held, ledger
+from grader.platforms.moodle.ledger import summary
 from grader.platforms.moodle.sync import class_list, rules, submissions, tokens
 from grader.platforms.moodle.sync.assignment import Assignment, Member
 from grader.platforms.moodle.sync.delivery import Delivery
-from grader.platforms.moodle.ledger import summary
-from grader.platforms.moodle.sync.rules import Seat
+from grader.platforms.moodle.sync.rules import Recipient
 from grader.platforms.moodle.sync.site import SiteError, parse_address
 from grader.platforms.moodle.sync.snapshot import FAILED, Snapshot, with_progress
 from grader.platforms.remote import EVERYBODY, Outcome, Pages
@@ -25,6 +26,10 @@ from grader.scores import class_results
 from grader.scores.entries import Entries, Entry, LabResults, Row
 from labs.course.course_file import Course
 from labs.course.lab import Lab
+
+
+def _entries(results: LabResults) -> Entries:
+    return [(row, row.entries[0]) for row in class_results.everybody([results])]
 
 
 class LabSync:
@@ -54,47 +59,38 @@ class LabSync:
             if entry.lines and entry.lines[0] < len(members):
                 yield members[entry.lines[0]], row, entry
 
-    def _stored(self, with_adjustments: bool = True) -> tuple[LabResults, Entries]:
-        (found,) = class_results.read_leniently(
-            self.course, self.lab, self.out, self.formats
-        )
-        if not with_adjustments:
-            found = replace(found, adjustments=adjustments.Adjustments())
-        return found, [
-            (row, row.entries[0]) for row in class_results.everybody([found])
-        ]
+    def _stored(self) -> LabResults:
+        where = self.course, self.lab, self.out
+        return class_results.read_leniently(*where, self.formats)[0]
+
+    def _may_move(self, entry: Entry, change: Reason) -> bool:
+        member = self.snapshot.members[entry.lines[0]]
+        team = submissions.author_of(member).file
+        is_renamed = entry.result is not None and entry.result.student.file == team
+        was_shown = change in self.ledger.record(member.student).held
+        is_accepted = was_shown and member.id in self.accepted
+        is_due = self.snapshot.is_due(member, entry.adjustment)
+        return is_renamed or is_accepted or not is_due
 
     def save_roster(self, accepted: Sequence[str]) -> None:
         (self.out / "results").mkdir(exist_ok=True)
         if not stored_roster.is_stored(self.roster, self.out):
             written_cells.follow_roster(self.out, self.roster, self.formats)
             stored_roster.save(self.lab, self.out, self.roster, self.formats)
-        results, entries = self._stored()
+        results = self._stored()
+        entries = _entries(results)
+        listed = list(self._listed(entries))
         names = [name for name in accepted if name != EVERYBODY]
         rows = class_results.named([row for row, _ in entries], names)
-        self.accepted = {
-            member.id for member, row, _ in self._listed(entries) if row in rows
-        }
+        files = {row.student.file for row in rows}
+        self.accepted = {m.id for m, row, _ in listed if row.student.file in files}
         self.accepts_lower = EVERYBODY in accepted
-
-        def may_move(entry: Entry, change: Reason) -> bool:
-            member = self.snapshot.members[entry.lines[0]]
-            team = submissions.author_of(member).file
-            return (
-                not self.snapshot.is_due(member, entry.adjustment)
-                or bool(entry.result and entry.result.student.file == team)  # renamed
-                or (
-                    member.id in self.accepted
-                    and change in self.ledger.record(member.student).held
-                )
-            )
-
-        listed = [entry for _, _, entry in self._listed(entries)]
-        class_list.follow_teams(self.roster, results, listed, self.formats, may_move)
+        own = [entry for _, _, entry in listed]
+        class_list.follow_teams(self.roster, results, own, self.formats, self._may_move)
 
     def download(self, archive: Path) -> list[Source]:
         # A submission line must not store one student's files under another's name.
-        _, entries = self._stored(with_adjustments=False)
+        entries = _entries(replace(self._stored(), adjustments=Adjustments()))
         known = {
             m.id: e.result.student for m, _, e in self._listed(entries) if e.result
         }
@@ -113,64 +109,46 @@ class LabSync:
                 self.ledger.graded[each.author.file] = key
         self.ledger.save(self.out)
 
-    def _seats(self, entries: Entries) -> Iterator[tuple[Seat, Reason | None]]:
-        """Yields each participant with any failure that affects their team."""
-        listed, failures = list(self._listed(entries)), dict(self.snapshot.failures)
-        due = {m.id: self.snapshot.is_due(m, e.adjustment) for m, _, e in listed}
-        for member, row, entry in listed:
-            team = [
-                other.id
-                for other, _, theirs in listed
-                if other is member
-                or (entry.team and theirs.team == entry.team)
-                or (member.group and other.group == member.group)
-            ]
-            record, is_team_due = self.ledger.record(member.student), all(
-                due[each] for each in team
-            )
-            is_named = member.id in self.accepted
-            seat = Seat(
-                member,
-                row,
-                entry,
-                record,
-                due[member.id],
-                is_team_due,
-                is_named or self.accepts_lower,
-            )
-            if is_named:
-                # Only changes that the instructor has been shown are accepted.
-                record.accepted += [
-                    summary(r) for r in record.held if held.ACCEPT in r.advice
-                ]
+    def _recipients(self, entries: Entries) -> list[Recipient]:
+        found = []
+        for member, row, entry in self._listed(entries):
+            record = self.ledger.record(member.student)
+            if is_accepted := member.id in self.accepted:
+                # Only the changes that the instructor has been shown are accepted.
+                shown = (each for each in record.held if held.ACCEPT in each.advice)
+                record.accepted += map(summary, shown)
                 record.reported = []
-            yield seat, next(filter(None, map(failures.get, team)), None)
+            is_due = self.snapshot.is_due(member, entry.adjustment)
+            may_lower = is_accepted or self.accepts_lower
+            found.append(Recipient(member, row, entry, record, is_due, may_lower))
+        for each in found:
+            each.team = list(filter(each.works_with, found))
+        return found
 
     def deliver(
         self, lab_results: LabResults, entries: Entries, pages: Pages, is_preview: bool
     ) -> Outcome:
         self.ledger.is_started |= not is_preview
         delivery = Delivery(self.snapshot, lab_results, pages, is_preview)
-        seats = list(self._seats(entries))
-        for seat, failure in with_progress(seats, "Checking student"):
+        failures, news, has_failures = dict(self.snapshot.failures), [], False
+        for each in with_progress(self._recipients(entries), "Checking student"):
+            # If a teammate's files or deadline are unknown, the whole team must wait.
+            record = each.record
+            record.held = [
+                failures[t.member.id] for t in each.team if t.member.id in failures
+            ][:1]
             try:
-                seat.record.held = [failure] if failure else delivery.deliver(seat)
+                record.held = record.held or delivery.deliver(each)
             except SiteError as error:
-                seat.record.held = [self.snapshot.fail(seat.member, error)]
-            if rules.CHANGED in seat.record.held:
-                seat.record.due_key = ""
+                record.held = [self.snapshot.fail(each.member, error)]
+            for reason in record.held:
+                has_failures |= reason.title in (FAILED.title, rules.IGNORED.title)
+                if reason == rules.CHANGED:
+                    record.due_key = ""
+                if is_preview or summary(reason) not in record.reported:
+                    news.append((each.row, reason))
         delivery.save()
-        current = [(seat, reason) for seat, _ in seats for reason in seat.record.held]
-        news = [
-            (s.row, r)
-            for s, r in current
-            if is_preview or summary(r) not in s.record.reported
-        ]
-        return Outcome(
-            delivery.updates,
-            held.findings(lab_results, news),
-            any(r.title in (FAILED.title, rules.IGNORED.title) for _, r in current),
-        )
+        return Outcome(delivery.updates, held.findings(lab_results, news), has_failures)
 
     def record_reported(self) -> None:
         for record in self.ledger.students.values():

@@ -13,7 +13,7 @@ from grader.platforms.moodle.rows import GRADE
 from grader.platforms.moodle.sync import rules
 from grader.platforms.moodle.sync.assignment import DRAFT, GradebookCell, Member
 from grader.platforms.moodle.ledger import NOT_OURS, summary
-from grader.platforms.moodle.sync.rules import Seat
+from grader.platforms.moodle.sync.rules import Recipient
 from grader.platforms.moodle.sync.snapshot import Snapshot
 from grader.platforms.remote import Pages, Received
 from grader.results import settings
@@ -84,41 +84,41 @@ class Planner:
         )
         return self.inputs.basis(entry, number(min(points, self.maximum)))
 
-    def _case(self, seat: Seat, grade: str, cell: GradebookCell) -> rules.Case:
-        key, new, old = seat.member.student.key, self._basis(seat.entry), None
+    def _case(self, who: Recipient, grade: str, cell: GradebookCell) -> rules.Case:
+        key, new, old = who.member.student.key, self._basis(who.entry), None
         if self.scale:
             rescale.convert(self.written, key, self.maximum, lambda each: each == grade)
         if history := self.written.values.get(key, []):
             value = grade if grade in history else history[-1]
             old = self.written.basis(key, value) or self.inputs.recovered(
-                seat.row, value
+                who.row, value
             )
         missing = list(self.inputs.missing(old, new)) if old else []
         return rules.Case(
-            self.results, seat, grade, grade in history, cell, new, old, missing
+            self.results, who, grade, grade in history, cell, new, old, missing
         )
 
     def _report(self, case: rules.Case, is_full: bool) -> bytes | None:
-        seat = case.seat
-        if seat.record.report == NOT_OURS:
+        who = case.who
+        if who.record.report == NOT_OURS:
             return None
-        if seat.entry.adjustment.withhold:
+        if who.entry.adjustment.withhold:
             return b""
         if is_full:
-            return self.pages.full(seat.row)
-        if case.team_change() or seat.is_team_due and seat.record.has_seen_full_report:
+            return self.pages.full(who.row)
+        if case.team_change() or who.is_team_due and who.record.has_seen_full_report:
             return None  # the student is held
-        if seat.entry.result is None:
+        if who.entry.result is None:
             return b""
         return self.pages.provisional(
-            seat.row, _received(seat.member, seat.entry, self.snapshot)
+            who.row, _received(who.member, who.entry, self.snapshot)
         )
 
-    def plan(self, seat: Seat, grade: str, cell: GradebookCell) -> Update:
+    def plan(self, who: Recipient, grade: str, cell: GradebookCell) -> Update:
         """`grade` is the current value on the grading page."""
-        case, record = self._case(seat, grade, cell), seat.record
+        case, record = self._case(who, grade, cell), who.record
         new, claim, reasons = None, None, []
-        if seat.is_due:
+        if who.is_due:
             found = list(case.reasons())
             # An acceptance expires together with its reason.
             record.accepted = [s for s in map(summary, found) if s in record.accepted]
@@ -131,12 +131,12 @@ class Planner:
                 claim = case.new
         elif case.is_ours and not cell.is_frozen:
             new = ""  # the student has since been granted an extension
-        is_full = seat.is_team_due and not reasons
+        is_full = who.is_team_due and not reasons
         report = self._report(case, is_full)
         if report is not None and report_hash(report) == record.report:
             report = None
         if record.report == NOT_OURS:
             reasons.append(rules.NAME_TAKEN)
-        if not seat.member.due and self.snapshot.time > self.snapshot.assignment.due:
+        if not who.member.due and self.snapshot.time > self.snapshot.assignment.due:
             reasons.append(rules.NO_DUE_DATE)
         return Update(new, report, is_full, claim, reasons)

@@ -4,8 +4,7 @@ folder, or is held. This module has no side effects."""
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass
-from typing import NamedTuple
+from dataclasses import dataclass, field
 
 from grader.common.text import Reason, format_names
 from grader.exports import holds
@@ -65,7 +64,8 @@ _ADVICE = {
 }
 
 
-class Seat(NamedTuple):
+@dataclass(eq=False)
+class Recipient:
     """A participant, together with their results and their record."""
 
     member: Member
@@ -73,8 +73,19 @@ class Seat(NamedTuple):
     entry: Entry
     record: Record
     is_due: bool  # whether their deadline has passed
-    is_team_due: bool  # whether the deadlines of all teammates have passed too
     may_be_lowered: bool
+    team: list[Recipient] = field(default_factory=list)  # includes this participant
+
+    def works_with(self, other: Recipient) -> bool:
+        team, group = self.entry.team, self.member.group
+        shares_result = team and team == other.entry.team
+        return bool(
+            other is self or shares_result or group and group == other.member.group
+        )
+
+    @property
+    def is_team_due(self) -> bool:
+        return all(each.is_due for each in self.team)
 
 
 def team_change(roster: Roster, line: int) -> Reason:
@@ -82,10 +93,14 @@ def team_change(roster: Roster, line: int) -> Reason:
     return TEAM._replace(detail=f"{old or 'no team'}, now {new}")
 
 
-def is_chosen_by_staff(entry: Entry) -> bool:
-    """Returns whether the files that count need not be the current upload."""
+def _is_chosen_attempt(entry: Entry) -> bool:
     by_hand = entry.result and attempt_log.current(entry.result).by_hand
-    return bool(by_hand or entry.is_chosen or entry.adjustment.submission)
+    return bool(by_hand or entry.is_chosen)
+
+
+def is_chosen_by_staff(entry: Entry) -> bool:
+    """Returns whether the files that count need not be the student's current upload."""
+    return _is_chosen_attempt(entry) or bool(entry.adjustment.submission)
 
 
 def _share(basis: Basis) -> float:
@@ -97,7 +112,7 @@ class Case:
     """Everything that is known about one student."""
 
     lab_results: LabResults
-    seat: Seat
+    who: Recipient
     grade: str  # on the grading page
     is_ours: bool  # whether the grader wrote `grade`
     cell: GradebookCell
@@ -106,8 +121,8 @@ class Case:
     missing: list[str]  # the files that `old` came from, and that no longer exist
 
     def team_change(self) -> Reason | None:
-        roster, line = self.lab_results.roster, self.seat.entry.lines[0]
-        own = self.seat.entry.adjustment
+        roster, line = self.lab_results.roster, self.who.entry.lines[0]
+        own = self.who.entry.adjustment
         if own.score is not None or own.submission or own.excused:
             return None
         if roster is None or line not in roster.new_teams:
@@ -116,9 +131,9 @@ class Case:
 
     def _without_score(self) -> Reason:
         assert self.lab_results.roster is not None
-        reason = without_score(self.seat.row, self.seat.entry, self.lab_results.roster)
+        reason = without_score(self.who.row, self.who.entry, self.lab_results.roster)
         details = [reason.detail]
-        if self.seat.member.group == 0:
+        if self.who.member.group == 0:
             details.append(DEFAULT_GROUP.title)
         if self.grade:
             details.append(f"Moodle has {self.grade}")
@@ -126,12 +141,12 @@ class Case:
         return Reason(reason.title, advice, "; ".join(filter(None, details)))
 
     def _submission_problems(self) -> Iterator[Reason]:
-        entry, work = self.seat.entry, self.seat.member.work
+        entry, work = self.who.entry, self.who.member.work
         if entry.adjustment.score is not None or is_chosen_by_staff(entry):
             return
         latest = entry.newer or entry.result
         files = f"submission {latest.submission[:12]}" if latest else ""
-        if self.seat.member.group == 0:
+        if self.who.member.group == 0:
             yield DEFAULT_GROUP._replace(detail=files)
         if work is None:
             yield REMOVED._replace(detail=files)
@@ -144,21 +159,20 @@ class Case:
 
     def _changes(self, old: Basis) -> Iterator[Reason]:
         """Compares the grade with the one that was written before."""
-        before, now, entry = old.grade, self.new.grade, self.seat.entry
+        before, now, entry = old.grade, self.new.grade, self.who.entry
         change = f"from {old.value} to {self.new.value}"
         # --with-reference changes the hash of a submission, but is no new attempt.
         is_same_attempt = (before.author, old.since) == (now.author, self.new.since)
         if is_same_attempt or before.submission == now.submission:
             is_lower = old.value != self.new.value and _share(self.new) < _share(old)
-            if is_lower and not self.seat.may_be_lowered:
+            if is_lower and not self.who.may_be_lowered:
                 yield LOWER._replace(detail=change)
-        elif before.author == now.author and not is_chosen_by_staff(entry):
-            if not self.seat.is_team_due:
+        elif before.author == now.author and not _is_chosen_attempt(entry):
+            is_informed = any(t.record.has_seen_full_report for t in self.who.team)
+            if not self.who.is_team_due:
                 # Each new grade would tell the team its score on the hidden tests.
                 yield TEAM_OPEN
-            elif (
-                self.seat.record.has_seen_full_report and entry.adjustment.score is None
-            ):
+            elif is_informed and entry.adjustment.score is None:
                 yield RESUBMITTED._replace(
                     detail=f"{change}, submission {now.submission}"
                 )
@@ -170,7 +184,7 @@ class Case:
         if moved := self.team_change():
             yield moved
             return
-        if self.seat.entry.is_cut_short:
+        if self.who.entry.is_cut_short:
             yield holds.out_of_time(self.lab_results)
             return
         if not self.new.value:

@@ -125,7 +125,7 @@ class Site:
         if "Content-Disposition" not in response.headers:
             self._decode(response)  # raises the error that was sent instead of a file
         elif len(response.content) == size:
-            return response.content
+            return bytes(response.content)
         raise SiteError(f"{self.root} sent a different file than it had listed")
 
     def upload(self, files: dict[str, bytes]) -> int:
