@@ -40,7 +40,8 @@ from labs.course.file_url import page_link
 from labs.course.lab import Lab
 
 OVERVIEW = "overview.html"
-# With fewer submissions, one student's mistake could decide the check of lab and track.
+# With fewer submissions, one student's mistake could trigger the check for a wrong lab
+# or track.
 MIN_CHECKED = 5
 
 

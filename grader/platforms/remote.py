@@ -41,7 +41,7 @@ class Pages(Protocol):
 
 class Outcome(NamedTuple):
     updates: int  # the number of students who were updated, or would be in a preview
-    held: list[Finding]  # the students to report now
+    held: list[Finding]  # the students to list in this run's output
     has_failures: bool
 
 

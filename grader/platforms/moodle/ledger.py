@@ -39,7 +39,7 @@ class Record:
 class Ledger:
     assignment: str = ""  # the site and the course module ID
     is_started: bool = False
-    # For each result's name, a hash of the submission and the attempt that it stores.
+    # Maps each result's name to a hash of its submission and its stored attempt.
     graded: dict[str, str] = field(default_factory=dict)
     students: dict[str, Record] = field(default_factory=dict)  # by user ID
 

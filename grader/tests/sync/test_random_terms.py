@@ -107,7 +107,7 @@ class Term:
                 self.typed.pop(login, None)
 
     def race(self, login):
-        # A TA's grade during the write itself would be lost, as the manual says.
+        # A grade that a TA saves during the write would be lost (see the manual).
         action = self.random.choice([self.submit, self.mark, self.comment, self.move])
         request = self.random.choice(
             REQUESTS if action == self.submit else REQUESTS[1:3]

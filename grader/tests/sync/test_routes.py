@@ -149,7 +149,7 @@ def test_teams_change_routes(teams, site):
         (lab.out / "gradebook.csv").read_text("utf-8-sig").splitlines()
     )
     (user,) = (row["ID"] for row in listed if row["Student"] == STUDENTS["cy"])
-    lab.decide(f'["{user}"]\nbonus = 0.5\n')  # a prepared file of marks has such IDs
+    lab.decide(f'["{user}"]\nbonus = 0.5\n')  # prefilled marks files use this ID
     assert "kept" not in collect(lab, members)
     assert lab.state()["cy"][0] == flawed + 0.5
 

@@ -58,7 +58,7 @@ def test_a_term(room, site):
     site.tick()
     assert "Cy O'Brien: grade 100, full report\n" in room.run("sync")
 
-    # Requests arrive, and a student leaves for a while.
+    # Bo appeals, one report is withheld, and a student is temporarily unenrolled.
     site.unenrol("sam2")
     one.decide('["bo"]\nbonus = 1\n["sam1@example.com"]\nwithhold = true\n')
     room.run("sync")

@@ -94,7 +94,7 @@ class LabSync:
         known = {
             m.id: e.result.student for m, _, e in self._listed(entries) if e.result
         }
-        # A download does not tell namesakes apart, except by participant number.
+        # In a download, only participant numbers distinguish namesakes.
         unmatched = (e.result for row, e in entries if row.candidates and not e.lines)
         if numbered := {r.student.participant: r.student for r in unmatched if r}:
             users = self.snapshot.assignment.participant_numbers()
@@ -114,7 +114,7 @@ class LabSync:
         for member, row, entry in self._listed(entries):
             record = self.ledger.record(member.student)
             if is_accepted := member.id in self.accepted:
-                # Only the changes that the instructor has been shown are accepted.
+                # --accept applies only to changes that an earlier run has reported.
                 shown = (each for each in record.held if held.ACCEPT in each.advice)
                 record.accepted += map(summary, shown)
                 record.reported = []

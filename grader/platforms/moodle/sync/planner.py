@@ -120,7 +120,7 @@ class Planner:
         new, claim, reasons = None, None, []
         if who.is_due:
             found = list(case.reasons())
-            # An acceptance expires together with its reason.
+            # --accept expires once the reason for the hold no longer applies.
             record.accepted = [s for s in map(summary, found) if s in record.accepted]
             reasons = [each for each in found if summary(each) not in record.accepted]
             # A student who enrols again keeps the grade, except in the gradebook.

@@ -18,7 +18,8 @@ from grader.results.statuses import Status
 from grader.rosters.roster import Roster
 from grader.scores.entries import Entry, LabResults, Row
 
-REPORT = "/feedback.html"  # as in feedback.zip, so that each route replaces the other
+# feedback.zip uses this name too, so sync and a manual upload replace the same file.
+REPORT = "/feedback.html"
 TEAM = Reason("in another team", f"To grade them with their new team, run: {ACCEPT}")
 DEFAULT_GROUP = Reason(
     "in the default group",
@@ -56,7 +57,7 @@ IGNORED = Reason(
     "Moodle did not store the update",
     "To see the reason, open their grading page, and save it.",
 )
-# Advice that replaces the advice of the collect command, by the title of the reason.
+# Replacements for the collect command's advice, keyed by the reason's title.
 _ADVICE = {
     "no submission": "To give them a grade, set a score in adjustments.toml.",
     "excused": "Exclude their grades in Moodle's gradebook.",
@@ -161,7 +162,7 @@ class Case:
         """Compares the grade with the one that was written before."""
         before, now, entry = old.grade, self.new.grade, self.who.entry
         change = f"from {old.value} to {self.new.value}"
-        # --with-reference changes the hash of a submission, but is no new attempt.
+        # --with-reference changes a submission's hash without adding an attempt.
         is_same_attempt = (before.author, old.since) == (now.author, self.new.since)
         if is_same_attempt or before.submission == now.submission:
             is_lower = old.value != self.new.value and _share(self.new) < _share(old)

@@ -61,8 +61,9 @@ def _prompt(root: str) -> str:
         fields = {"username": name, "password": getpass(), "service": _SERVICE}
         return str(Site(root).post("login/token.php", **fields)["token"])
     print(
-        "Open this page in a private browser window, log in, and copy the address of "
-        f"the link that launches the app:\n  {root}/admin/tool/mobile/launch.php?"
+        "Open this page in a private browser window, and log in from there, even if it "
+        "shows an error. Then copy the address of the link that launches the app.\n"
+        f"  {root}/admin/tool/mobile/launch.php?"
         f"service={_SERVICE}&passport={_PASSPORT}&confirmed=1"
     )
     return _from_link(
