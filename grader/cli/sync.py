@@ -43,10 +43,17 @@ OVERVIEW = "overview.html"
 # With fewer submissions, one student's mistake could trigger the check for a wrong lab
 # or track.
 MIN_CHECKED = 5
+STORED = """confirm_marks drop_test forget hidden_scores pass_test restore_test
+    zero_refused""".split()
 
 
 def sync(args: argparse.Namespace) -> int:
     course, labs = args.course, _linked_labs(args)
+    if args.preview and any(vars(args)[name] for name in STORED):
+        raise GraderError(
+            "--preview cannot be combined with an option that the lab stores, because "
+            "the next run from cron would apply it; remove one of the two"
+        )
     if args.login:
         registry.SYNCED.log_in([course.assignments[lab.id] for lab in labs])
     status = 0
@@ -152,26 +159,31 @@ def _sync_lab(kit: Lab, args: argparse.Namespace) -> int:
         remote.record_graded(sources)
     with redirect_stderr(sys.stdout):  # cron must not mail every changed score
         stored = arguments.read(args, [(lab, out)])
-    outdated.check_export(stored, args.mixed_versions)
+    outdated.check_export(stored, mixed_versions=True)  # those students are held
     column = remote.roster.header.index(remote.roster.format.only_column)
     results = CourseResults([checkoff_column.decided(stored[0], remote.roster, column)])
     advice = list(checkoff_advice.export_warnings(results[0], remote.roster, column))
     entries = [(row, row.entries[0]) for row in results.everybody]
     pages = DeliveredPages(setup.options.hidden_scores == "visible")
-    outcome = remote.deliver(results[0], entries, pages, is_preview)
+    other_versions = outdated.minority(results[0])
+    outcome = remote.deliver(results[0], entries, pages, other_versions, is_preview)
     _update_pages(results, advice, args)
-    for finding in outcome.held:
+    for finding in outcome.reported if is_preview else ():
+        print(f"{lab.id}: {finding.listing()}")
+    for finding in outcome.news:
         print(f"{lab.id}: {finding.listing()}", file=sys.stderr)
+    if not args.preview:
+        remote.record_reported()
     students = counted(outcome.updates, "student")
     if is_preview:
         start = () if remote.is_started else ("--start",)
         command = class_results.command(course, lab, out, "sync", *start)
-        print(f"This preview wrote nothing. To update {students}, run: {command}")
-    else:
-        remote.record_reported()
-        if outcome.updates or args.start:
-            overview = page_link(out / OVERVIEW)
-            print(f"{lab.id}: updated {students}. Overview: {overview}")
+        text = f"This preview wrote nothing. To update {students}, run: {command}"
+        print(
+            text, file=sys.stderr if remote.is_new else sys.stdout
+        )  # cron mails it once
+    elif outcome.updates or args.start:
+        print(f"{lab.id}: updated {students}. Overview: {page_link(out / OVERVIEW)}")
     return FAILED if outcome.has_failures else 0
 
 

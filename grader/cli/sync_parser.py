@@ -9,7 +9,6 @@ from grader.cli.shared_parser import (
     add_decisions,
     add_hidden_scores,
     add_jobs,
-    add_mixed_versions,
 )
 from grader.common.options import BUILT, declare
 
@@ -58,6 +57,5 @@ def add_commands(commands: Commands) -> None:
     )
     add_hidden_scores(sub, ("visible", "after_due_date"))
     add_decisions(sub)
-    add_mixed_versions(sub)
     add_jobs(sub)
     declare(sub.add_argument, "confine", *BUILT)

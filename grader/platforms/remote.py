@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
 from typing import NamedTuple, Protocol
 
 from grader.common.students import Source
+from grader.common.text import Reason
 from grader.rosters.roster import Roster
 from grader.scores.entries import Entries, Finding, LabResults, Row
 
@@ -41,7 +42,8 @@ class Pages(Protocol):
 
 class Outcome(NamedTuple):
     updates: int  # the number of students who were updated, or would be in a preview
-    held: list[Finding]  # the students to list in this run's output
+    news: list[Finding]  # the held students whom no earlier run has reported
+    reported: list[Finding]  # the other held students
     has_failures: bool
 
 
@@ -64,9 +66,15 @@ class RemoteLab(Protocol):
         ...
 
     def deliver(
-        self, lab_results: LabResults, entries: Entries, pages: Pages, is_preview: bool
+        self,
+        lab_results: LabResults,
+        entries: Entries,
+        pages: Pages,
+        outdated: Mapping[str, Reason],
+        is_preview: bool,
     ) -> Outcome:
-        """Updates the grades and reports. Unless `is_preview`, also starts the lab."""
+        """Updates the grades and reports. Unless `is_preview`, also starts the lab.
+        `outdated` has the results that need a regrade, by name."""
 
     def record_reported(self) -> None:
         """Records that the held students have been reported."""

@@ -4,6 +4,7 @@ grader code, and suggests the command that regrades them."""
 from __future__ import annotations
 
 import shlex
+from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -13,7 +14,7 @@ from grader.common import other_rules
 from grader.common.errors import GraderError
 from grader.common.options import Options
 from grader.common.paths import COMMAND, INSTALLED
-from grader.common.text import Advice
+from grader.common.text import Advice, Reason
 from grader.report import attention
 from grader.results import seeds, version
 from grader.results.provenance import Provenance
@@ -206,12 +207,16 @@ def _is_partly_regraded(lab_results: LabResults) -> bool:
     return _is_mixed(grades)
 
 
+def _inputs(result: Result) -> object:
+    origin = result.provenance
+    return origin and origin.inputs, seeds.grading_seed_of(result)
+
+
 def _is_mixed(grades: Sequence[Result]) -> bool:
-    inputs = set()
+    inputs = set(map(_inputs, grades))
     builds: dict[str, set[tuple[str, str]]] = {}  # by compiler
     for result in grades:
         origin = result.provenance
-        inputs.add((origin and origin.inputs, seeds.grading_seed_of(result)))
         compiler = origin.compiler if origin else ""
         builds.setdefault(compiler, set()).add((result.grader, result.lab_version))
     return len(inputs) > 1 or any(len(each) > 1 for each in builds.values())
@@ -222,6 +227,17 @@ def _remedy(lab_results: LabResults) -> str:
     if better := better_kit(lab_results.lab, lab_results.results):
         return f"This kit lacks corrections, so {how_to_get(better)}. Then {regrade}"
     return f"First {regrade}"
+
+
+def minority(lab_results: LabResults) -> dict[str, Reason]:
+    """For a partly regraded class, returns the results whose inputs differ from those
+    of most others, by name. Each has the reason for holding it back."""
+    if not _is_partly_regraded(lab_results):
+        return {}
+    grades = [r for r in lab_results.results if r.status == Status.GRADED]
+    ((usual, _),) = Counter(map(_inputs, grades)).most_common(1)
+    reason = Reason("graded with another version of the kit", _remedy(lab_results))
+    return {r.student.file: reason for r in grades if _inputs(r) != usual}
 
 
 def check_export(

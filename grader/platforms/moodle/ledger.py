@@ -7,6 +7,7 @@ the collect command recognizes them too.
 from __future__ import annotations
 
 import json
+import time
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
@@ -29,6 +30,7 @@ class Record:
     report: str = ""  # the hash of the report in Moodle, or "" if there is none
     modified: int = UNKNOWN  # the value of Feedback.modified when `report` was read
     has_seen_full_report: bool = False
+    released: str = ""  # identifies the attempt that their latest full report describes
     held: list[Reason] = field(default_factory=list)  # as of the latest run
     # These two lists contain the summaries of reasons.
     reported: list[str] = field(default_factory=list)
@@ -38,6 +40,7 @@ class Record:
 @dataclass
 class Ledger:
     assignment: str = ""  # the site and the course module ID
+    created: float = field(default_factory=time.time)
     is_started: bool = False
     # Maps each result's name to a hash of its submission and its stored attempt.
     graded: dict[str, str] = field(default_factory=dict)

@@ -25,7 +25,7 @@ class DeliveredPages:
 
     def provisional(self, row: Row, received: Received) -> bytes:
         (entry,) = row.entries
-        latest = entry.result if entry.is_chosen else entry.newer or entry.result
+        latest = entry.newer or entry.result
         entry = replace(entry, result=latest, adjustment=Adjustment()).with_tests()
         seen, shows_all = view(entry), self.shows_hidden
         page = (

@@ -1,10 +1,11 @@
 """Tests the students whom sync holds, and follows the remedy for each."""
 
+import json
 import re
 
 import pytest
 
-from grader.tests.sync.class_room import REPORT
+from grader.tests.sync.class_room import DAY, REPORT
 
 
 def check_held(lab, title, name="Bo Lund"):
@@ -185,9 +186,7 @@ def test_an_override_without_a_due_date(lab):
 def test_the_teacher_s_filter_hides_due_dates(lab, site):
     site.set_filter("notsubmitted")
     lab.end()
-    assert "set the Status filter to All" in check_held(
-        lab, "hidden by your filter in Moodle"
-    )
+    assert "Clear all filters" in check_held(lab, "hidden by your filter in Moodle")
     site.set_filter("")
     lab.sync()
     assert lab.state()["bo"][1] == "full"
@@ -259,3 +258,53 @@ def test_a_resubmission_is_held_for_everybody_who_shares_it(teams):
     teams.hand_in("ada", teams.public)
     line = check_held(teams, "resubmitted after the full report")
     assert "Ada" in line and "sam1" in line and teams.state() == before
+
+
+def test_a_teammate_without_a_grade_is_held_for_a_resubmission(teams):
+    teams.decide('[checkoff]\npoints = 25\n"ada" = 25\n')
+    teams.end()
+    teams.sync()
+    teams.hand_in("ada", teams.public)
+    teams.sync()
+    teams.decide('[checkoff]\npoints = 25\n"ada" = 25\n"bo" = 25\n')
+    check_held(teams, "resubmitted after the full report")
+
+
+def test_a_refused_upload_after_an_emailed_fix(lab, room, tmp_path):
+    (tmp_path / "ring.c").write_text("// fixed")
+    room.run("grade", tmp_path / "ring.c", "--only=bo", "--lab=lab1")
+    lab.submit("bo", {"notes.txt": "no code"})
+    lab.sync()
+    assert "Your submission was refused" in lab.report("bo")
+    lab.end()
+    release(lab, "latest submission refused", 100)
+
+
+def test_an_override_after_the_full_report_can_be_shortened(graded, site):
+    graded.override("bo", site.now() + DAY)
+    graded.hand_in("bo")
+    assert "Bo Lund: grade withdrawn" in graded.sync()
+    graded.override("bo", site.now())
+    site.tick()
+    release(graded, "resubmitted after the full report", 100)
+
+
+def test_another_version_holds_only_the_students_whom_it_graded(graded, room):
+    for path in graded.out.glob("results/*.json"):
+        result = json.loads(path.read_text())
+        result["provenance"]["support"] = result["grader"] = "an earlier version"
+        path.write_text(json.dumps(result))
+    graded.hand_in("cy")
+    graded.decide('["bo"]\nscore = 99\n')
+    line = check_held(graded, "graded with another version of the kit", "Cy")
+    assert graded.state()["bo"][0] == 99 and graded.state()["cy"][0] is None
+    room.run(*line.partition("-m grader ")[2].split())
+    graded.sync()
+    assert graded.state()["cy"] == (100, "full")
+
+
+def test_withhold_applies_although_the_due_date_is_hidden(lab, site):
+    site.set_filter("notsubmitted")
+    lab.end()
+    lab.decide('["bo"]\nwithhold = true\n')
+    assert "hidden by your filter" in lab.sync() and "bo" not in lab.state()

@@ -214,3 +214,26 @@ def test_nothing_is_graded_without_a_sandbox(room, monkeypatch):
     output = lab.sync(status=2)
     assert "sync always needs a sandbox" in output and "--sandbox" not in output
     assert not list(lab.out.glob("results/*"))
+
+
+def test_a_preview_stores_no_option(lab):
+    for option in ("--hidden-scores=visible", f"--pass-test={lab.public.name}"):
+        assert "cannot be combined" in lab.sync("--preview", option, status=2)
+    lab.check_quiet()
+
+
+def test_cron_mails_once_that_a_lab_has_not_been_started(room):
+    room.lab().end()
+    errors = [room.main("sync") or room.capsys.readouterr().err for _ in range(2)]
+    assert "sync --lab lab1 --start" in errors[0] and "no submission" in errors[0]
+    assert errors[1] == ""
+
+
+def test_a_mistaken_address_leaves_no_results(room):
+    mistaken = room.lab()
+    mistaken.hand_in("ada")
+    mistaken.sync()
+    edit(COURSE, mistaken.line, "")
+    lab = room.lab()
+    lab.end()
+    assert "no submission: Ada Okoro" in lab.sync()

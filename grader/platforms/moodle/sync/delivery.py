@@ -97,6 +97,8 @@ class Delivery:
     def _finish(self, who: Recipient, update: Update) -> list[Reason]:
         if update.claim and not (self.is_preview or update.changes):
             self._claim(who, update.claim, is_confirmed=True)
+            if update.is_full and who.record.has_seen_full_report:
+                who.record.released = rules.attempt_of(update.claim)
         return update.reasons
 
     def _announce(self, who: Recipient, update: Update) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -42,6 +42,7 @@ class LabSync:
         self.ledger = ledger.load(self.out)
         self.is_new = self.ledger.assignment != f"{root} {module}"
         if self.is_new:
+            submissions.discard_previewed(self.ledger, self.out)
             self.ledger = ledger.Ledger(f"{root} {module}")
         self.is_started = self.ledger.is_started
         self.snapshot = Snapshot(
@@ -109,7 +110,9 @@ class LabSync:
                 self.ledger.graded[each.author.file] = key
         self.ledger.save(self.out)
 
-    def _recipients(self, entries: Entries) -> list[Recipient]:
+    def _recipients(
+        self, entries: Entries, outdated: Mapping[str, Reason]
+    ) -> list[Recipient]:
         found = []
         for member, row, entry in self._listed(entries):
             record = self.ledger.record(member.student)
@@ -120,35 +123,49 @@ class LabSync:
                 record.reported = []
             is_due = self.snapshot.is_due(member, entry.adjustment)
             may_lower = is_accepted or self.accepts_lower
-            found.append(Recipient(member, row, entry, record, is_due, may_lower))
+            failure = self.snapshot.failures.get(member.id)
+            regrade = outdated.get(entry.key[1])
+            found.append(
+                Recipient(
+                    member, row, entry, record, is_due, may_lower, failure, regrade
+                )
+            )
         for each in found:
             each.team = list(filter(each.works_with, found))
         return found
 
     def deliver(
-        self, lab_results: LabResults, entries: Entries, pages: Pages, is_preview: bool
+        self,
+        lab_results: LabResults,
+        entries: Entries,
+        pages: Pages,
+        outdated: Mapping[str, Reason],
+        is_preview: bool,
     ) -> Outcome:
         self.ledger.is_started |= not is_preview
         delivery = Delivery(self.snapshot, lab_results, pages, is_preview)
-        failures, news, has_failures = dict(self.snapshot.failures), [], False
-        for each in with_progress(self._recipients(entries), "Checking student"):
-            # If a teammate's files or deadline are unknown, the whole team must wait.
-            record = each.record
-            record.held = [
-                failures[t.member.id] for t in each.team if t.member.id in failures
-            ][:1]
+        recipients = self._recipients(entries, outdated)
+        for each in with_progress(recipients, "Checking student"):
             try:
-                record.held = record.held or delivery.deliver(each)
+                each.record.held = delivery.deliver(each)
             except SiteError as error:
-                record.held = [self.snapshot.fail(each.member, error)]
-            for reason in record.held:
-                has_failures |= reason.title in (FAILED.title, rules.IGNORED.title)
-                if reason == rules.CHANGED:
-                    record.due_key = ""
-                if is_preview or summary(reason) not in record.reported:
-                    news.append((each.row, reason))
+                each.record.held = [self.snapshot.fail(each.member, error)]
+            if rules.CHANGED in each.record.held:
+                each.record.due_key = ""
         delivery.save()
-        return Outcome(delivery.updates, held.findings(lab_results, news), has_failures)
+        news: list[tuple[Row, Reason]] = []
+        reported: list[tuple[Row, Reason]] = []
+        for each in recipients:
+            for reason in each.record.held:
+                is_known = summary(reason) in each.record.reported
+                (reported if is_known else news).append((each.row, reason))
+        titles = {reason.title for _, reason in (*news, *reported)}
+        return Outcome(
+            delivery.updates,
+            held.findings(lab_results, news),
+            held.findings(lab_results, reported),
+            has_failures=bool(titles & {FAILED.title, rules.IGNORED.title}),
+        )
 
     def record_reported(self) -> None:
         for record in self.ledger.students.values():

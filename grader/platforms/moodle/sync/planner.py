@@ -46,7 +46,7 @@ def report_hash(report: bytes) -> str:
 
 def _received(member: Member, entry: Entry, snapshot: Snapshot) -> Received:
     work, notice = member.work, ""
-    if rules.is_chosen_by_staff(entry):
+    if rules.is_chosen_by_staff(entry) and not entry.newer:
         notice = "The course staff chose the files that were tested."
     elif member.group == 0:
         notice = "You are in no group, or in several. Please contact the course staff."
@@ -116,6 +116,12 @@ class Planner:
 
     def plan(self, who: Recipient, grade: str, cell: GradebookCell) -> Update:
         """`grade` is the current value on the grading page."""
+        if failure := next(filter(None, (each.failure for each in who.team)), None):
+            is_deleted = who.entry.adjustment.withhold and who.record.report not in (
+                "",
+                NOT_OURS,
+            )
+            return Update(None, b"" if is_deleted else None, False, None, [failure])
         case, record = self._case(who, grade, cell), who.record
         new, claim, reasons = None, None, []
         if who.is_due:

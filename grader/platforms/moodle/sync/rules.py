@@ -75,6 +75,8 @@ class Recipient:
     record: Record
     is_due: bool  # whether their deadline has passed
     may_be_lowered: bool
+    failure: Reason | None  # why their files or their due date could not be read
+    outdated: Reason | None  # why their result needs a regrade
     team: list[Recipient] = field(default_factory=list)  # includes this participant
 
     def works_with(self, other: Recipient) -> bool:
@@ -102,6 +104,10 @@ def _is_chosen_attempt(entry: Entry) -> bool:
 def is_chosen_by_staff(entry: Entry) -> bool:
     """Returns whether the files that count need not be the student's current upload."""
     return _is_chosen_attempt(entry) or bool(entry.adjustment.submission)
+
+
+def attempt_of(basis: Basis) -> str:
+    return f"{basis.grade.author} {basis.since}"
 
 
 def _share(basis: Basis) -> float:
@@ -143,20 +149,22 @@ class Case:
 
     def _submission_problems(self) -> Iterator[Reason]:
         entry, work = self.who.entry, self.who.member.work
-        if entry.adjustment.score is not None or is_chosen_by_staff(entry):
+        if entry.adjustment.score is not None:
             return
         latest = entry.newer or entry.result
         files = f"submission {latest.submission[:12]}" if latest else ""
+        if entry.newer and entry.newer.status == Status.REFUSED:
+            yield REFUSED._replace(detail=files)
+        elif entry.newer:
+            yield Reason("unfinished", _ADVICE["unfinished"])
+        if is_chosen_by_staff(entry):
+            return
         if self.who.member.group == 0:
             yield DEFAULT_GROUP._replace(detail=files)
         if work is None:
             yield REMOVED._replace(detail=files)
         elif work.status == DRAFT:
             yield ONLY_DRAFT._replace(detail=files)
-        if entry.newer and entry.newer.status == Status.REFUSED:
-            yield REFUSED._replace(detail=files)
-        elif entry.newer:
-            yield Reason("unfinished", _ADVICE["unfinished"])
 
     def _changes(self, old: Basis) -> Iterator[Reason]:
         """Compares the grade with the one that was written before."""
@@ -180,10 +188,23 @@ class Case:
         if self.missing and old.value != self.new.value:
             yield MISSING._replace(detail=f"{change}, {format_names(self.missing)}")
 
+    def _follows_a_teammates_report(self) -> bool:
+        """Returns whether a teammate has the full report of an earlier attempt."""
+        entry, author = self.who.entry, self.new.grade.author
+        if _is_chosen_attempt(entry) or entry.adjustment.score is not None:
+            return False
+        released = {each.record.released for each in self.who.team}
+        return any(
+            each.startswith(f"{author} ") for each in released - {attempt_of(self.new)}
+        )
+
     def reasons(self) -> Iterator[Reason]:
         """Yields every reason to hold the student."""
         if moved := self.team_change():
             yield moved
+            return
+        if self.who.outdated:
+            yield self.who.outdated
             return
         if self.who.entry.is_cut_short:
             yield holds.out_of_time(self.lab_results)
@@ -194,6 +215,8 @@ class Case:
         yield from self._submission_problems()
         if self.old:
             yield from self._changes(self.old)
+        elif self._follows_a_teammates_report():
+            yield RESUBMITTED._replace(detail=f"submission {self.new.grade.submission}")
         shown = self.cell.grade if self.cell.is_frozen else self.grade
         both = f"Moodle has {shown or 'no grade'}, the course folder {self.new.value}"
         if shown != self.new.value and self.cell.is_frozen:

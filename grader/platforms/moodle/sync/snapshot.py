@@ -19,8 +19,8 @@ from labs.course.course_file import in_zone
 
 FILTERED = Reason(
     "hidden by your filter in Moodle",
-    "Moodle does not reveal their due dates. On the assignment's Submissions page, set "
-    "the Status filter to All.",
+    "Moodle does not reveal their due dates. Clear all filters on the assignment's "
+    "Submissions page, including the status and the initials.",
 )
 FAILED = Reason("request failed", "The next run tries again.")
 
@@ -66,7 +66,8 @@ class Snapshot:
         if not (is_past or member.work):
             return member
         key = digest((member.due, is_past, member.work, member.group))
-        if key != record.due_key or is_past and not record.has_seen_full_report:
+        is_finished = record.has_seen_full_report and 0 < record.due < self.time
+        if key != record.due_key or is_past and not is_finished:
             try:
                 record.due, record.due_key = self.assignment.due_date(member.id), key
             except SiteError as error:

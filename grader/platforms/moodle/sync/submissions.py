@@ -10,12 +10,13 @@ from pathlib import Path
 from grader.common.students import Receipt, Source, Student, Upload, person
 from grader.intake.downloads import TEXT_ONLY
 from grader.platforms.moodle.download import NAME
+from grader.platforms.moodle.ledger import Ledger
 from grader.platforms.moodle.progress import digest
 from grader.platforms.moodle.sync.assignment import Member, Work
 from grader.platforms.moodle.sync.site import SiteError
 from grader.platforms.moodle.sync.snapshot import Snapshot, with_progress
-from grader.results import attempts
-from grader.results.reader import load_lazily
+from grader.results import attempt_log, attempts
+from grader.results.reader import load_lazily, results_in
 from grader.results.result import next_path
 from labs.course.lab import Lab
 
@@ -63,6 +64,20 @@ def changed(
             each.members.append(member)
     graded = snapshot.ledger.graded
     return [s for file, s in found.items() if s.fingerprint(out) != graded.get(file)]
+
+
+def discard_previewed(ledger: Ledger, out: Path) -> None:
+    """Deletes the results that came only from an assignment that was never started,
+    because its address was probably a mistake."""
+    for result in () if ledger.is_started else list(results_in(out)):
+        log, path = (
+            attempt_log.of(result),
+            out / "results" / f"{result.student.file}.json",
+        )
+        is_previewed = all(e.since >= ledger.created and not e.by_hand for e in log)
+        if is_previewed and result.student.file in ledger.graded:
+            next_path(path).unlink(missing_ok=True)
+            path.unlink()
 
 
 def _source(each: Submitted, snapshot: Snapshot, lab: Lab, path: Path) -> Source:
