@@ -166,7 +166,8 @@ def test_a_lost_ledger_replaces_no_grade(graded):
         (graded.out / name).unlink()
     graded.decide('["bo"]\nbonus = 1\n')
     before = graded.dump()
-    assert "graded by somebody else: Bo Lund" in graded.start()
+    assert "graded by somebody else: Bo Lund" in graded.sync()
+    graded.sync("--start")
     assert graded.dump() == before
 
 

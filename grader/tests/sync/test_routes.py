@@ -95,8 +95,9 @@ def test_from_downloads_to_sync_and_back(room):
     lab.set(lab.line)
     lab.decide('["sam2@example.com"]\nbonus = 0.5\n')
     lab.hand_in("ada")
-    output = lab.start()
-    assert "resubmitted after the full report: Ada" in output and results(lab) == 3
+    assert "resubmitted after the full report: Ada" in lab.sync()
+    lab.sync("--start")
+    assert results(lab) == 3
     assert lab.state() == {
         "ada": (flawed, "full"),
         "sam1": (flawed, "full"),
