@@ -10,6 +10,7 @@ that only a student package needs.
 from __future__ import annotations
 
 import argparse
+import re
 import sys
 from pathlib import Path
 
@@ -20,7 +21,7 @@ from labs.course.lab_loader import find_lab, load_lab
 # The C++ files that labs/framework/make/judges.mk and tests/measure/project.mk compile.
 COMPILED = """unit_public.cc unit_hidden.cc unit_model.cc unit_figures.cc *_model.cc
     *_fixture.cc student_*.cc figures_*.cc real_public_test.cc hunts_test.cc
-    stress.cc""".split()
+    invariants.cc stress.cc""".split()
 
 
 def required_files(lab: Lab, for_package: bool) -> dict[str, str]:
@@ -68,9 +69,25 @@ def check_hidden_tests(lab: Lab) -> None:
         )
 
 
+def check_invariants(lab: Lab) -> None:
+    """Raises UserError if an invariant names a program that the lab does not declare,
+    because such an invariant would never be checked."""
+    path = Path("tests", lab.slug, "invariants.cc")
+    if not (lab.root / path).is_file():
+        return
+    text = (lab.root / path).read_text("utf-8", "replace")
+    for name in re.findall(r'(?m)^LAB_INVARIANT\(\s*"(.*?)"', text):
+        if name not in (program.name for program in lab.programs):
+            raise UserError(
+                f"{path} names the unknown program {name!r}; use the name of a "
+                "[[program]] table in the lab's lab.toml"
+            )
+
+
 def check(lab: Lab, for_package: bool) -> None:
     """Raises UserError for a missing or misplaced file, and warns about unused ones."""
     check_hidden_tests(lab)
+    check_invariants(lab)
     for name, purpose in required_files(lab, for_package).items():
         if not (lab.root / name).is_file():
             raise UserError(f"{name} is missing; it {purpose}. See labs/authoring.md")

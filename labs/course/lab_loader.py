@@ -215,10 +215,16 @@ def _programs(top: Reader) -> tuple[Program, ...]:
             raise reader.error(f"reuses the name {name!r} of one of the kit's programs")
         if name in programs:
             raise reader.error(f"reuses the name {name!r} of an earlier program")
+        for value in reader.texts("reports"):
+            if not re.fullmatch("[a-z][a-z0-9_]*", value):
+                raise reader.error(
+                    f"must list lowercase identifiers in reports, not {value!r}"
+                )
         programs[name] = Program(
             name,
             reader.choice("protocol", PROTOCOLS, Program.protocol),
             reader.choice("guarantee", GUARANTEES, Program.guarantee),
+            reader.texts("reports"),
         )
     return tuple(programs.values())
 

@@ -34,6 +34,7 @@ DESTINATIONS = {
     "student.cc": f"{TESTS}/student_@NAME@.cc",
     "fixture.h": f"{TESTS}/cluster_fixture.h",
     "fixture.cc": f"{TESTS}/cluster_fixture.cc",
+    "invariants.cc": f"{TESTS}/invariants.cc",
     "public_test.cc": f"{TESTS}/public_test.cc",
     "real_public_test.cc": f"{TESTS}/real_public_test.cc",
     "unit_public.cc": f"{TESTS}/unit_public.cc",

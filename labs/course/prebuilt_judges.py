@@ -47,6 +47,8 @@ def tools(lab: Lab) -> list[str]:
     names += map(puzzles.store_object, puzzles.paths(lab))
     if (tests / "hunts_test.cc").is_file():
         names.append(f"{lab.id}-hunts")
+    if (tests / "invariants.cc").is_file():
+        names.append(f"{lab.id}-cluster")
     if lab.has_nodes:
         names += ["runner/main.o", f"{lab.id}-direct.o"]
     if (lab.home / "shop.mk").is_file() and lab.store:

@@ -44,6 +44,9 @@ struct program_facts {
     bool is_declared;
     bool masks_faults; /* it tolerates f Byzantine replicas */
     bool plain_clocks; /* it uses vector clocks without dots */
+    /* The names of the values that its nodes report, separated by spaces, or
+     * NULL if there are none. See judge/support/reported_values.h. */
+    const char *reports;
 };
 
 /* Returns row `index`, or NULL after the last row. The first program of a lab

@@ -120,6 +120,9 @@ int RunScenario(const LaunchOptions &options)
         save_calls(nullptr);
     } catch (const Violation &violation) {
         Print("FAILED " + DescribeFailure(violation));
+        // Unlike the kit's monitors, an invariant need not restate its rule.
+        if (FactsOf(setup.program).is_declared && !violation.rule.empty())
+            Print("Broken rule: " + violation.rule + "\n");
         save_calls(&violation);
         node_failed = true;
     }

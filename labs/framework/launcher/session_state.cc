@@ -142,6 +142,12 @@ void SessionState::ListRawEntries()
     }
 }
 
+void SessionState::UpdateValues()
+{
+    for (const node_id node : run_.stage.Nodes())
+        values_[node] = FormatValues(run_.stage.ValuesOf(node));
+}
+
 void SessionState::Decode()
 {
     const std::vector<std::string> keys = run_.interpreter.Keys();
@@ -180,6 +186,7 @@ json SessionState::DescribeNode(node_id node)
                       {"state", is_up ? "up" : "down"},
                       {"messages", json::array()},
                       {"timer", nullptr},
+                      {"values", values_[node]},
                       {"store", stores_[node].entries}};
 
     if (run_.stage.IsPaused(node))

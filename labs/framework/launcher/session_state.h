@@ -23,6 +23,8 @@ class SessionState
     // crash or a hang, pass false to report the last decoded values instead.
     // Throws a Violation only if `decode` is true.
     void AddNodes(nlohmann::json *reply, bool decode);
+    // Reads the values that AddNodes shows. Throws a Violation if a node fails.
+    void UpdateValues();
     // Makes AddNodes report the owners of `key`, even if no client has used it.
     void Preview(const std::string &key)
     {
@@ -49,6 +51,7 @@ class SessionState
     std::set<int> reported_results_; // operation IDs
     std::optional<std::string> previewed_key_;
     std::map<node_id, DecodedStore> stores_;
+    std::map<node_id, std::string> values_; // the nodes' reported values
     nlohmann::json owners_ = nlohmann::json::object();
 };
 

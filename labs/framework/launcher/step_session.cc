@@ -180,6 +180,12 @@ class StepSession
         if (!state_)
             return;
         try {
+            if (!code_failed_)
+                state_->UpdateValues();
+        } catch (const Violation &violation) {
+            Stop(violation);
+        }
+        try {
             state_->AddNodes(reply, !code_failed_);
         } catch (const Violation &violation) {
             // The stores are decoded only for display, so report the error

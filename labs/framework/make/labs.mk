@@ -52,3 +52,5 @@ hunts := $(call having,tests/LAB/hunts_test.cc)
 functions := $(call having,labs/LAB/figures.c)
 worlds := $(call having,tests/LAB/*figures*.cc)
 drawn := $(sort $(functions) $(worlds))
+# Labs that declare invariants (simulator/invariant.h).
+with_invariants := $(call having,tests/LAB/invariants.cc)

@@ -5,7 +5,7 @@ page_server = exec $(PY) -m $(page_module) $(call flag,--port=,$(PORT))
 
 step_labs := $(if $(borrows_store),$(store_lab),$(filter $(nodes) warmup,$(cluster_labs)))
 step_hosts := $(if $(borrows_store),$(store_host),$(step_labs:%=$(H)/%/host))
-step_simulator = $(J)/dynamo-cluster --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
+step_simulator = $(cluster_tool) --lab=labs/$(folder_$(firstword $(labs)))/lab.toml \
     $(join $(step_labs:%=--host=%=),$(step_hosts)) session --source=$(call quoted,$(shown_src)) \
     $(call flag,--seed=,$(SEED)) $(call flag,--monitors=,$(MONITORS))
 step_settings = $(call flag,--program=,$(PROGRAM)) $(call flag,--nodes=,$(NODES)) $(quorum_flags)
@@ -31,7 +31,7 @@ no_step := $(if $(filter-out $(labs) lab1,$(all_labs)),$(labs) has no messages t
     make step LAB=$(firstword $(filter-out $(labs) lab1,$(all_labs))).,make step needs the files of lab 2, 3 or 4.)
 
 .PHONY: step serve
-step: $(step_hosts) $(J)/dynamo-cluster $(J)/trace-tool | $(B)/deps-step ## [store] deliver and drop messages by hand, in a browser (from lab 2 on): T=Suite.Test opens a failure, SCENARIO=file a scenario
+step: $(step_hosts) $(cluster_tool) $(J)/trace-tool | $(B)/deps-step ## [store] deliver and drop messages by hand, in a browser (from lab 2 on): T=Suite.Test opens a failure, SCENARIO=file a scenario
 	@$(if $(step_labs),,echo '$(no_step) To view traces and figures, run make serve.' >&2; exit 1)
 	@$(if $(puzzle_file),,$(announce)) $(page_server) --simulator=$(call quoted,$(step_simulator)) --settings=$(call quoted,$(step_settings)) \
 	    --cluster='$(step_cluster)' --build=$(call quoted,$(step_build)) --trace-tool=$(J)/trace-tool \

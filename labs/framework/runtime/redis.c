@@ -79,7 +79,7 @@ static enum redis_outcome build_status(const struct node_info *info,
                                        struct request *request)
 {
     *request = (struct request){0};
-    if (info->status)
+    if (info->status || info->reports)
         return REDIS_REQUEST;
     resp_error(
         response,

@@ -18,7 +18,8 @@ struct node_info {
     const char *program;
     bool contexts;   /* puts carry contexts */
     bool membership; /* the program supports joins and leaves */
-    bool status;     /* the program replies to "status?" */
+    bool status;     /* the program has lab 4's reply to "status?" */
+    bool reports;    /* the program reports values in a reply to "status?" */
     const char *cluster;
     const struct secret *secret;     /* NULL if clients need no password */
     const struct cluster_file *file; /* NULL unless the node is standalone */

@@ -113,8 +113,11 @@ static void put_call(struct trace *trace, const struct call *call)
 
 static void put_fields(struct trace *trace, const struct message *message)
 {
-    uint64_t sent = message_fields(message);
+    uint64_t sent = message_fields(message) & ~(uint64_t)LAB_NUMBER_FIELDS;
+    char numbers[MESSAGE_NUMBERS_SIZE];
 
+    if (message_numbers(message, numbers))
+        buffer_print(&trace->text, ",\"numbers\":\"%s\"", numbers);
 #define MESSAGE_FIELD(number, type, name, text)                                \
     if (sent >> (number)&1)                                                    \
         put_##type(trace, #name, message->name);

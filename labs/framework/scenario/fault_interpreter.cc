@@ -25,7 +25,10 @@ void FaultInterpreter::Apply(const NemesisLine &line, uint64_t round,
             const bool is_other =
                 std::count(action.nodes.begin(), action.nodes.end(), node) == 0;
 
-            if (group.who == Who::All || (group.who == Who::Others && is_other))
+            if (group.who == Who::All ||
+                (group.who == Who::Others && is_other) ||
+                (group.who == Who::Matching &&
+                 MatchesSelector(target_.ValuesOf(node), group.selector)))
                 nodes.push_back(node);
         }
         return nodes;
@@ -33,12 +36,30 @@ void FaultInterpreter::Apply(const NemesisLine &line, uint64_t round,
 
     action.nodes = select(line.nodes);
     action.others = select(line.others);
+    // A selector may pick a node that the other side of a cut lists too.
+    if (line.nodes.who == Who::Matching || line.others.who == Who::Matching)
+        for (const uint32_t node : action.nodes)
+            action.others.erase(
+                std::remove(action.others.begin(), action.others.end(), node),
+                action.others.end());
+    const bool is_unmatched =
+        (line.nodes.who == Who::Matching && action.nodes.empty()) ||
+        (line.others.who == Who::Matching && action.others.empty());
+
     // If `any` happens to pick a node on which the fault has no effect, do not
     // report an error.
-    if (Dispatch(action) || line.nodes.who == Who::Any ||
+    if ((!is_unmatched && Dispatch(action)) || line.nodes.who == Who::Any ||
         line.others.who == Who::Any)
         effective_.insert(&line);
-    if (round + 1 == line.Rounds() && effective_.erase(&line) == 0)
+    if (round + 1 != line.Rounds() || effective_.erase(&line) > 0)
+        return;
+    if (is_unmatched)
+        problems_.push_back(
+            {&line,
+             "no node reports " +
+                 QuoteWord((action.nodes.empty() ? line.nodes : line.others)
+                               .selector)});
+    else
         problems_.push_back(
             {&line, DescribeNoEffect(action), IsRedundant(action)});
 }

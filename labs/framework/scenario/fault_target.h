@@ -2,6 +2,7 @@
 // The simulator and real clusters each implement it. Nodes are numbered from 1.
 #pragma once
 
+#include "judge/support/reported_values.h"
 #include "scenario/script_types.h"
 
 #include <set>
@@ -72,6 +73,7 @@ class FaultTarget
     virtual bool IsUp(uint32_t node) const = 0;
     virtual bool IsPaused(uint32_t node) const = 0;
     virtual uint32_t DiskOf(uint32_t node) const = 0;
+    virtual ReportedValues ValuesOf(uint32_t node) = 0;
 
     virtual void Crash(uint32_t node) = 0;   // the node must be up
     virtual void Restart(uint32_t node) = 0; // the node must be down

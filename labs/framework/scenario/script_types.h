@@ -23,9 +23,12 @@ struct NemesisError : std::runtime_error {
 
 struct NemesisNodes {
     // Any picks a random node. Each picks the next node on every repetition of
-    // an `every` line.
-    enum class Who { Listed, All, Any, Each, Others } who = Who::Listed;
+    // an `every` line. Matching picks the nodes that report a certain value.
+    enum class Who { Listed, All, Any, Each, Others, Matching };
+
+    Who who = Who::Listed;
     std::vector<uint32_t> listed; // node IDs, for Who::Listed
+    std::string selector = {};    // such as "role=leader", for Who::Matching
 };
 
 struct CommandSpec; // commands.h
@@ -47,6 +50,7 @@ struct NemesisLine {
     std::string client, key, value;
     NemesisNodes nodes, others;
     std::vector<std::string> words;
+    std::vector<std::string> message_numbers; // such as "term=5"
     // Maps each keyword in the line to the number that follows it, or to 0.
     std::map<std::string, int64_t> keywords;
     uint32_t highest_node = 0; // the highest node ID in any argument

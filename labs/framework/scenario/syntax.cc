@@ -1,6 +1,7 @@
 #include "scenario/syntax.h"
 
 #include "judge/support/contract.h"
+#include "judge/support/regex.h"
 #include "scenario/message_pattern.h"
 
 #include <algorithm>
@@ -182,13 +183,25 @@ class SyntaxMatcher
             line_.keywords["all"] = 0;
         else if (position > 0 && in_.Take(OrdinalWord(size_t(position))))
             line_.keywords["nth"] = position;
-        if (in_.Ended() || in_.Is("from") || in_.Is("to") || in_.Is("key") ||
-            in_.Is("by"))
-            return;
+        if (!in_.Ended() && !in_.Is("from") && !in_.Is("to") &&
+            !in_.Is("key") && !in_.Is("by") && !IsAtSelector())
+            MatchKind();
+        while (IsAtSelector())
+            line_.message_numbers.push_back(in_.Next());
+    }
+
+    void MatchKind()
+    {
         for (const std::string &kind : KindWords())
             if (in_.Take(kind))
                 return line_.words.push_back(kind);
         in_.RejectNext("a kind of message, as listed by 'messages'");
+    }
+
+    // Returns whether the next word has the form name=value.
+    bool IsAtSelector() const
+    {
+        return !judge::Match(in_.Peek(), "^[a-z][a-z0-9_]*=.").empty();
     }
 
     std::string Key()
@@ -243,6 +256,8 @@ class SyntaxMatcher
                            "'every'; use 'all' or node numbers");
             return {NemesisNodes::Who::Each, {}};
         }
+        if (IsAtSelector())
+            return {NemesisNodes::Who::Matching, {}, in_.Next()};
         if (!in_.AtNode())
             in_.RejectNext("node numbers, 'any' or 'all'");
         const std::vector<uint32_t> listed = in_.Nodes();

@@ -13,8 +13,9 @@
 //     WORD, WORDS    one word, or all that remain   words
 //     FILE           a path, with ~ expanded        words
 //     RESULT         values, or one of kOutcomes    words, and Has(outcome)
-//     MESSAGE        "all" or "2nd", then a kind;   Has("all"), Number("nth"),
-//                    both are optional              words
+//     MESSAGE        "all" or "2nd", then a kind,   Has("all"), Number("nth"),
+//                    then numbers such as term=5;   words, message_numbers
+//                    all are optional
 #pragma once
 
 #include "scenario/line_reader.h"

@@ -93,6 +93,7 @@ function wrapped(line, text,    count, word, i, made) {
 function options() {
     print ""
     print "  T=Suite.Test SEED=0x1 CASE=7   run a single test, with the given seed and case"
+    print "  CASES=1000                     run this many random cases of each test"
     print "  PART=name                      run the tests of one part"
     print "  SRC=folder                     test the files in this folder (currently " \
         ENVIRON["SHOWN"] ")"

@@ -28,6 +28,11 @@ struct Faults {
     uint32_t wipes = 0;
     // Whether a fault script may add and remove nodes. Tests can always do so.
     bool joins = false;
+    // The maximum duration of a crash, cut, pause or full disk.
+    uint32_t strike_ms = 300;
+    // A selector such as "role=leader" (judge/support/reported_values.h). Three
+    // in four faults hit a matching node, if there is one. A cut isolates it.
+    std::string prefer = {};
     // If set, this fault script is used instead of all the settings above.
     std::shared_ptr<const Nemesis> script;
 };

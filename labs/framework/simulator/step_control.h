@@ -18,6 +18,7 @@ struct WaitingMessage {
     std::string kind, key;
     // The pattern that selects this message, such as "2nd store from 1 to 3".
     std::string description;
+    std::string numbers = {}; // see message_numbers in wire.h
 };
 
 struct WaitingTimer {

@@ -19,6 +19,7 @@
 
 #include "consistency/history.h"
 #include "judge/api/graded_test.h"
+#include "judge/support/reported_values.h"
 #include "scenario/fault_script.h"
 #include "simulator/setup.h"
 #include "simulator/trace_log.h"
@@ -130,6 +131,10 @@ class World
     // Sends "status?" to a running lab 4 node and returns its reply. The
     // request does not appear in the trace.
     std::string StatusOf(uint32_t node);
+    // Returns the values that a node reports, or nothing if it is down.
+    ReportedValues ValuesOf(uint32_t node);
+    // Returns the nodes whose values match a selector such as "role=leader".
+    std::vector<uint32_t> NodesWith(const std::string &selector);
     // Closes every running node, and checks for memory leaks.
     void Close();
 

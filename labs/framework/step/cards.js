@@ -41,9 +41,17 @@ function rawStoreLines(node) {
   return lines.length > 0 ? lines : [softLine("Nothing stored")];
 }
 
+const beforeLastStep = (node) => state.nodes_before.find(({ id }) => id === node.id) ?? node;
+
+// Shows the values that the node reports, and marks them if the last step has changed them.
+function valueLines(node) {
+  const tag = node.values === beforeLastStep(node).values ? "p" : "ins";
+  return node.values ? [html(tag, {}, node.values)] : [];
+}
+
 // Marks the entries that the last step has written or removed.
 function storeLines(node) {
-  const before = (state.nodes_before.find(({ id }) => id === node.id) ?? node).store;
+  const before = beforeLastStep(node).store;
   const name = ({ key, hint_for }) => (hint_for ? `${key} (hint for n${hint_for})` : key);
   const text = (entry) => `${name(entry)} = ${entry.text}`;
   const unchanged = new Set(before.map(text));
@@ -153,6 +161,7 @@ function nodeCard(node) {
       linkButtons(node),
     ),
     ...faults.filter(Boolean).map((text) => html("p", { class: "fault" }, text)),
+    html("div", { class: "values" }, ...valueLines(node)),
     html("div", { class: "store" }, html("h3", { id: `replicas-${node.id}` }), ...storeLines(node)),
     timerLine(node),
     html("h3", {}, `Incoming messages: ${node.messages.length}`),

@@ -446,7 +446,8 @@ PayloadText DescribePayload(const TraceEvent &send)
             continue;
         const std::string bytes = Unescaped(StringField(value).value_or(""));
 
-        return {PayloadName(bytes),
+        // Only lab 4's "sync" needs a tag. A lab's own messages have labels.
+        return {send.label == "sync" ? PayloadName(bytes) : "",
                 bytes.find("...(", kTracedBytes) == kTracedBytes
                     ? PlainText(bytes.substr(kTracedBytes + 3))
                     : "(" + std::to_string(bytes.size()) +
@@ -473,6 +474,8 @@ std::string DescribeMessage(const TraceEvent &send)
 
             result += (payload.name.empty() ? "" : ":") + payload.name + " " +
                       payload.size;
+        } else if (name == "numbers") {
+            result += " " + *OtherField(send, name);
         } else {
             const auto text = StringField(value);
 

@@ -15,6 +15,9 @@ constexpr size_t kRecordVersionBytes = 12;
 // The prefix of a note that contains a line printed by student code.
 constexpr char kPrints[] = "prints: ";
 
+// The prefix of the note that is logged when a node's reported values change.
+constexpr char kReports[] = "reports: ";
+
 // The prefix of a note about a reply that no client receives.
 constexpr char kIgnoredReply[] = "env_reply has no effect: ";
 

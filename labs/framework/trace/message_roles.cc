@@ -102,7 +102,7 @@ class RoleLinker
             if (link.is_replayed)
                 link.relation =
                     RelationTo(previous, MessageRelation::kDuplicateRequest);
-        } else if (SenderCrashedSince(previous) &&
+        } else if (send.operation && SenderCrashedSince(previous) &&
                    (!is_identical || link.task.empty())) {
             link.relation =
                 RelationTo(previous, MessageRelation::kReusedNumber);

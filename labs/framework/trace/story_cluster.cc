@@ -14,7 +14,7 @@ namespace
 
 // The events of one step.
 struct EventGroup {
-    enum Kind { kOperation, kChange, kFault, kNetwork, kHandler } kind;
+    enum Kind { kOperation, kChange, kFault, kNetwork, kHandler, kReport } kind;
     std::optional<uint64_t> op;
     std::vector<size_t> events;
 };
@@ -47,6 +47,8 @@ class ClusterNarrator
                 steps.push_back(NetworkFaultStep(scope_, group.events[0]));
             } else if (group.kind == EventGroup::kHandler) {
                 AddHandlerStep(group.events[0], &steps);
+            } else if (group.kind == EventGroup::kReport) {
+                steps.push_back(ReportStep(scope_, group.events));
             } else if (group.kind == EventGroup::kChange) {
                 steps.push_back(ChangeStep(scope_, group.events));
             } else {
@@ -157,6 +159,8 @@ class ClusterNarrator
             Append(EventGroup::kFault, index);
         else if (scope_.handlers.count(links_.events[index].handler) > 0)
             return;
+        else if (ReportedIn(event))
+            Append(EventGroup::kReport, index);
         else if (scope_.Follows(index))
             SelectKeyEvent(index, is_change);
         else if (is_change && scope_.keys.empty() &&
@@ -254,15 +258,15 @@ class ClusterNarrator
                reported_.insert("lost " + MessageId(index)).second;
     }
 
-    // Appends a fault or replica change to the last group. Starts a new group
-    // if the last one is full or of a different kind.
+    // Appends a fault, a replica change or a report to the last group. Starts a
+    // new group if the last one is full or of a different kind.
     void Append(EventGroup::Kind kind, size_t index)
     {
         constexpr size_t kMaxEvents = 4;
 
         if (groups_.empty() || groups_.back().kind != kind ||
             (groups_.back().events.size() >= kMaxEvents &&
-             (kind == EventGroup::kChange ||
+             (kind != EventGroup::kFault ||
               events_[groups_.back().events.back()].kind !=
                   events_[index].kind)))
             groups_.push_back({kind, {}, {}});

@@ -251,6 +251,11 @@ void AddEffects(const StoryScope &scope, size_t handler,
     if (!predicates.empty())
         AppendSentence(&step->text, subject + " " + ListPhrase(predicates));
     for (const size_t index : scope.EffectsOf(handler))
+        if (const auto values = ReportedIn(scope.trace.events[index])) {
+            AppendSentence(&step->text, subject + " now reports " + *values);
+            step->events.push_back(index);
+        }
+    for (const size_t index : scope.EffectsOf(handler))
         if (const TraceEvent &note = scope.trace.events[index];
             IsLibraryWarning(note) || NoteAfter(note, kPowerFails)) {
             AppendSentence(&step->text, *note.text);

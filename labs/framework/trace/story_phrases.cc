@@ -75,6 +75,18 @@ std::string BinaryRecordPhrase(const StoryScope &scope,
                : "a record with \"" + Abbreviated(Readable(longest)) + "\"";
 }
 
+// In a lab's own message, `version` need not be the version of `value`.
+std::string OwnMessageValues(const TraceEvent &send)
+{
+    const std::string value =
+        send.value ? Abbreviated(Readable("\"" + *send.value + "\"")) : "";
+
+    if (!send.version)
+        return value;
+    return send.value ? value + " (version " + *send.version + ")"
+                      : "version " + *send.version;
+}
+
 // Returns whether to show a message's operation number. For violations that
 // involve forwarding, only forwarded puts show it. Otherwise it is omitted from
 // the tested node's replies, which just echo the request's number.
@@ -82,6 +94,8 @@ bool ShowsNumberOf(const StoryScope &scope, size_t send)
 {
     const TraceEvent &message = scope.trace.events[send];
 
+    if (scope.trace.run.HasOwnProtocol() && message.operation && !message.key)
+        return true; // nothing else identifies the message
     if (!scope.shows_numbers || !message.operation || !message.key)
         return false;
     if (scope.is_about_forwarding)
@@ -182,6 +196,8 @@ std::string ValuesPhrase(const StoryScope &scope, const TraceEvent &event)
     }
     if (const auto set = OtherField(event, "versions"))
         return SetPhrase(scope, *set);
+    if (scope.trace.run.HasOwnProtocol())
+        return OwnMessageValues(event);
     if (event.label == "version" || event.label == "stored")
         return "version " + VersionOf(event);
     if (event.value || !VersionOf(event).empty())
@@ -229,6 +245,8 @@ std::string MessagePhrase(const StoryScope &scope, size_t send)
     if (const std::string values = ValuesPhrase(scope, message);
         !values.empty())
         fields.push_back(values);
+    if (const auto numbers = OtherField(message, "numbers"))
+        fields.push_back(*numbers);
     if (message.code)
         fields.push_back(dyn_error_name(static_cast<int>(*message.code)));
     for (const std::string name :

@@ -41,6 +41,13 @@ bool IsLibraryWarning(const TraceEvent &event)
                                     event.text->rfind(kNotSent, 0) == 0);
 }
 
+std::optional<std::string> ReportedIn(const TraceEvent &event)
+{
+    if (event.kind != "note" || event.text->rfind(kReports, 0) != 0)
+        return std::nullopt;
+    return event.text->substr(sizeof kReports - 1);
+}
+
 StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
     : trace(run), links(run_links),
       violation(trace.events[links.violations.front()]),
@@ -220,14 +227,20 @@ void StoryScope::FindFirstUseOfVersion()
         }
 }
 
-// When a lab-specific invariant fails, it stops the run in the middle of a
-// handler without naming an event. Marks that handler as essential.
+// A lab's own check stops the run during or after a handler, without naming an
+// event. Marks that handler as essential.
 void StoryScope::FindInterruptedHandler()
 {
-    if (trace.run.HasOwnProtocol() && violation.ops.empty() && end > 0 &&
-        trace.events[end - 1].time_us == violation.time_us &&
-        !trace.events[end - 1].op)
-        essential.insert(HandlerOf(trace, links, end - 1));
+    if (!trace.run.HasOwnProtocol() || !violation.ops.empty())
+        return;
+    for (size_t i = end;
+         i-- > 0 && trace.events[i].time_us == violation.time_us;)
+        if (violation.n ? trace.events[i].n == violation.n &&
+                              BeginsHandler(trace.events[i])
+                        : i + 1 == end && !trace.events[i].op) {
+            essential.insert(HandlerOf(trace, links, i));
+            return;
+        }
 }
 
 // Finds replies that belong to another request but may have been counted

@@ -75,4 +75,7 @@ inline bool IsForwardLabel(const std::string &label)
 // the student's own debug output.
 bool IsLibraryWarning(const TraceEvent &event);
 
+// If the event records a change in a node's reported values, returns them.
+std::optional<std::string> ReportedIn(const TraceEvent &event);
+
 } // namespace judge

@@ -64,6 +64,9 @@ StoryStep OperationStep(const StoryScope &scope, uint64_t op,
 StoryStep ChangeStep(const StoryScope &scope,
                      const std::vector<size_t> &events);
 
+// Describes consecutive changes in the nodes' reported values.
+StoryStep ReportStep(const StoryScope &scope, const std::vector<size_t> &notes);
+
 // Returns the faults and recoveries that affected the story's keys or nodes.
 std::set<size_t> RelevantFaults(const StoryScope &scope);
 

@@ -28,6 +28,7 @@ static const struct message_schema kit_kinds[] = {
 };
 
 struct message_schema lab_kinds[LAB_KIND_COUNT];
+const char *lab_number_names[LAB_NUMBER_COUNT];
 
 /* Returns NULL for an unknown kind. */
 static const struct message_schema *find_kind(uint64_t number)
@@ -46,6 +47,26 @@ const char *message_label(enum message_kind kind)
     const struct message_schema *found = find_kind((unsigned)kind);
 
     return found != NULL ? found->label : "?";
+}
+
+bool message_numbers(const struct message *message,
+                     char text[MESSAGE_NUMBERS_SIZE])
+{
+    const struct message_schema *kind = find_kind((unsigned)message->kind);
+    const uint64_t fields = kind != NULL ? kind->has | kind->may : 0;
+    const uint64_t values[LAB_NUMBER_COUNT] = {
+        message->number1, message->number2, message->number3, message->number4,
+        message->number5, message->number6, message->number7, message->number8};
+    size_t size = 0;
+
+    text[0] = '\0';
+    for (int i = 0; i < LAB_NUMBER_COUNT; i++)
+        if ((fields & BIT(FIELD_number1 + i)) && lab_number_names[i] != NULL)
+            size += (size_t)snprintf(text + size, MESSAGE_NUMBERS_SIZE - size,
+                                     "%s%.*s=%" PRIu64, size > 0 ? " " : "",
+                                     LAB_NUMBER_NAME_MAX, lab_number_names[i],
+                                     values[i]);
+    return size > 0;
 }
 
 /* ---- Encoding: a size and a write function per field type ---- */
@@ -119,6 +140,8 @@ uint64_t message_fields(const struct message *message)
 
     if (kind == NULL)
         return 0;
+    if (kind->may == 0)
+        return kind->has;
 #define MESSAGE_FIELD(number, type, name, text)                                \
     nonzero |= IS_SET_##type(message->name) ? BIT(number) : 0;
 #include "dynamo/message.def"

@@ -78,4 +78,21 @@ enum {
  * LAB_KIND_FIRST. The judge fills in the table, and passes it to its hosts. */
 extern struct message_schema lab_kinds[LAB_KIND_COUNT];
 
+/* The fields number1 to number8, which a lab can name. */
+enum {
+    LAB_NUMBER_FIRST = 16, /* the field number of number1 */
+    LAB_NUMBER_COUNT = 8,
+    LAB_NUMBER_FIELDS = ((1 << LAB_NUMBER_COUNT) - 1) << LAB_NUMBER_FIRST,
+    LAB_NUMBER_NAME_MAX = 20
+};
+
+/* Their names in the current lab, or NULL. The judge fills in the table. */
+extern const char *lab_number_names[LAB_NUMBER_COUNT];
+
+/* Writes the named integer fields of a message to `text`, as in "term=5
+ * commit=3". Returns false if there are none. */
+enum { MESSAGE_NUMBERS_SIZE = LAB_NUMBER_COUNT * (LAB_NUMBER_NAME_MAX + 23) };
+bool message_numbers(const struct message *message,
+                     char text[MESSAGE_NUMBERS_SIZE]);
+
 #endif

@@ -41,6 +41,8 @@ enum message_kind {
 /* Declares a kind of message in the messages.h of a lab's folder, which the
  * judge also reads. `label` and `fields` are as in message.def. */
 #define LAB_MESSAGE(number, label, fields) MESSAGE_##number
+/* Names one of the fields number1 to number8, in the same file. */
+#define LAB_NUMBER(index, name) number##index
 
 struct message {
     enum message_kind kind;
@@ -56,6 +58,9 @@ struct message {
     struct slice range, path, hash, tree, view;
     uint64_t disk;
     struct slice payload; /* at most STORE_VALUE_MAX bytes */
+    /* Reserved for a lab's own messages: */
+    uint64_t number1, number2, number3, number4, number5, number6, number7,
+        number8;
 };
 
 /* The kinds of request. Clients send gets and puts. From lab 4 on,

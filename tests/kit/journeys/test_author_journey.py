@@ -29,16 +29,34 @@ def documented(start: str) -> str:
 
 def write_lab(author: Shell) -> None:
     author(documented("make new-lab"))
-    assert "6 passed, 0 failed" in author(documented("make test-lab6"))
+    assert "7 passed, 0 failed" in author(documented("make test-lab6"))
     assert "0 passed" in author(documented("make test-lab6 SRC="), status=2)
     author(documented("make ready-basic"))
     author(documented("THOROUGH=1"))
+    author("mkdir build/broken && cp solution/leases.c build/broken")
+    author("sed -i 's/!is_duplicate/(!is_duplicate || true)/' build/broken/leases.c")
+    measure = documented("make test-lab6 SRC=broken").replace(
+        "=broken", "=build/broken"
+    )
+    assert "in random case" in author(measure, status=2)
+
+
+def replay_a_broken_invariant(student: Shell, solution: Path) -> None:
+    broken = solution.read_text().replace("= last_sequence}", "= 0}")
+    (student.folder / "starter/leases.c").write_text(broken)
+    test = "Leases.IsLinearizableWhileNodesCrash"
+    student(f"make test-lab6 T={test}", status=2)
+    (saved,) = student.folder.glob(f"build/hosts/*/failures/{test}.scenario")
+    output = student(f"make scenario SCENARIO={saved}", status=2)
+    assert "Broken rule: an origin gives each put" in output
+    assert "Compiling the tests" not in output
 
 
 def take_lab(student: Shell, solution: Path) -> Path:
     """Solves the lab in its package, and returns the archive to submit."""
     student("tar xf ~/fall/handout/dynamo-lab6.tar.gz && cd dynamo-lab6")
     assert "Next: on_open in leases.c" in student("make test-lab6", status=2)
+    replay_a_broken_invariant(student, solution)
     shutil.copy(solution, student.folder / "starter")
     assert "make handin LAB=lab6" in student("make test-lab6")
     handout = (solution.parents[1] / "handouts/lab6.md").read_text()

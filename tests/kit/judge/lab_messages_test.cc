@@ -41,6 +41,31 @@ TEST(LabMessages, IgnoresCommentsGuardsAndLineBreaks)
               "100 lease? 6 16\n119 heart-beat 0 0\n");
 }
 
+TEST(LabMessages, ANumberIsUsedByItsName)
+{
+    EXPECT_EQ(
+        Declared("#define A LAB_MESSAGE(100, \"a\", HAS(term) MAY(commit))\n"
+                 "#define term LAB_NUMBER(1, \"term\")\n"
+                 "#define commit LAB_NUMBER (8,\"commit\")"),
+        "100 a " + std::to_string(1 << 16) + " " + std::to_string(1 << 23) +
+            "\n");
+}
+
+TEST(LabMessages, AnInvalidNumberNamesTheLineAndTheFix)
+{
+    for (const auto &[rest, fix] :
+         {std::pair{"LAB_NUMBER(9, \"b\")", "from 1 to 8"},
+          {"LAB_NUMBER(2, \"B c\")", "lowercase name"},
+          {"LAB_NUMBER(2, \"a_name_with_21_letter\")", "short lowercase name"},
+          {"LAB_NUMBER(2, \"key\")", "choose another name"},
+          {"LAB_NUMBER(1, \"b\")", "same number or name"},
+          {"LAB_NUMBER(2, \"a\")", "same number or name"},
+          {"LAB_MESSAGE(100, \"b\", HAS(number2))", "with LAB_NUMBER"}})
+        EXPECT_THAT(Declared(std::string("LAB_NUMBER(1, \"a\")\n") + rest),
+                    testing::AllOf(testing::StartsWith(", line 2: "),
+                                   testing::HasSubstr(fix)));
+}
+
 TEST(LabMessages, AnErrorNamesTheLineAndTheFix)
 {
     const std::string first = "LAB_MESSAGE(100, \"a\", )\nLAB_MESSAGE(";

@@ -125,9 +125,9 @@ def test_new_lab_can_be_packaged(project: Path) -> None:
 
 
 def test_the_simulated_tests_of_a_protocol_lab(project: Path) -> None:
-    assert "5 passed, 0 failed" in make(project, "test-lab7", "T=Primary.*", "SEED=1")
+    assert "6 passed, 0 failed" in make(project, "test-lab7", "T=Primary.*", "SEED=1")
     starter = make(project, "test-lab7", "T=Primary.*", "SRC=starter", status=2)
-    assert "0 passed, 0 failed, 5 not written yet" in starter
+    assert "0 passed, 0 failed, 6 not written yet" in starter
     assert "Next: on_open in primary.c" in starter
 
 
@@ -142,10 +142,59 @@ def edited(path: Path, old: str, new: str) -> Iterator[None]:
         path.write_text(text)
 
 
+def test_a_saved_failure_breaks_the_invariant_again(project: Path) -> None:
+    rule = "an origin gives each put a different sequence number"
+    test = "T=Primary.IsLinearizableWhileNodesCrash"
+    bug = ".last_sequence = last_sequence", ".last_sequence = 0"
+    with edited(project / "solution/primary.c", *bug):
+        report = " ".join(
+            make(project, "test-lab7", test, "CASES=30", status=2).split()
+        )
+        assert rule in report and "wrong step" not in report
+        assert 'with "' in report and "and sequence=1" in report
+        assert re.search(r"number \d+ at #\d+, and again for another put", report)
+        (saved,) = project.glob("build/hosts/solution/failures/Primary.*.scenario")
+        replay = "scenario", f"SCENARIO={saved}"
+        assert rule in " ".join(make(project, *replay, status=2).split())
+        assert rule not in make(project, *replay, "MONITORS=0", status=None)
+    assert "No expectation failed" in make(project, *replay)
+
+
+@pytest.mark.parametrize("real", [0, 1])
+def test_a_scenario_selects_a_node_by_its_role(real: int, project: Path) -> None:
+    def play(lines: str, status: int) -> str:
+        path = project / "build/role.scenario"
+        path.write_text(f"cluster program primary nodes 3\n{lines}")
+        return make(
+            project, "scenario", f"SCENARIO={path}", f"REAL={real}", status=status
+        )
+
+    output = play("show node 2\ncrash role=primary\nshow node 1\n", 0)
+    assert "node 2 is up\nrole: forwarder\n" in output and "node 1 is down" in output
+    assert "no node reports 'role=king'" in play("crash role=king\n", 2)
+    assert "use role=VALUE" in play("crash rank=primary\n", 2)
+
+
+def test_a_scenario_selects_a_message_by_its_number(project: Path) -> None:
+    path = project / "build/numbers.scenario"
+    path.write_text(
+        "cluster program primary nodes 3\nhold\nann put x a at 2\nbob put y b at 2\n"
+        "drop do-put sequence=2\nmessages\n"
+    )
+    output = make(project, "scenario", f"SCENARIO={path}")
+    assert "do-put from 2 to 1   # key x sequence=1\n\n" in output
+
+
 @pytest.mark.parametrize(
     "name, old, new, message",
     [
-        ("labs/lab7-primary/lab.toml", '"primary" #', '"main" #', "program 'main'"),
+        (
+            "labs/lab7-primary/lab.toml",
+            "[limits]",
+            '[[program]]\nname = "main"\n[limits]',
+            "program 'main'",
+        ),
+        ("labs/lab7-primary/lab.toml", '["role"]', '["a role"]', "identifiers"),
         ("solution/primary.c", '= "primary"', '= "main"', "defines 'main'"),
         ("labs/lab7-primary/messages.h", "HAS(key)", "HAS(keys)", "no field 'keys'"),
     ],
@@ -213,6 +262,11 @@ def test_a_missing_file_is_named(name: str, command: str, project: Path) -> None
         assert f"{name} is missing" in make(project, "-n", *command.split(), status=2)
 
 
+def test_an_invariant_of_an_unknown_program_is_refused(project: Path) -> None:
+    with edited(project / "tests/lab7-primary/invariants.cc", '("primary"', '("main"'):
+        assert "unknown program 'main'" in make(project, "-n", "test-lab7", status=2)
+
+
 def test_a_file_that_is_not_compiled_is_named(project: Path) -> None:
     assert not [path for lab in all_labs() for path in lab_files.unused_sources(lab)]
     with renamed(project / "tests/lab7-primary/cluster_fixture.cc", "helpers.cc"):
@@ -229,4 +283,4 @@ def test_a_lab_builds_without_its_optional_files(project: Path) -> None:
     with open(tests / "unit_public.cc", "a") as unit:
         unit.write('#include "cluster.cc"\n')
     toml.write_text(re.sub(r'.*("Real|"hidden").*\n', "", toml.read_text()))
-    assert "4 passed, 0 failed" in make(project, "test-lab8", "SEED=1")
+    assert "5 passed, 0 failed" in make(project, "test-lab8", "SEED=1")

@@ -6,6 +6,10 @@
 
 extern const struct program *const lab_programs[];
 
-const struct program *const lab_programs[] = {&scripted_program, &hasty_program,
-                                              &adder_program,    &pair_program,
-                                              &refuser_program,  NULL};
+const struct program *const lab_programs[] = {&scripted_program,
+                                              &hasty_program,
+                                              &adder_program,
+                                              &pair_program,
+                                              &refuser_program,
+                                              &reporter_program,
+                                              NULL};

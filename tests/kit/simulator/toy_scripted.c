@@ -348,6 +348,32 @@ static void scripted_close(struct node *node)
     free(node);
 }
 
+static void reporter_message(struct node *node, struct env *env, node_id from,
+                             const struct message *message)
+{
+    const struct slice role_key = {(const uint8_t *)"role", 4};
+    const struct slice script_key = {(const uint8_t *)"status", 6};
+    struct slice role = {(const uint8_t *)"", 0};
+    struct message script = {.kind = MESSAGE_STORE};
+    char text[80];
+
+    if (message->kind != MESSAGE_ASK_STATUS) {
+        scripted_message(node, env, from, message);
+        return;
+    }
+    env_get(env, role_key, &role);
+    snprintf(text, sizeof text, "role: %.*s", (int)role.size, role.data);
+    env_send(env, from,
+             &(struct message){.kind = MESSAGE_STATUS,
+                               .value = {(const uint8_t *)text, strlen(text)}});
+    if (env_get(env, script_key, &script.value) == DYN_OK)
+        scripted_message(node, env, from, &script);
+}
+
+const struct program reporter_program = {"reporter",       scripted_open,
+                                         scripted_request, reporter_message,
+                                         scripted_timer,   scripted_close};
+
 const struct program scripted_program = {"scripted",       scripted_open,
                                          scripted_request, scripted_message,
                                          scripted_timer,   scripted_close};

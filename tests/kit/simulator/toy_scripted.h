@@ -33,4 +33,8 @@
 
 extern const struct program scripted_program;
 
+/* Like "scripted", but reports the value stored under "role". After each reply
+ * to "status?", it runs the script stored under "status". */
+extern const struct program reporter_program;
+
 #endif

@@ -85,12 +85,12 @@ TEST(StoryTest, AnUnknownProgramGetsNoQuorumsAndNamesItsNetworkFaults)
     EXPECT_EQ(
         StepTexts(story).at(0),
         "Client 0 puts \"b\" at node 1. Node 1 stores a record with \"b\".");
-    EXPECT_EQ(StepTexts(story).at(1),
-              "The message \"store\" with \"b\" from node 1 to node 2 is "
-              "duplicated.");
-    EXPECT_EQ(
-        StepTexts(story).at(2),
-        "The message \"store\" with \"b\" from node 1 to node 2 is lost.");
+    EXPECT_EQ(StepTexts(story).at(1), "The message \"store\" with \"b\" "
+                                      "(version 1.1) from node 1 to node 2 is "
+                                      "duplicated.");
+    EXPECT_EQ(StepTexts(story).at(2),
+              "The message \"store\" with \"b\" (version 1.1) from node 1 to "
+              "node 2 is lost.");
 }
 
 TEST(StoryTest, ATraceCanSayThatItsProgramSpeaksAProtocolOfTheKit)
@@ -243,6 +243,34 @@ TEST(StoryTest, HasOtherGetsOnlyIfTheyOverlapOnTheSameNode)
 
     EXPECT_EQ(Times(story, "Client "), 2u) << story;
     EXPECT_EQ(Times(story, "Client 9 "), 1u) << story;
+}
+
+TEST(StoryTest, ShowsALabsOwnFieldsAndReportedValues)
+{
+    const Story story = StoryOfEvents(
+        {R"("e":"open","n":1,"code":0)",
+         R"("e":"note","n":1,"text":"reports: role=idle peers=2 3")",
+         R"("e":"note","n":1,"text":"reports: role=candidate peers=2 3")",
+         R"("e":"fire","n":1,"timer":1,"kind":1000,"arg":0)",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"vote?",)"
+         R"("operation":5,"version":"0.0")",
+         R"("e":"recv","n":2,"from":1,"m":1)",
+         R"("e":"send","n":2,"to":1,"m":2,"kind":"vote",)"
+         R"("numbers":"term=5","payload":"\\x00")",
+         R"("e":"note","n":2,"text":"reports: role=voter")",
+         R"("e":"violation","rule":"R","text":"a vote at #6","n":2)"},
+        "mine");
+
+    EXPECT_EQ(
+        StepTexts(story),
+        (Sentences{
+            "Node 1 reports role=idle peers=2 3. Node 1 reports "
+            "role=candidate.",
+            "Node 2 receives \"vote?\" with version 0.0 and number 5 "
+            "from node 1. It sends \"vote\" with term=5 to node 1. It now "
+            "reports role=voter."}));
+    EXPECT_EQ(story.sentence, "A vote in step 2.");
+    EXPECT_FALSE(story.steps.back().is_wrong);
 }
 
 TEST(StoryTest, AbridgesAHandlerWithThousandsOfEffects)

@@ -268,6 +268,30 @@ TEST(Wire, AReservedKindIsDroppedUnlessTheLabDeclaresIt)
     lab_kinds[LAB_KIND_COUNT - 1] = {};
 }
 
+TEST(Wire, ALabsNumbersRoundTripAndAreShownByName)
+{
+    char text[MESSAGE_NUMBERS_SIZE];
+    message sent = {}, got;
+
+    sent.kind = MESSAGE_100;
+    sent.number1 = UINT64_MAX;
+    lab_kinds[0] = {"append", 1 << 16, 1 << 23};
+    lab_number_names[0] = "term";
+    lab_number_names[1] = "unused";
+    lab_number_names[7] = "commit";
+    for (const uint64_t commit : {0, 3}) {
+        sent.number8 = commit;
+        EXPECT_EQ(Decode(Slice(Encoded(sent)), &got), DYN_OK);
+        ExpectSame(got, sent);
+        EXPECT_TRUE(message_numbers(&got, text));
+        EXPECT_EQ(text,
+                  "term=18446744073709551615 commit=" + std::to_string(commit));
+    }
+    lab_kinds[0] = {};
+    EXPECT_FALSE(message_numbers(&sent, text));
+    std::fill_n(lab_number_names, LAB_NUMBER_COUNT, nullptr);
+}
+
 TEST(Wire, TheProblemOfAnInvalidMessageNamesItsField)
 {
     const Bytes huge(VALUE_SIZE_MAX + 1, 'v');

@@ -260,6 +260,15 @@ std::string RealStage::StatusOf(node_id node)
     return cluster_.Ask(node, {"DYN.STATUS"}).value_or(RespReply()).text;
 }
 
+ReportedValues RealStage::ValuesOf(node_id node)
+{
+    const std::string program = SetupOf(node).program;
+
+    if (!IsRunning(node) || ReportedNames(program).empty())
+        return {};
+    return ParseReportedValues(program, StatusOf(node));
+}
+
 std::string RealStage::Trace()
 {
     return cluster_.Trace(trace_head_);

@@ -52,6 +52,7 @@ class RealStage : public Stage, public FaultTarget
     void Settle() override;
     Entries Stored(node_id node) override;
     std::string StatusOf(node_id node) override;
+    ReportedValues ValuesOf(node_id node) override;
     std::string Trace() override;
     std::string TakePrinted() override;
 

@@ -106,6 +106,10 @@ class SimulatedStage : public Stage
     {
         return world_.StatusOf(node - 1);
     }
+    ReportedValues ValuesOf(node_id node) override
+    {
+        return world_.ValuesOf(node - 1);
+    }
     std::string Trace() override
     {
         return world_.Trace().Text();

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "consistency/history.h"
+#include "judge/support/reported_values.h"
 #include "scenario/fault_script.h"
 #include "simulator/node_host.h"
 
@@ -78,6 +79,8 @@ class Stage
     virtual Entries Stored(node_id node) = 0; // the node may be down
     // Returns a running lab 4 node's reply to the "status?" query.
     virtual std::string StatusOf(node_id node) = 0;
+    // Returns nothing if the node is down. A paused real node cannot reply.
+    virtual ReportedValues ValuesOf(node_id node) = 0;
     virtual std::string Trace() = 0;
     // Returns the lines that the nodes have printed since the last call, unless
     // the nodes print to the terminal directly.

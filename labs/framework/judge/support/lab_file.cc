@@ -120,9 +120,15 @@ size_t IndexOf(const toml::table &table, const char *key,
 
 LabProgram ReadProgram(const toml::table &table)
 {
-    return {RequiredString(table, "name"),
-            protocol(IndexOf(table, "protocol", protocol_names)),
-            guarantee(IndexOf(table, "guarantee", guarantee_names))};
+    LabProgram program = {
+        RequiredString(table, "name"),
+        protocol(IndexOf(table, "protocol", protocol_names)),
+        guarantee(IndexOf(table, "guarantee", guarantee_names))};
+
+    if (const toml::array *names = table["reports"].as_array())
+        for (const toml::node &name : *names)
+            program.reports += name.value_or(std::string()) + " ";
+    return program;
 }
 
 // Rounds the parts' points exactly as labs/course/points.py does.
@@ -256,8 +262,11 @@ LabFile LoadLab(const std::string &path)
         throw std::runtime_error(path + ": '" + error.key +
                                  "' is missing or invalid; fix the TOML file");
     }
-    lab.messages = ReadLabMessages(
-        std::filesystem::path(path).replace_filename("messages.h"));
+    const std::string header =
+        std::filesystem::path(path).replace_filename("messages.h");
+
+    lab.numbers = ReadLabNumbers(header);
+    lab.messages = ReadLabMessages(header);
     return lab;
 }
 
@@ -274,6 +283,8 @@ void Declare(const LabFile &lab)
         row.lab = names.insert(lab.id).first->c_str();
         row.protocol = program.speaks;
         row.guarantee = program.promises;
+        if (!program.reports.empty())
+            row.reports = names.insert(program.reports).first->c_str();
         if (!program_declare(row))
             throw std::runtime_error("the labs declare too many programs; "
                                      "remove some [[program]] tables");
@@ -295,6 +306,9 @@ void LoadTheLab()
     for (const LabMessage &kind : the_lab.messages)
         lab_kinds[kind.number - LAB_KIND_FIRST] = {kind.label.c_str(), kind.has,
                                                    kind.may};
+    std::fill_n(lab_number_names, LAB_NUMBER_COUNT, nullptr);
+    for (const auto &[name, index] : the_lab.numbers)
+        lab_number_names[index] = name.c_str();
 }
 
 const LabFile &TheLab()

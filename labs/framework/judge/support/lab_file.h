@@ -56,6 +56,7 @@ struct LabProgram {
     std::string name;
     protocol speaks;
     guarantee promises;
+    std::string reports = {}; // see program_facts::reports
 };
 
 struct LabFile {
@@ -65,7 +66,9 @@ struct LabFile {
     std::map<std::string, GradedTest> tests; // keyed by "Suite.Name"
     std::vector<HandoutStep> steps;
     std::vector<LabProgram> programs;
-    std::vector<LabMessage> messages; // from the messages.h next to lab.toml
+    // The declarations in the messages.h next to lab.toml.
+    std::vector<LabMessage> messages;
+    LabNumbers numbers;
     // Maps the former names of tests to their replacements; see history.toml.
     std::map<std::string, std::string> renamed;
     // True if a course has selected only some of the lab's tests.

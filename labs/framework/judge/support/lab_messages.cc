@@ -9,6 +9,7 @@ extern "C" {
 
 #include <algorithm>
 #include <fstream>
+#include <functional>
 #include <sstream>
 #include <stdexcept>
 
@@ -34,18 +35,53 @@ std::string WithoutComments(std::string text)
     return text;
 }
 
-uint64_t FieldBit(const std::string &wanted)
+// Returns 0 if message.def has no such field.
+uint64_t KitFieldBit(const std::string &wanted)
 {
 #define MESSAGE_FIELD(number, type, name, text)                                \
     if (wanted == #name)                                                       \
         return uint64_t{1} << number;
 #include "dynamo/message.def"
-    throw std::runtime_error("there is no field '" + wanted +
-                             "'; choose one from dynamo/message.def");
+    return 0;
+}
+
+uint64_t FieldBit(const std::string &name, const LabNumbers &numbers)
+{
+    if (numbers.count(name) > 0)
+        return uint64_t{1} << (LAB_NUMBER_FIRST + numbers.at(name));
+    if (const uint64_t bit = KitFieldBit(name) & ~uint64_t{LAB_NUMBER_FIELDS})
+        return bit;
+    throw std::runtime_error("there is no field '" + name +
+                             "'; choose one from dynamo/message.def, or "
+                             "declare it with LAB_NUMBER");
+}
+
+// Parses the declaration at the start of `text`, and adds it to `numbers`.
+void AddLabNumber(const std::string &text, LabNumbers *numbers)
+{
+    const auto call = Match(
+        text,
+        R"re(^LAB_NUMBER\s*\(\s*([1-8])\s*,\s*"([a-z][a-z0-9_]*)"\s*\))re");
+
+    if (call.empty() || call[2].size() > LAB_NUMBER_NAME_MAX)
+        throw std::runtime_error("write the declaration as in LAB_NUMBER(1, "
+                                 "\"term\"), with a number from 1 to 8 and a "
+                                 "short lowercase name");
+    const size_t index = std::stoul(call[1]) - 1;
+
+    if (KitFieldBit(call[2]) != 0)
+        throw std::runtime_error("dynamo/message.def already has a field '" +
+                                 call[2] + "'; choose another name");
+    for (const auto &[name, other] : *numbers)
+        if (other == index || name == call[2])
+            throw std::runtime_error("\"" + name +
+                                     "\" has the same number or name; change "
+                                     "one of them");
+    numbers->emplace(call[2], index);
 }
 
 // Parses the declaration at the start of `text`.
-LabMessage ParseLabMessage(const std::string &text)
+LabMessage ParseLabMessage(const std::string &text, const LabNumbers &numbers)
 {
     const auto call = Match(
         text, R"re(^LAB_MESSAGE\s*\(\s*([0-9]{1,9})\s*,\s*"([^"]*)"\s*,)re"
@@ -65,7 +101,8 @@ LabMessage ParseLabMessage(const std::string &text)
 
         if (field.empty())
             return kind;
-        (field[1] == "HAS" ? kind.has : kind.may) |= FieldBit(field[2]);
+        (field[1] == "HAS" ? kind.has : kind.may) |=
+            FieldBit(field[2], numbers);
         rest.erase(0, field[0].size());
     }
 }
@@ -87,31 +124,23 @@ void CheckLabel(const std::string &label)
                                  "\"; choose another label");
 }
 
-} // namespace
-
-std::vector<LabMessage> ReadLabMessages(const std::string &path)
+// Calls `parse` with the text that starts at each use of `macro` in a file.
+// Adds the path and the line number to its errors.
+void ForEachDeclaration(const std::string &path, const std::string &macro,
+                        const std::function<void(const std::string &)> &parse)
 {
-    std::vector<LabMessage> kinds;
     std::ostringstream contents;
 
     contents << std::ifstream(path).rdbuf();
     const std::string text = WithoutComments(contents.str());
 
-    for (size_t at = text.find("LAB_MESSAGE"); at != std::string::npos;
-         at = text.find("LAB_MESSAGE", at + 1)) {
+    for (size_t at = text.find(macro); at != std::string::npos;
+         at = text.find(macro, at + 1)) {
         // Skip longer names, such as an include guard.
-        if (Match(text.substr(at), R"(^LAB_MESSAGE\s*\()").empty())
+        if (Match(text.substr(at + macro.size()), R"(^\s*\()").empty())
             continue;
         try {
-            const LabMessage kind = ParseLabMessage(text.substr(at));
-
-            CheckLabel(kind.label);
-            for (const LabMessage &other : kinds)
-                if (other.number == kind.number || other.label == kind.label)
-                    throw std::runtime_error("\"" + other.label +
-                                             "\" has the same number or "
-                                             "label; change one of them");
-            kinds.push_back(kind);
+            parse(text.substr(at));
         } catch (const std::runtime_error &error) {
             const auto line =
                 1 + std::count(text.begin(), text.begin() + long(at), '\n');
@@ -120,6 +149,36 @@ std::vector<LabMessage> ReadLabMessages(const std::string &path)
                                      ": " + error.what());
         }
     }
+}
+
+} // namespace
+
+LabNumbers ReadLabNumbers(const std::string &path)
+{
+    LabNumbers numbers;
+
+    ForEachDeclaration(path, "LAB_NUMBER", [&](const std::string &text) {
+        AddLabNumber(text, &numbers);
+    });
+    return numbers;
+}
+
+std::vector<LabMessage> ReadLabMessages(const std::string &path)
+{
+    const LabNumbers numbers = ReadLabNumbers(path);
+    std::vector<LabMessage> kinds;
+
+    ForEachDeclaration(path, "LAB_MESSAGE", [&](const std::string &text) {
+        const LabMessage kind = ParseLabMessage(text, numbers);
+
+        CheckLabel(kind.label);
+        for (const LabMessage &other : kinds)
+            if (other.number == kind.number || other.label == kind.label)
+                throw std::runtime_error("\"" + other.label +
+                                         "\" has the same number or label; "
+                                         "change one of them");
+        kinds.push_back(kind);
+    });
     return kinds;
 }
 

@@ -1,8 +1,9 @@
-// lab_messages.h: reads the kinds of message that a lab declares in its
-// messages.h, with the macro LAB_MESSAGE (dynamo/message.h).
+// lab_messages.h: reads the kinds of message and the named integer fields that
+// a lab declares in its messages.h, with the macros of dynamo/message.h.
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -15,8 +16,12 @@ struct LabMessage {
     uint64_t has = 0, may = 0; // bit sets of field numbers
 };
 
-// Returns no kinds if the file does not exist. On error, throws
+// Maps each name to the index of its field, which is 0 for number1.
+using LabNumbers = std::map<std::string, size_t>;
+
+// These return nothing if the file does not exist. On error, they throw
 // std::runtime_error with a message that names the file and the line.
+LabNumbers ReadLabNumbers(const std::string &path);
 std::vector<LabMessage> ReadLabMessages(const std::string &path);
 
 } // namespace judge

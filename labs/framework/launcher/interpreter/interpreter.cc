@@ -63,6 +63,12 @@ void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
         throw CommandError(
             "there is no node " + std::to_string(line.highest_node) +
             "; the nodes are 1 to " + std::to_string(setup.members.size()));
+    for (const NemesisNodes *group : {&line.nodes, &line.others})
+        if (group->who == NemesisNodes::Who::Matching)
+            if (const std::string problem =
+                    SelectorProblem(setup.program, group->selector);
+                !problem.empty())
+                throw CommandError(problem);
     if (!simulated && NeedsSimulator(line))
         throw CommandError(noun + kSimulatorAdvice);
     if (command.Has(kNeedsGossip) && setup.gossip_ms == 0)

@@ -13,8 +13,12 @@ std::string ListMessages(const std::vector<WaitingMessage> &messages)
 
     for (size_t i = 0; i < std::min(messages.size(), kMaxListed); i++) {
         text += "\n  " + messages[i].description;
+        if (!messages[i].key.empty() || !messages[i].numbers.empty())
+            text += "   #";
         if (!messages[i].key.empty())
-            text += "   # key " + ScriptWord(messages[i].key);
+            text += " key " + ScriptWord(messages[i].key);
+        if (!messages[i].numbers.empty())
+            text += " " + messages[i].numbers;
     }
     if (messages.size() > kMaxListed)
         text +=
@@ -24,6 +28,10 @@ std::string ListMessages(const std::vector<WaitingMessage> &messages)
 
 bool Selects(const NemesisLine &line, const WaitingMessage &message)
 {
+    for (const std::string &wanted : line.message_numbers)
+        if ((" " + message.numbers + " ").find(" " + wanted + " ") ==
+            std::string::npos)
+            return false;
     return (line.words.empty() || line.words[0] == message.kind) &&
            (line.key.empty() || line.key == message.key) &&
            line.Number("from", message.from) == message.from &&

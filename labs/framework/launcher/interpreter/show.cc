@@ -130,6 +130,9 @@ std::string ShowNode(Stage &stage, node_id node,
     std::string copies,
         text = NodeLabel(node) + " is " + FullStateOf(stage, node) + "\n";
 
+    if (FactsOf(setup.program).is_declared)
+        for (const auto &[name, value] : stage.ValuesOf(node))
+            text += name + ": " + value + "\n";
     if (!CanInspectReplicas(stage))
         return text + ShowEntries(stage, node, "", "");
     const std::vector<KeyCopy> replicas = ReplicasAt(stage, node, keys);

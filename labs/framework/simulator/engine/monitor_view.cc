@@ -17,12 +17,22 @@ const std::vector<node_id> &MonitorView::OwnersOf(std::string_view key)
     return owners_[owned_key] = placement_->Owners(owned_key, setup_.n);
 }
 
+bool MonitorView::HasLastingFault() const
+{
+    for (const Node &node : nodes_.All())
+        if (node.paused || node.processor.Slowdown() > 1 ||
+            node.disk.IsFull() || nodes_.IsClockStopped(node.id - 1))
+            return true;
+    return network_.IsObstructed();
+}
+
 void MonitorView::Break(const BrokenRule &broken)
 {
     Violation violation = t_.ViolationOf(broken.rule, broken.seen);
     BrokenRule shown = broken;
 
-    shown.at = broken.at.value_or(LatestEvent());
+    if (broken.blames_event)
+        shown.at = broken.at.value_or(LatestEvent());
     if (broken.demo)
         demonstrator_.Run(*broken.demo, *this, &shown);
     observers_.Mark(shown.rule, shown.seen, shown.ops,

@@ -13,10 +13,12 @@ class MonitorView final : public MonitoredCluster
 {
   public:
     MonitorView(Trial &t, const Setup &setup, const EventQueue &queue,
-                Observers &observers, const Clients &clients,
-                const Nodes &nodes, CrashDemonstrator &demonstrator)
+                Observers &observers, const Network &network,
+                const Clients &clients, const Nodes &nodes,
+                CrashDemonstrator &demonstrator)
         : t_(t), setup_(setup), queue_(queue), observers_(observers),
-          clients_(clients), nodes_(nodes), demonstrator_(demonstrator)
+          network_(network), clients_(clients), nodes_(nodes),
+          demonstrator_(demonstrator)
     {
     }
 
@@ -49,6 +51,19 @@ class MonitorView final : public MonitoredCluster
     {
         return nodes_.LatestDelivery();
     }
+    bool IsUp(node_id node) const override
+    {
+        return nodes_[node - 1].IsUp();
+    }
+    const ReportedValues &PolledValuesOf(node_id node) const override
+    {
+        return nodes_[node - 1].values;
+    }
+    bool HasLastingFault() const override;
+    uint64_t MessageFaultsEndUs() const override
+    {
+        return network_.MessageFaultsEndUs();
+    }
     [[noreturn]] void Break(const BrokenRule &broken) override;
 
   private:
@@ -56,6 +71,7 @@ class MonitorView final : public MonitoredCluster
     const Setup &setup_;
     const EventQueue &queue_;
     Observers &observers_;
+    const Network &network_;
     const Clients &clients_;
     const Nodes &nodes_;
     CrashDemonstrator &demonstrator_;

@@ -39,6 +39,7 @@ void Network::Transmit(InFlight sent, Moment departs, uint32_t slowdown)
 
     CheckLimit();
     if (!is_local && IsCut(sent.from, sent.to)) {
+        ExtendMessageFaults(queue_.Now());
         observers_.Log("lose").Number("m", number).Whole("why", "cut");
         return;
     }
@@ -49,22 +50,25 @@ void Network::Transmit(InFlight sent, Moment departs, uint32_t slowdown)
     const uint64_t base_latency = LatencyUs(sent.bytes);
     const MessageFaults faults = faults_.OfMessage(number);
     if (faults.lost) {
+        ExtendMessageFaults(queue_.Now());
         RecordStep(StepRecorder::Kind::Action, "drop", sent);
         observers_.Log("lose").Number("m", number).Whole("why", "loss");
         return;
     }
     const uint64_t duplicate = faults.copied_us ? NewNumber() : 0;
     if (faults.copied_us) {
+        const uint64_t due_us =
+            departs.time_us + base_latency + *faults.copied_us;
         InFlight copy = sent;
 
         copy.number = duplicate;
-
+        ExtendMessageFaults(due_us);
         observers_.Log("copy").Number("m", duplicate).Number("of", number);
-        PutInFlight(std::move(copy),
-                    {departs.time_us + base_latency + *faults.copied_us,
-                     departs.depth});
+        PutInFlight(std::move(copy), {due_us, departs.depth});
     }
     const uint64_t latency = (base_latency + faults.late_us) * slowdown;
+    if (latency != base_latency)
+        ExtendMessageFaults(departs.time_us + latency);
     PutInFlight(std::move(sent), {departs.time_us + latency, departs.depth});
     StepRecorder *const recorder = observers_.Recorder();
     if (recorder && faults.copied_us) {
@@ -154,6 +158,8 @@ void Network::Lose(uint64_t number, const char *why)
 
     if (found == in_flight_.end())
         return;
+    if (std::string_view(why) != "down")
+        ExtendMessageFaults(queue_.Now());
     observers_.Log("lose").Number("m", number).Whole("why", why);
     queue_.CancelReadyDelivery(number);
     lost_hash_ += MixSeed(found->second.stable_id, 0);
@@ -170,6 +176,14 @@ void Network::LoseAllFrom(uint32_t node, const char *why)
     std::sort(numbers.begin(), numbers.end());
     for (const uint64_t number : numbers)
         Lose(number, why);
+}
+
+bool Network::IsObstructed() const
+{
+    return std::find(cut_.begin(), cut_.end(), true) != cut_.end() ||
+           std::any_of(
+               overdue_.begin(), overdue_.end(),
+               [&](const Event &event) { return Find(event.id) != nullptr; });
 }
 
 // ---- Links ----

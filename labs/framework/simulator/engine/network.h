@@ -10,6 +10,7 @@
 #include "simulator/engine/fault_schedule.h"
 #include "simulator/engine/observers.h"
 
+#include <algorithm>
 #include <unordered_map>
 #include <utility>
 
@@ -80,6 +81,19 @@ class Network
         return lost_hash_;
     }
 
+    // Returns the time of the latest loss or, if it is later, the time at which
+    // the last delayed message is due. Messages to crashed nodes are ignored.
+    uint64_t MessageFaultsEndUs() const
+    {
+        return message_faults_end_us_;
+    }
+    void ExtendMessageFaults(uint64_t until_us)
+    {
+        message_faults_end_us_ = std::max(message_faults_end_us_, until_us);
+    }
+    // Returns whether a link is cut, or a held message is overdue.
+    bool IsObstructed() const;
+
     // ---- Links. A cut affects only the messages that are sent after it. ----
 
     void SetCut(uint32_t from, uint32_t to, bool on);
@@ -131,7 +145,7 @@ class Network
     FaultSchedule &faults_;
     Observers &observers_;
     std::unordered_map<uint64_t, InFlight> in_flight_;
-    uint64_t next_number_ = 1, lost_hash_ = 0;
+    uint64_t next_number_ = 1, lost_hash_ = 0, message_faults_end_us_ = 0;
     std::vector<uint64_t> sent_; // the number of messages sent by each node
     std::vector<bool> cut_;      // indexed by from * setup_.nodes + to
     std::vector<std::optional<uint64_t>> cut_at_;

@@ -2,6 +2,7 @@
 // EffectApplier modify it.
 #pragma once
 
+#include "judge/support/reported_values.h"
 #include "simulator/engine/disk.h"
 #include "simulator/engine/processor.h"
 #include "simulator/setup.h"
@@ -52,6 +53,7 @@ struct Node {
     uint64_t clock_ms = 0; // never goes backwards
     std::unordered_map<uint64_t, SetTimer> timers;
     PollDetector poll_detector;
+    ReportedValues values; // the result of the latest Nodes::PollValues
 
     bool paused = false;
     std::vector<Event> parked; // events queued during a pause

@@ -1,7 +1,6 @@
 // node_handlers.cc: runs a node's handler for each kind of event (nodes.h).
 #include "simulator/engine/byzantine.h"
 #include "simulator/engine/nodes.h"
-#include "simulator/owned_message.h"
 #include "simulator/requests.h"
 #include "trace/format.h"
 
@@ -231,30 +230,6 @@ std::optional<int> Nodes::SendCommand(uint32_t node, node_id who,
     return administrator_.Result();
 }
 
-// The "status?" handler only sends a reply, so its effects need not be applied.
-std::string Nodes::StatusOf(uint32_t node)
-{
-    Node &state = nodes_.at(node);
-    OwnedMessage request;
-    Effects effects;
-    message reply = {};
-    int decoded = DYN_OK;
-
-    request.kind = MESSAGE_ASK_STATUS;
-    Guarded(
-        node,
-        [&] {
-            effects = state.host->Message(ClockMs(node), kClientSender,
-                                          Slice(BytesOf(request)), &decoded);
-        },
-        false);
-    // Skip the notes that precede the reply.
-    const size_t first = FirstEffects(effects, 0).count;
-    if (first < effects.count)
-        (void)message_decode(&reply, effects.list[first].bytes);
-    return std::string(View(reply.value));
-}
-
 // ---- Before and after every handler ----
 
 bool Nodes::WaitForProcessor(const Event &event)
@@ -322,6 +297,8 @@ void Nodes::Apply(uint32_t node, const Effects &effects)
     state.effects_done += count;
     if (StepRecorder *recorder = observers_.Recorder())
         recorder->CountEffects(count);
+    if (count == total && polls_values_)
+        PollValues(node);
     if (count == total)
         observers_.Notify(&Monitor::OnHandlerEnd, state.id);
     if (dies && state.IsUp()) {

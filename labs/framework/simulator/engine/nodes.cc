@@ -37,14 +37,19 @@ NodeSetup Nodes::SetupOf(uint32_t node) const
     return opened;
 }
 
+uint64_t Nodes::SkewedTimeMs(uint32_t node) const
+{
+    const int64_t local_ms =
+        static_cast<int64_t>(queue_.Now() / kMs) + nodes_[node].skew_ms + 1000;
+
+    return static_cast<uint64_t>(std::max<int64_t>(local_ms, 0));
+}
+
 uint64_t Nodes::ClockMs(uint32_t node)
 {
     Node &state = nodes_[node];
-    const int64_t local_ms =
-        static_cast<int64_t>(queue_.Now() / kMs) + state.skew_ms + 1000;
 
-    state.clock_ms = std::max(
-        state.clock_ms, static_cast<uint64_t>(std::max<int64_t>(local_ms, 0)));
+    state.clock_ms = std::max(state.clock_ms, SkewedTimeMs(node));
     return state.clock_ms;
 }
 
@@ -106,6 +111,7 @@ void Nodes::Crash(uint32_t node, size_t unsynced_kept)
     // The number of lost writes is part of the node's state.
     state.history_hash = MixSeed(state.history_hash, MixSeed(lost, 2));
     state.host.reset();
+    state.values.clear();
     state.crash.is_armed = false;
     state.crash.after.reset();
     state.paused = false;

@@ -1,5 +1,6 @@
 // nodes.h: the nodes of a simulated cluster. nodes.cc starts, crashes and
-// pauses them, and node_handlers.cc runs their handlers.
+// pauses them, node_handlers.cc runs their handlers, and node_status.cc
+// requests their status.
 //
 // Any function that runs a handler may throw a Violation.
 #pragma once
@@ -56,6 +57,11 @@ class Nodes
     void Resume(uint32_t node);
     void Slow(uint32_t node, uint32_t factor);
     void Skew(uint32_t node, int64_t ms);
+    // A clock that was set back stands still until the time catches up with it.
+    bool IsClockStopped(uint32_t node) const
+    {
+        return nodes_[node].clock_ms > SkewedTimeMs(node);
+    }
     void SetFullDisk(uint32_t node, bool full);
     void SetFailingSync(uint32_t node, bool fails)
     {
@@ -81,7 +87,12 @@ class Nodes
     // Sends `node` a command to add `who`, or to remove it if `weight` is 0.
     // Commands are never queued. See World::AdminJoin.
     std::optional<int> SendCommand(uint32_t node, node_id who, uint32_t weight);
-    std::string StatusOf(uint32_t node); // see World::StatusOf
+
+    // ---- Status (see world.h) ----
+
+    std::string StatusOf(uint32_t node);
+    ReportedValues ValuesOf(uint32_t node);
+    std::vector<uint32_t> Matching(const std::string &selector);
 
     // ---- Totals ----
 
@@ -114,6 +125,7 @@ class Nodes
     void CheckMemoryLimit(size_t more);
 
   private:
+    uint64_t SkewedTimeMs(uint32_t node) const;
     uint64_t ClockMs(uint32_t node);
     // Runs `action`. If it throws a Violation, adds the node and the time to
     // the message and records the violation in the trace. `is_logged` means
@@ -139,6 +151,11 @@ class Nodes
     // Adds a note to the trace if the current event was queued for long.
     void LogQueueDelay(uint32_t node);
     void LogPrinted(uint32_t node);
+    std::string RequestStatus(uint32_t node, uint64_t clock_ms);
+    [[noreturn]] void RejectSideEffect(uint32_t node);
+    ReportedValues RequestValues(uint32_t node);
+    // Updates Node::values, and adds any change to the trace.
+    void PollValues(uint32_t node);
 
     Trial &t_;
     const Setup &setup_;
@@ -150,6 +167,10 @@ class Nodes
     Administrator &administrator_;
     std::vector<Node> nodes_;
     EffectApplier effects_;
+    // A lab's own program is polled after every handler, whether or not
+    // anything reads its values. Inspecting a run therefore cannot change it.
+    const bool polls_values_ = FactsOf(setup_.program).is_declared &&
+                               FactsOf(setup_.program).reports != nullptr;
     uint64_t handlers_ = 0, polls_ = 0, last_moment_ = 0, latest_delivery_ = 0;
     size_t unchecked_bytes_ = 0;
 };

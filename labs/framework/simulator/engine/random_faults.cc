@@ -18,7 +18,10 @@ static std::string Ids(const std::vector<uint32_t> &indexes)
 
 void RandomFaults::Inject(Strike strike)
 {
-    const uint32_t node = strike == Strike::Cut ? 0 : AnyNode();
+    const std::optional<uint32_t> preferred = PreferredNode();
+    const uint32_t node = preferred               ? *preferred
+                          : strike == Strike::Cut ? 0
+                                                  : AnyNode();
 
     switch (strike) {
     case Strike::Crash:
@@ -26,7 +29,7 @@ void RandomFaults::Inject(Strike strike)
             nodes_.ArmRandomCrash(node, RandomEndTime() + 5 * kMs);
         return;
     case Strike::Cut:
-        return InjectCut();
+        return preferred ? Isolate(node) : InjectCut();
     case Strike::OneWayCut:
         if (const uint32_t to = AnyNode(); to != node)
             CutApart({node}, {to}, true, RandomEndTime());
@@ -49,6 +52,27 @@ void RandomFaults::Inject(Strike strike)
     case Strike::Wipe:
         return InjectWipe(node);
     }
+}
+
+std::optional<uint32_t> RandomFaults::PreferredNode()
+{
+    if (setup_.faults.prefer.empty())
+        return std::nullopt;
+    const std::vector<uint32_t> nodes = nodes_.Matching(setup_.faults.prefer);
+
+    if (nodes.empty() || t_.Choose(4) == 3)
+        return std::nullopt;
+    return nodes[t_.Choose(nodes.size())];
+}
+
+void RandomFaults::Isolate(uint32_t node)
+{
+    std::vector<uint32_t> others;
+
+    for (uint32_t other = 0; other < setup_.nodes; other++)
+        if (other != node)
+            others.push_back(other);
+    CutApart({node}, others, false, RandomEndTime());
 }
 
 void RandomFaults::InjectCut()

@@ -27,11 +27,15 @@ class RandomFaults
     }
 
   private:
-    // Returns a random time within the next 300 ms.
+    // Returns a random time within Faults::strike_ms from now.
     uint64_t RandomEndTime()
     {
-        return queue_.Now() + (1 + t_.Choose(300)) * kMs;
+        return queue_.Now() + (1 + t_.Choose(setup_.faults.strike_ms)) * kMs;
     }
+    // Randomly decides whether to target a node that matches Faults::prefer,
+    // and returns that node if so.
+    std::optional<uint32_t> PreferredNode();
+    void Isolate(uint32_t node);
     // Partitions the nodes into two random groups.
     void InjectCut();
     // Cuts the links between two groups of nodes.

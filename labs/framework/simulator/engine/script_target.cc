@@ -38,6 +38,10 @@ class ScriptTarget : public FaultTarget, public SimulatedFaults
     {
         return StateOf(node).disk.Number();
     }
+    ReportedValues ValuesOf(node_id node) override
+    {
+        return nodes_.ValuesOf(node - 1);
+    }
     void Crash(node_id node) override
     {
         nodes_.Crash(node - 1, 0);

@@ -68,8 +68,8 @@ class Simulation
                                 faults, network, clients, nodes};
     CrashDemonstrator demonstrator_{setup,   queue,   observers, faults,
                                     network, clients, nodes};
-    MonitorView view_{t,       setup, queue,        observers,
-                      clients, nodes, demonstrator_};
+    MonitorView view_{t,       setup,   queue, observers,
+                      network, clients, nodes, demonstrator_};
     // These two are created on first use.
     std::unique_ptr<FaultTarget> script_target_;
     std::optional<FaultInterpreter> interpreter_;

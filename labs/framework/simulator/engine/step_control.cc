@@ -5,6 +5,10 @@
 #include "simulator/engine/simulation.h"
 #include "trace/reader.h"
 
+extern "C" {
+#include "wire/wire.h"
+}
+
 #include <algorithm>
 #include <utility>
 
@@ -46,10 +50,12 @@ std::vector<WaitingMessage> StepControl::Messages() const
         const std::string kind = KindWord(decoded.kind);
         const node_id from = sent->from + 1, to = sent->to + 1;
         const size_t position = ++counts[{kind, from, to}];
+        char numbers[MESSAGE_NUMBERS_SIZE];
 
-        messages.push_back({sent->number, from, to, kind,
-                            std::string(View(decoded.key)),
-                            MessageDescription(position, kind, from, to)});
+        message_numbers(&decoded, numbers);
+        messages.push_back(
+            {sent->number, from, to, kind, std::string(View(decoded.key)),
+             MessageDescription(position, kind, from, to), numbers});
     }
     return messages;
 }
@@ -77,6 +83,7 @@ void StepControl::Postpone(uint64_t number, uint64_t us)
     if (auto event = simulation_.network.Unschedule(number)) {
         event->time = simulation_.queue.Now() + us;
         simulation_.queue.PutBack(*event);
+        simulation_.network.ExtendMessageFaults(event->time);
     }
 }
 

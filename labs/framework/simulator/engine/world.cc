@@ -296,6 +296,16 @@ std::optional<bool> World::Joined(node_id who) const
     return simulation_->administrator.Joined(who);
 }
 
+ReportedValues World::ValuesOf(uint32_t node)
+{
+    return simulation_->nodes.ValuesOf(node);
+}
+
+std::vector<uint32_t> World::NodesWith(const std::string &selector)
+{
+    return simulation_->nodes.Matching(selector);
+}
+
 std::string World::StatusOf(uint32_t node)
 {
     return simulation_->nodes.StatusOf(node);

@@ -1,14 +1,15 @@
 // monitor.h: the interface of protocol monitors, which watch every event of a
 // simulated cluster and stop the run at the first event that breaks a rule.
 //
-// A monitor sees only messages, effects, and the replies of restarted copies of
-// nodes (node_copy.h). It never interprets a node's store, operation numbers or
-// timers, because the headers leave those to the implementation. Monitors make
-// no random choices, so they do not change the course of a run.
+// The kit's monitors see only messages, effects, and the replies of restarted
+// copies of nodes (node_copy.h). They never interpret a node's store, operation
+// numbers or timers, because the headers leave those to the implementation.
+// Monitors make no random choices, so they do not change the course of a run.
 #pragma once
 
 #include "consistency/history.h"
 #include "judge/support/harm.h"
+#include "judge/support/reported_values.h"
 #include "simulator/node_host.h"
 
 #include <functional>
@@ -61,6 +62,7 @@ struct BrokenRule {
     // The trace event that broke the rule, if it is not the latest event.
     std::optional<uint64_t> at = {};
     std::optional<CrashDemo> demo = {};
+    bool blames_event = true; // if false, the report marks no step as wrong
 };
 
 // A monitor's view of the cluster.
@@ -82,6 +84,14 @@ class MonitoredCluster
     virtual bool AssumesNoCrashes() const = 0; // see Trial::AssumeNoCrashes
     // Returns the trace ID of the most recently delivered message.
     virtual uint64_t LatestDelivery() const = 0;
+
+    virtual bool IsUp(node_id node) const = 0;
+    // Returns the values that a lab's own program reported most recently.
+    virtual const ReportedValues &PolledValuesOf(node_id node) const = 0;
+    // Returns whether a link is cut or held, or a node is paused, is slow, or
+    // has a full disk or a stopped clock.
+    virtual bool HasLastingFault() const = 0;
+    virtual uint64_t MessageFaultsEndUs() const = 0; // see engine/network.h
 
     // Records the violation in the trace and fails the test.
     [[noreturn]] virtual void Break(const BrokenRule &broken) = 0;

@@ -1,6 +1,7 @@
 #include "simulator/monitors/monitor_list.h"
 
 #include "judge/support/options.h"
+#include "simulator/monitors/invariant_monitor.h"
 #include "simulator/monitors/register_monitors.h"
 #include "simulator/monitors/repair_monitors.h"
 #include "simulator/monitors/store_monitors.h"
@@ -36,6 +37,8 @@ std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
         add(RepairMonitors());
     if (is_register || is_store)
         add({DeadlineMonitor(), RetryMonitor()});
+    if (HasInvariants(program))
+        add({InvariantMonitor()});
     return monitors;
 }
 

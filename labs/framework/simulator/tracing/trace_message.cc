@@ -206,13 +206,16 @@ void LogMessage(TraceLog::Line *line, slice bytes)
     }
     // The tools know nothing about the contents of a lab's own messages.
     const bool is_declared = int{m.kind} >= LAB_KIND_FIRST;
+    const uint64_t fields = message_fields(&m) & ~uint64_t{LAB_NUMBER_FIELDS};
+    char numbers[MESSAGE_NUMBERS_SIZE];
 
     line->Whole("kind", message_label(m.kind));
     if (!is_declared)
         LogDecodedFields(line, m);
+    else if (message_numbers(&m, numbers))
+        line->Whole("numbers", numbers);
 #define MESSAGE_FIELD(number, type, name, text)                                \
-    if ((is_declared || number > kLastDecodedField) &&                         \
-        (message_fields(&m) >> number & 1))                                    \
+    if ((is_declared || number > kLastDecodedField) && (fields >> number & 1)) \
         LogField(line, #name, m.name);
 #include "dynamo/message.def"
 }

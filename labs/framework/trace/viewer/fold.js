@@ -49,7 +49,7 @@ function continuesRow(row, event) {
 
 // The fields of a send event that a brief description omits, or shows without their names.
 const envelopeFields = ["e", "i", "t", "n", "to", "m", "of", "kind", "operation", "payload"];
-const unnamedFields = ["key", "version", "value", "versions", "invalid"];
+const unnamedFields = ["key", "version", "value", "versions", "invalid", "numbers"];
 
 // Describes a message's contents briefly, as in: x 3.1 "b"
 function contentsOf(message) {
@@ -57,6 +57,7 @@ function contentsOf(message) {
   const text = (value) => (typeof value === "string" ? value : JSON.stringify(value));
   return [
     fields.invalid && `(${fields.invalid})`,
+    fields.numbers,
     tags.size,
     fields.key,
     fields.version ?? (versionLabels.includes(message.label) && "0.0"),
