@@ -81,13 +81,14 @@ def test_a_mistake_is_named(old: str, new: str, message: str, tmp_path: Path) ->
 
 def test_the_loader_knows_the_tables_of_programs_c() -> None:
     source = (ROOT / "labs/framework/base/programs.c").read_text()
-    protocols, guarantees, rows = (
+    protocols, guarantees, _ = (
         re.findall(r'"([\w-]+)"', table)
         for table in re.findall(r"(?s)] = {.*?};", source)
     )
     assert set(lab_loader.PROTOCOLS) < set(protocols)
     assert list(lab_loader.GUARANTEES) == guarantees
-    assert set(lab_loader.KIT_PROGRAMS) == {*rows[::2], "failure"}
+    names = re.findall(r'\.name = "(\w+)"', source)
+    assert set(lab_loader.KIT_PROGRAMS) == {*names, "failure"}
 
 
 @pytest.mark.parametrize(
