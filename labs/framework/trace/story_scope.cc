@@ -233,14 +233,21 @@ void StoryScope::FindInterruptedHandler()
 {
     if (!trace.run.HasOwnProtocol() || !violation.ops.empty())
         return;
-    for (size_t i = end;
-         i-- > 0 && trace.events[i].time_us == violation.time_us;)
-        if (violation.n ? trace.events[i].n == violation.n &&
-                              BeginsHandler(trace.events[i])
-                        : i + 1 == end && !trace.events[i].op) {
+    for (size_t i = end; i-- > 0;) {
+        const TraceEvent &event = trace.events[i];
+
+        if (event.time_us != violation.time_us)
+            return;
+        if (!violation.n) { // only the last event identifies the handler
+            if (!event.op)
+                essential.insert(HandlerOf(trace, links, i));
+            return;
+        }
+        if (event.n == violation.n && BeginsHandler(event)) {
             essential.insert(HandlerOf(trace, links, i));
             return;
         }
+    }
 }
 
 // Finds replies that belong to another request but may have been counted

@@ -297,10 +297,11 @@ void Nodes::Apply(uint32_t node, const Effects &effects)
     state.effects_done += count;
     if (StepRecorder *recorder = observers_.Recorder())
         recorder->CountEffects(count);
-    if (count == total && polls_values_)
-        PollValues(node);
-    if (count == total)
+    if (count == total) {
+        if (polls_values_)
+            PollValues(node);
         observers_.Notify(&Monitor::OnHandlerEnd, state.id);
+    }
     if (dies && state.IsUp()) {
         const size_t kept = CrashLosingWrites(node);
         // A mostly idle node may crash after its planned restart time has

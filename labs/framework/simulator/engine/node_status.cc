@@ -12,8 +12,8 @@ extern "C" {
 namespace judge::engine
 {
 
-// One such mistake stops every test, so it is charged once, like the rule of a
-// protocol monitor.
+// A side effect in the "status?" handler would fail every test, so it is
+// charged once, like the rule of a protocol monitor.
 void Nodes::RejectSideEffect(uint32_t node)
 {
     Violation violation =
@@ -66,7 +66,7 @@ ReportedValues Nodes::RequestValues(uint32_t node)
 {
     const std::string status = RequestStatus(node, nodes_[node].clock_ms);
 
-    // Otherwise, the trace would attribute this output to the next handler.
+    // Discard printed output, which would be attributed to the next handler.
     if (observers_.Trace().On())
         nodes_[node].host->TakePrinted();
     return ParseReportedValues(setup_.program, status);

@@ -57,7 +57,8 @@ class Nodes
     void Resume(uint32_t node);
     void Slow(uint32_t node, uint32_t factor);
     void Skew(uint32_t node, int64_t ms);
-    // A clock that was set back stands still until the time catches up with it.
+    // Clocks never go backwards, so a negative skew stops a clock until the
+    // skewed time reaches its last reading.
     bool IsClockStopped(uint32_t node) const
     {
         return nodes_[node].clock_ms > SkewedTimeMs(node);
