@@ -53,6 +53,8 @@ struct NemesisLine {
     std::vector<std::string> message_numbers; // such as "term=5"
     // Maps each keyword in the line to the number that follows it, or to 0.
     std::map<std::string, int64_t> keywords;
+    // Maps a keyword to the selector that follows it in place of a node.
+    std::map<std::string, std::string> node_selectors;
     uint32_t highest_node = 0; // the highest node ID in any argument
 
     bool Has(const std::string &keyword) const

@@ -124,6 +124,8 @@ class SyntaxMatcher
             line_.key = Key();
         else if (name == "VALUE")
             line_.value = Value();
+        else if (name == "NODE" && IsAtSelector())
+            line_.node_selectors[keyword_] = in_.Next();
         else if (name == "NODE")
             line_.keywords[keyword_] = NoteNode(in_.Node());
         else if (name == "NODES")

@@ -6,7 +6,8 @@
 //     from|to        one of these keywords          Has("from")
 //     [at NODE]      an optional clause; adjacent clauses may be in any order
 //     1..1000        an integer in that range       Number(preceding keyword)
-//     NODE           a node                         Number(preceding keyword)
+//     NODE           a node, or a selector such     Number(preceding keyword),
+//                    as role=leader                 node_selectors
 //     MS             a time, stored in microseconds Number(preceding keyword)
 //     NODES, OTHERS  a group of nodes               nodes, others
 //     KEY, VALUE     any word                       key, value

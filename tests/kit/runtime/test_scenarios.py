@@ -117,6 +117,23 @@ def test_hints_suspicions_and_members(tmp_path, real):
 
 
 @BOTH
+def test_a_node_is_selected_by_a_peer_that_it_suspects(tmp_path, real):
+    status, output = run(
+        tmp_path,
+        """cluster program dynamo gossip_ms 0 sync_ms 0
+        crash 1 4
+        put cart milk at 3
+        show node suspects=4
+        crash suspects=1
+        """,
+        real,
+    )
+    assert status == 0, output
+    assert "node 3 is up\n" in output
+    assert [event["n"] for event in events(tmp_path, "crash")] == [1, 4, 3]
+
+
+@BOTH
 def test_faults_affect_the_background_load(tmp_path, real):
     text = "load 100\nwait 300\nload\ncrash 2 3\nwait 500\nload off\n"
     status, output = run(tmp_path, REGISTER + text, real)

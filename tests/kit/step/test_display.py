@@ -114,6 +114,16 @@ def test_the_stores_stay_visible_after_a_violation(
                 )
 
 
+@pytest.mark.parametrize("width", [360, 1366])
+def test_a_card_shows_the_suspected_peers(dynamo: Page, width: int) -> None:
+    assert "suspects" not in dynamo.text("#cards")
+    for line in ("crash 1 4", "put cart milk at 3", "run 500"):
+        dynamo.command(line)
+    set_viewport(dynamo.browser, width, 768)
+    assert "suspects=1 4" in dynamo.texts("#cards ins")
+    assert not clipped(dynamo.browser, "#cards ins")
+
+
 def test_shows_keys_and_values_as_they_were_typed(dynamo: Page) -> None:
     dynamo.press("k")
     dynamo.type(f"Zoë\t{'ö' * 35}\t€{'é' * 21}\n")

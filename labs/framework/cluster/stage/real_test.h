@@ -23,8 +23,9 @@
 namespace judge
 {
 
-// Returns a setup with N = 3, R = W = 2 and short timeouts. Lab 4's background
-// tasks are disabled.
+// Returns a setup with N = 3, R = W = 2 and lab 4's background tasks disabled.
+// Requests time out after 200 ms, so raise give_up_ms if your protocol can take
+// longer, for example to elect a leader.
 RealSetup RealTestSetup(const std::string &program, uint32_t nodes);
 
 class RealTest : public RealStage

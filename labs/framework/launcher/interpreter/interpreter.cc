@@ -27,6 +27,13 @@ bool NeedsSimulator(const NemesisLine &line)
     return line.command->Has(kSimulatorOnly) || line.after_events > 0;
 }
 
+void CheckSelector(const std::string &selector, const NodeSetup &setup)
+{
+    if (const std::string problem = SelectorProblem(setup.program, selector);
+        !problem.empty())
+        throw CommandError(problem);
+}
+
 CommandError ErrorAt(const Nemesis &script, size_t line,
                      const std::string &text)
 {
@@ -65,10 +72,9 @@ void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
             "; the nodes are 1 to " + std::to_string(setup.members.size()));
     for (const NemesisNodes *group : {&line.nodes, &line.others})
         if (group->who == NemesisNodes::Who::Matching)
-            if (const std::string problem =
-                    SelectorProblem(setup.program, group->selector);
-                !problem.empty())
-                throw CommandError(problem);
+            CheckSelector(group->selector, setup);
+    for (const auto &[keyword, selector] : line.node_selectors)
+        CheckSelector(selector, setup);
     if (!simulated && NeedsSimulator(line))
         throw CommandError(noun + kSimulatorAdvice);
     if (command.Has(kNeedsGossip) && setup.gossip_ms == 0)
@@ -188,6 +194,26 @@ void Interpreter::Execute(const NemesisLine &line, uint64_t round)
             throw CommandError("this command works only at the prompt");
         RunFault(line, round);
     }
+}
+
+node_id Interpreter::NodeAfter(const std::string &keyword,
+                               const NemesisLine &line) const
+{
+    const auto selector = line.node_selectors.find(keyword);
+    std::vector<node_id> matching;
+
+    if (selector == line.node_selectors.end())
+        return node_id(line.Number(keyword));
+    for (const node_id node : stage_.Nodes())
+        if (MatchesSelector(stage_.ValuesOf(node), selector->second))
+            matching.push_back(node);
+    if (matching.empty())
+        throw CommandError("no node reports " + QuoteWord(selector->second));
+    if (matching.size() > 1)
+        throw CommandError("several nodes report " +
+                           QuoteWord(selector->second) +
+                           ", so choose one by its number");
+    return matching[0];
 }
 
 void Interpreter::ExecuteOrSkip(const NemesisLine &line)

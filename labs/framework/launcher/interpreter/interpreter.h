@@ -131,6 +131,10 @@ class Interpreter
     void Schedule(const NemesisLine &line);
     void Execute(const NemesisLine &line, uint64_t round);
     void ExecuteOrSkip(const NemesisLine &line);
+    // Returns the node that follows `keyword` in the line, or 0 if there is
+    // none. Throws a CommandError unless a selector matches exactly one node.
+    node_id NodeAfter(const std::string &keyword,
+                      const NemesisLine &line) const;
     void RunFault(const NemesisLine &line, uint64_t round);
     // Returns the time at which RunDueActions must be called next, or kNever.
     uint64_t NextActionUs() const;

@@ -100,7 +100,7 @@ std::string Interpreter::WithClientNames(std::string text) const
 node_id Interpreter::CoordinatorFor(const NemesisLine &line)
 {
     const node_id previous = ClientNamed(line.client).node;
-    const auto requested = node_id(line.Number("at"));
+    const node_id requested = NodeAfter("at", line);
     const std::string named = std::to_string(requested);
 
     if (requested != 0 && !stage_.IsUp(requested))

@@ -152,7 +152,7 @@ void Interpreter::RunShowKey(const NemesisLine &line)
 
 void Interpreter::RunShowNode(const NemesisLine &line)
 {
-    hooks_.print(ShowNode(stage_, node_id(line.Number("node")),
+    hooks_.print(ShowNode(stage_, NodeAfter("node", line),
                           {keys_.begin(), keys_.end()}));
 }
 

@@ -26,16 +26,14 @@ std::string ListMessages(const std::vector<WaitingMessage> &messages)
     return messages.empty() ? "nothing is in flight" : text;
 }
 
-bool Selects(const NemesisLine &line, const WaitingMessage &message)
+bool HasSelectedContents(const NemesisLine &line, const WaitingMessage &message)
 {
     for (const std::string &wanted : line.message_numbers)
         if ((" " + message.numbers + " ").find(" " + wanted + " ") ==
             std::string::npos)
             return false;
     return (line.words.empty() || line.words[0] == message.kind) &&
-           (line.key.empty() || line.key == message.key) &&
-           line.Number("from", message.from) == message.from &&
-           line.Number("to", message.to) == message.to;
+           (line.key.empty() || line.key == message.key);
 }
 
 } // namespace
@@ -73,11 +71,14 @@ std::vector<uint64_t> Interpreter::SelectMessages(const NemesisLine &line) const
 {
     const std::vector<WaitingMessage> messages = Steps().Messages();
     const size_t position = static_cast<size_t>(line.Number("nth", 1));
+    const node_id from = NodeAfter("from", line), to = NodeAfter("to", line);
     std::vector<uint64_t> selected;
     bool matched_local = false;
 
     for (const WaitingMessage &message : messages) {
-        if (!Selects(line, message))
+        if (!HasSelectedContents(line, message) ||
+            (from != 0 && from != message.from) ||
+            (to != 0 && to != message.to))
             continue;
         if (message.from == message.to && !line.Has("deliver"))
             matched_local = true;
@@ -124,7 +125,7 @@ void Interpreter::RunPostpone(const NemesisLine &line)
 
 void Interpreter::RunFire(const NemesisLine &line)
 {
-    const auto node = static_cast<node_id>(line.Number("fire"));
+    const node_id node = NodeAfter("fire", line);
     const std::string name = "node " + std::to_string(node);
     const auto timer = Steps().NextTimer(node);
 
@@ -225,7 +226,7 @@ void Interpreter::RunContext(const NemesisLine &line)
 
 void Interpreter::RunAdmin(const NemesisLine &line)
 {
-    (void)stage_.Simulator()->AdminJoin(uint32_t(line.Number("admin")) - 1,
+    (void)stage_.Simulator()->AdminJoin(NodeAfter("admin", line) - 1,
                                         node_id(line.Number("member")),
                                         uint32_t(line.Number("weight")));
 }
