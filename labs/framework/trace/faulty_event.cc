@@ -140,7 +140,9 @@ bool IsQuery(const Trace &trace, const TraceLinks &links, size_t handler)
 {
     const TraceEvent *message = MessageReceivedBy(trace, links, handler);
 
+    // A request in a lab's own protocol, such as "vote?", may change the node.
     return message != nullptr && IsQueryLabel(*message->label) &&
+           (!trace.run.HasOwnProtocol() || message->label == "status?") &&
            (!trace.run.relayed || IsTestSender(trace.run, *message->n));
 }
 
@@ -166,6 +168,20 @@ size_t HandlerOf(const Trace &trace, const TraceLinks &links, size_t index)
     return links.events[index].handler;
 }
 
+size_t LastScriptedInput(const Trace &trace, const TraceLinks &links)
+{
+    for (size_t i = trace.events.size(); i-- > 0;) {
+        const TraceEvent &event = trace.events[i];
+
+        if (event.n == trace.run.tested && BeginsHandler(event) &&
+            (event.kind == "note" ||
+             (event.kind == "recv" && event.from != event.n)) &&
+            !IsQuery(trace, links, i))
+            return i;
+    }
+    return kNoEvent;
+}
+
 size_t CheckedHandler(const Trace &trace, const TraceLinks &links)
 {
     if (!trace.run.tested || links.violations.empty())
@@ -181,6 +197,11 @@ size_t CheckedHandler(const Trace &trace, const TraceLinks &links)
     const auto at = std::find(handlers.begin(), handlers.end(), suspect);
 
     if (at == handlers.end())
+        return kNoEvent;
+    // In a lab's own protocol, a timer or a message to the node itself may only
+    // reveal a mistake in the handler for the test's input.
+    if (trace.run.HasOwnProtocol() &&
+        suspect != LastScriptedInput(trace, links))
         return kNoEvent;
     const TraceEvent *message = MessageReceivedBy(trace, links, suspect);
     // It may be right to ignore a timer or a duplicate reply, and a note may

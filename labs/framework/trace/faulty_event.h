@@ -35,6 +35,10 @@ size_t FaultyEvent(const Trace &trace, const TraceLinks &links);
 // it is the handler that received the request or sent the reply.
 size_t HandlerOf(const Trace &trace, const TraceLinks &links, size_t index);
 
+// Returns the last handler in a single-node test for a message or request that
+// the test sent, other than a query.
+size_t LastScriptedInput(const Trace &trace, const TraceLinks &links);
+
 // Returns the handler whose result failed a check in a single-node test,
 // provided that only the test's own queries have run since that handler.
 size_t CheckedHandler(const Trace &trace, const TraceLinks &links);

@@ -72,8 +72,8 @@ void MarkWrongStep(const StoryScope &scope, Story *story)
 
 // Attaches debug output to the step for the handler that printed it, or else to
 // the latest step of the same operation. In a lab's own protocol, a handler
-// inherits an operation from whatever triggered it, however long ago, so output
-// goes to the latest step instead.
+// inherits an operation from whatever triggered it, however long ago, so all
+// output goes to the latest step, which also keeps it in order.
 void AttachNotes(const StoryScope &scope, Story *story)
 {
     constexpr size_t kMaxNotes = 6;
@@ -95,11 +95,13 @@ void AttachNotes(const StoryScope &scope, Story *story)
             by_operation[*link.op] = by_event[i];
         if (event.kind != "note" || by_event.count(i) > 0)
             continue;
-        StoryStep *step =
-            by_event.count(link.handler) > 0   ? by_event[link.handler]
-            : !link.op                         ? nullptr
-            : scope.trace.run.HasOwnProtocol() ? latest
-                                               : by_operation[*link.op];
+        const bool has_own_step = by_event.count(link.handler) > 0;
+
+        if (!has_own_step && !link.op)
+            continue;
+        StoryStep *step = scope.trace.run.HasOwnProtocol() ? latest
+                          : has_own_step ? by_event[link.handler]
+                                         : by_operation[*link.op];
         if (step == nullptr)
             continue;
         step->notes.push_back(NodeName(*event.n) + " " + *event.text);

@@ -148,6 +148,9 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
     // The event that started each active fault, keyed by fault kind and nodes.
     std::map<std::string, size_t> active;
     std::set<size_t> faults;
+    // Any fault may matter to a lab's own protocol. Shrinking removes most of
+    // those that do not.
+    const bool shows_all = scope.trace.run.HasOwnProtocol();
     size_t last_result = 0;
     const auto id = [](const char *kind, uint64_t node, uint64_t peer = 0) {
         return kind + NodeName(node) + NodeName(peer);
@@ -163,6 +166,8 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
         else if (const auto start = active.extract(fault);
                  start && faults.count(start.mapped()) > 0)
             faults.insert(i);
+        if (starts && shows_all)
+            faults.insert(i);
     };
 
     for (size_t i = 0; i < scope.end; i++) {
@@ -174,7 +179,7 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
             last_result = i;
         // Omit a pause if no operation completed during it, because its only
         // effect was to delay messages.
-        if (kind == "resume" && !scope.shows_timers)
+        if (kind == "resume" && !scope.shows_timers && !shows_all)
             if (const auto pause = active.find(id("pause", *event.n));
                 pause != active.end() && pause->second > last_result)
                 faults.erase(pause->second);
@@ -255,6 +260,9 @@ StoryStep FaultStep(const StoryScope &scope, const std::vector<size_t> &events)
             (first.kind == "cut" && alike.size() > 1))
             step.rank = StoryStep::kState;
     }
+    // In a lab's own protocol, faults outrank changes in reported values.
+    if (scope.trace.run.HasOwnProtocol())
+        step.rank = StoryStep::kEvidence;
     return step;
 }
 

@@ -155,6 +155,9 @@ std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
 {
     const std::set<size_t> faults = RelevantFaults(scope);
     const size_t suspect = SuspectHandler(scope.trace, scope.links);
+    const size_t last_input = scope.trace.run.HasOwnProtocol()
+                                  ? LastScriptedInput(scope.trace, scope.links)
+                                  : kNoEvent;
     std::vector<size_t> causes, handlers;
     std::vector<StoryStep> steps;
 
@@ -192,7 +195,7 @@ std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
             if (is_evidence || IsLastFiring(scope, index) ||
                 std::count(causes.begin(), causes.end(), index) > 0)
                 steps.back().rank = StoryStep::kEvidence;
-            if (index == first || index == suspect)
+            if (index == first || index == suspect || index == last_input)
                 steps.back().rank = StoryStep::kDecisive;
         }
     }

@@ -18,8 +18,9 @@ namespace
 class TestedNodeTrace
 {
   public:
-    std::string text = R"({"trace":1,"nodes":[1,2],"tested":1})"
-                       "\n";
+    std::string text =
+        R"({"trace":1,"nodes":[1,2],"tested":1,"program":"vclock"})"
+        "\n";
 
     TestedNodeTrace()
     {

@@ -8,6 +8,7 @@
 #include "trace/message_roles.h"
 
 #include <gtest/gtest.h>
+#include <nlohmann/json.hpp>
 
 namespace judge
 {
@@ -27,10 +28,11 @@ std::string FullStory(const Story &story)
 }
 
 Story StoryOfEvents(const std::vector<std::string> &events,
-                    const std::string &program = "dynamo")
+                    const std::string &program = "dynamo",
+                    const std::string &more_fields = "")
 {
     std::string trace = R"({"trace":1,"nodes":[1,2],"n":2,"r":1,"program":")" +
-                        program + "\"}\n";
+                        program + "\"" + more_fields + "}\n";
 
     for (size_t i = 0; i < events.size(); i++)
         trace += "{\"i\":" + std::to_string(i) +
@@ -306,6 +308,74 @@ TEST(StoryTest, ASummaryKeepsTheWrongStepAndTheCommands)
          Sentences{report.again, "4 of 100 steps",
                    " 7. Node 1 crashes.  <- first wrong step\n", "100. "})
         EXPECT_EQ(Times(text, part), 1u) << part << text;
+}
+
+// Workers and judges pass their reports to the printing process as JSON.
+TEST(StoryTest, ASummaryKeepsItsRequiredStepsInAnotherProcess)
+{
+    ReportFields report;
+
+    report.is_run = true;
+    report.seen = report.story.sentence = "See step 3.";
+    report.story.steps.assign(100, {"fault", 1, "Node 1 crashes."});
+    report.story.steps[2].mentioned_at = 4;
+    report.story.steps[6].is_essential = true;
+    const std::string text =
+        FormatSummary(nlohmann::json(report).get<ReportFields>());
+
+    EXPECT_EQ(Times(text, " 3. Node"), 1u) << text;
+    EXPECT_EQ(Times(text, " 7. Node"), 1u) << text;
+}
+
+TEST(StoryTest, ShowsEveryRequestToATestedNodeOfAnOwnProtocol)
+{
+    const Story story = StoryOfEvents(
+        {R"("e":"open","n":1,"code":0)",
+         R"("e":"send","n":2,"to":1,"m":1,"kind":"vote?","numbers":"term=5")",
+         R"("e":"recv","n":1,"from":2,"m":1)",
+         R"("e":"send","n":1,"to":2,"m":2,"kind":"yes","numbers":"term=5")",
+         R"("e":"send","n":2,"to":1,"m":3,"kind":"vote?","numbers":"term=4")",
+         R"("e":"recv","n":1,"from":2,"m":3)",
+         R"("e":"fire","n":1,"timer":1,"kind":1000,"arg":0)",
+         R"("e":"send","n":1,"to":2,"m":4,"kind":"yes","numbers":"term=4")",
+         R"("e":"violation","rule":"R","text":"t")"},
+        "mine", R"(,"tested":1)");
+
+    ASSERT_EQ(story.steps.size(), 3u) << FullStory(story);
+    EXPECT_EQ(Times(story.steps[0].text, "\"vote?\" with term=5"), 1u);
+    // The test's last message outranks the earlier ones in a short story.
+    EXPECT_GT(story.steps[1].rank, story.steps[0].rank);
+    EXPECT_FALSE(story.action); // the timer's handler may well be correct
+}
+
+TEST(StoryTest, ShowsEveryFaultOfAnOwnProtocol)
+{
+    const Story story = StoryOfEvents(
+        {R"("e":"cut","from":1,"to":2)", R"("e":"pause","n":2)",
+         R"("e":"resume","n":2)", kGetStarts, kGetArrives, kGetFails},
+        "mine");
+
+    EXPECT_EQ(story.steps.at(0).text,
+              "Node 1 can no longer reach node 2. Node 2 is paused, then "
+              "resumes.");
+    EXPECT_EQ(story.steps[0].rank, StoryStep::kEvidence);
+}
+
+TEST(StoryTest, NotesOfAnOwnProtocolAppearInOrder)
+{
+    const Story story = StoryOfEvents(
+        {kGetStarts, kGetArrives, R"("e":"note","n":1,"text":"first")",
+         R"("e":"send","n":1,"to":2,"m":1,"kind":"find","key":"x")",
+         R"("e":"crash","n":1,"lost":0)", R"("e":"recv","n":2,"from":1,"m":1)",
+         R"("e":"note","n":2,"text":"second")", R"("e":"open","n":1,"code":0)",
+         R"("e":"note","n":1,"text":"third")", kGetFails},
+        "mine");
+    Sentences notes;
+
+    for (const StoryStep &step : story.steps)
+        notes.insert(notes.end(), step.notes.begin(), step.notes.end());
+    EXPECT_EQ(notes, (Sentences{"n1 first", "n2 second", "n1 third"}));
+    EXPECT_EQ(story.steps[0].notes.size(), 1u);
 }
 
 TEST(StoryTest, ANarrowSummaryContinuesALongCommand)

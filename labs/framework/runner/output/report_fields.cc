@@ -7,7 +7,8 @@ namespace judge
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(ReportedCall, number, text)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(StoryStep, text, rank, is_wrong,
-                                   is_first_wrong, event_number, notes)
+                                   is_first_wrong, event_number, notes,
+                                   is_essential, mentioned_at)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Story, sentence, setting, steps)
 
 // Calls `visit` with the name and the value of each member.
