@@ -33,7 +33,6 @@ constexpr int kHangCpuMs = 4 * 1000;
 constexpr int kSuspectMs = 500; // of CPU time without output
 constexpr size_t kMaxReportBytes = 4 << 20;
 constexpr int kShrinkAttempts = 4000;
-constexpr int kShrinkSeconds = 15;
 
 void ReportToJudge(const std::string &line)
 {
@@ -54,12 +53,14 @@ void ReportToJudge(const std::string &line)
 // made in *taken.
 std::optional<Violation> RunOnce(TrialBody body, Choices choices,
                                  SeenEndStates *ends,
-                                 std::vector<uint64_t> *taken, uint64_t *events)
+                                 std::vector<uint64_t> *taken, uint64_t *events,
+                                 uint64_t event_budget = UINT64_MAX)
 {
     Trial trial(nullptr, std::move(choices));
     std::optional<Violation> violation;
 
     trial.SkipKnownEnds(ends);
+    trial.SetEventBudget(event_budget);
     try {
         body(trial);
     } catch (const Violation &failure) {
@@ -204,17 +205,19 @@ class Progress
     Clock::time_point next_ = Clock::now() + std::chrono::seconds(1);
 };
 
-// Parses a line of the form "found NUMBER SHRINK_STEPS CHOICE ...".
+// Parses a line of the form "found NUMBER SHRINK_STEPS SHRINK_MS CHOICE ...".
 std::optional<ExplorerFailure> ReadFound(const std::string &line)
 {
     std::istringstream in(line);
     std::string word;
     ExplorerFailure found;
+    uint32_t shrink_ms;
     uint64_t choice;
 
-    in >> word >> found.number >> found.shrink_steps;
+    in >> word >> found.number >> found.shrink_steps >> shrink_ms;
     if (word != "found" || !in)
         return std::nullopt;
+    found.shrink_time = std::chrono::milliseconds(shrink_ms);
     while (in >> choice)
         found.choices.push_back(choice);
     return found;
@@ -247,8 +250,8 @@ RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
 
     if (options.direct.empty() || pipe2(ends, O_CLOEXEC) != 0)
         return std::nullopt;
-    if (!shrinks)
-        arguments.push_back("--verdicts-only");
+    arguments.push_back("--shrink-s=" +
+                        std::to_string(shrinks ? options.shrink_s : 0));
     for (std::string &word : arguments)
         argv.push_back(word.data());
     argv.push_back(nullptr);
@@ -330,28 +333,34 @@ void ExploreInProcess(TrialBody body, Cases *cases)
 
     while (cases->Next()) {
         ReportToJudge("at " + std::to_string(cases->Number()) + "\n");
+        const uint64_t earlier_events = events;
         const auto failure =
             RunOnce(body, cases->TheChoices(), &ends, &taken, &events);
         if (!failure)
             continue;
+        const uint64_t budget = CandidateEventBudget(events - earlier_events);
         int steps = 0;
-        const auto deadline = std::chrono::steady_clock::now() +
-                              std::chrono::seconds(kShrinkSeconds);
+        const auto start = std::chrono::steady_clock::now();
+        const auto elapsed = [start] {
+            return std::chrono::duration_cast<std::chrono::milliseconds>(
+                std::chrono::steady_clock::now() - start);
+        };
         const std::vector<uint64_t> best = Shrink(
-            taken, TheOptions().verdicts_only ? 0 : kShrinkAttempts, &steps,
+            taken, TheOptions().shrink_s == 0 ? 0 : kShrinkAttempts, &steps,
             [&](std::vector<uint64_t> &candidate) {
-                if (std::chrono::steady_clock::now() > deadline)
+                if (elapsed() > std::chrono::seconds(TheOptions().shrink_s))
                     return false;
                 ReportToJudge("at " + std::to_string(cases->Number()) + "\n");
                 const auto again = RunOnce(body, Choices(candidate), nullptr,
-                                           &candidate, &events);
+                                           &candidate, &events, budget);
 
                 return again && again->kind == failure->kind &&
                        again->harm == failure->harm &&
                        again->expected == failure->expected;
             });
         std::string line = "found " + std::to_string(cases->Number()) + " " +
-                           std::to_string(steps);
+                           std::to_string(steps) + " " +
+                           std::to_string(elapsed().count());
         for (const uint64_t choice : best)
             line += " " + std::to_string(choice);
         ReportToJudge(line + "\n");

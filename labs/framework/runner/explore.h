@@ -7,6 +7,7 @@
 #include "judge/api/graded_test.h"
 #include "judge/cases/case_sequence.h"
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <optional>
@@ -21,6 +22,7 @@ struct ExplorerFailure {
     // The shrunk choices. Empty if the explorer crashed or hung in this case.
     std::vector<uint64_t> choices;
     int shrink_steps = 0; // number of successful shrinking steps
+    std::chrono::milliseconds shrink_time{0};
 };
 
 // Starts the explorer (--direct=PROGRAM) on `cases` cases of a test, numbered

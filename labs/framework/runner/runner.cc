@@ -15,6 +15,7 @@
 #include "judge/support/options.h"
 #include "judge/support/printable.h"
 #include "runner/explore.h"
+#include "runner/failure_shrinking.h"
 #include "runner/output/failure_files.h"
 #include "runner/output/failure_report.h"
 #include "runner/output/outcome.h"
@@ -56,8 +57,6 @@ constexpr uint64_t kStandardSeed = 1, kFirstBoundaryCase = 10000;
 
 // Runs with more events than this are as hard to debug as random runs.
 constexpr uint64_t kLongRunEvents = 1000;
-
-int failures_shrunk = 0; // number of failures shrunk so far
 
 class Runner
 {
@@ -449,8 +448,8 @@ class Runner
             hung = outcome.violation && IsEndless(outcome.violation->kind);
             return hung;
         };
-        const bool shrinks =
-            reporting_ == Reporting::Full && !TheOptions().verdicts_only;
+        const bool shrinks = reporting_ == Reporting::Full &&
+                             !TheOptions().verdicts_only && !SavedCase();
         const auto found =
             RunExplorer(name_, only.value_or(0),
                         only ? 1 : uint64_t(info_.explored), shrinks, hangs);
@@ -466,6 +465,7 @@ class Runner
             return false;
         verdict->remark = RemarkOnScript(outcome);
         explorer_shrink_steps_ = found->shrink_steps;
+        explorer_shrink_time_ = found->shrink_time;
         ReportFailure(found->number, std::move(outcome), verdict);
         return true;
     }
@@ -495,6 +495,7 @@ class Runner
             recorder.emplace();
         Trial trial(host, std::move(choices));
         trial.SetMonitored(monitored_);
+        trial.SetEventBudget(event_budget_);
         if (tracing_)
             trial.Trace(trace_head_);
         try {
@@ -637,7 +638,8 @@ class Runner
         const bool shrinks =
             info_.cases > 0 && RecordedChoices(name_) == nullptr;
         const std::vector<uint64_t> choices =
-            shrinks ? ShrinkChoices(failure, shrink_steps) : failure.taken;
+            shrinks ? ShrinkChoices(number, failure, shrink_steps)
+                    : failure.taken;
 
         tracing_ = record_allocation_stacks = true;
         recording_ = RecordsFailures();
@@ -655,67 +657,40 @@ class Runner
         return failure;
     }
 
-    // Returns the simplest choices found that fail in the same way as
-    // `failure`.
-    std::vector<uint64_t> ShrinkChoices(const Outcome &failure,
+    // Returns the result of an earlier run's shrinking, if this run repeats
+    // that run's case.
+    std::optional<ShrunkCase> SavedCase() const
+    {
+        const auto number = TheOptions().only_case;
+
+        if (!number || TheOptions().shrink_s == 0)
+            return std::nullopt;
+        return FailureFiles(name_).LoadShrunkCase(seed_, *number);
+    }
+
+    // Shrinks `failure`, unless the saved result still fails in the same way.
+    // Shrinking has a time limit, so repeating it could give a different run.
+    std::vector<uint64_t> ShrinkChoices(uint64_t number, const Outcome &failure,
                                         int *shrink_steps)
     {
-        const ViolationKind kind = failure.violation->kind;
-        // Allow fewer attempts for expensive failures. Each attempt that kills
-        // a host needs a new process, and some kinds of failure also involve a
-        // wait.
-        const int attempts = kind == ViolationKind::Expectation ? 400
-                             : kind == ViolationKind::Sanitizer ||
-                                     kind == ViolationKind::Crash ||
-                                     kind == ViolationKind::Leak ||
-                                     kind == ViolationKind::Exit
-                                 ? 24
-                                 : 6;
-        const auto start = Clock::now();
-        const auto time_limit = std::chrono::duration<double>(
-            double(TheOptions().shrink_s) / ++failures_shrunk);
-        bool hung = false;
-        const auto fails = [&](SteppedCase &candidate) {
-            if (hung || Clock::now() - start > time_limit)
-                return false;
-            const Outcome outcome =
-                Attempt(Choices(candidate.choices), HostChoice::Reuse);
-
-            hung = IsReadByPerson() && outcome.violation &&
-                   IsEndless(outcome.violation->kind);
-            candidate = {outcome.taken, outcome.step_starts};
-            return outcome.violation && outcome.violation->kind == kind &&
-                   // Shrinking must not change the score.
-                   outcome.violation->harm == failure.violation->harm &&
-                   outcome.violation->rule == failure.violation->rule &&
-                   outcome.violation->is_minor == failure.violation->is_minor &&
-                   outcome.hit == failure.hit;
-        };
-        const auto choices_fail = [&](std::vector<uint64_t> &choices) {
-            SteppedCase candidate = {choices, {}};
-            const bool failed = fails(candidate);
-
-            choices = candidate.choices;
-            return failed;
-        };
         const bool has_steps =
             !failure.draws_faults && info_.explored == 0 && info_.turns == 0;
-        SteppedCase best = {failure.taken, failure.step_starts};
-        int more = 0;
+        const auto run = [this](const std::vector<uint64_t> &choices) {
+            return Attempt(Choices(choices), HostChoice::Reuse);
+        };
+        std::optional<ShrunkCase> shrunk = SavedCase();
 
-        EnableSymbolizer(false);
-        if (has_steps)
-            best = DropSteps(best, attempts / 2, shrink_steps, fails);
-        best.choices = Shrink(best.choices, attempts, &more, choices_fail);
-        if (has_steps)
-            best.choices =
-                LowerChoices(best.choices, attempts / 2, &more, choices_fail);
-        // Simpler inputs may have made more steps unnecessary.
-        if (has_steps && more > 0 && fails(best))
-            best = DropSteps(best, attempts / 4, shrink_steps, fails);
-        EnableSymbolizer(true);
-        *shrink_steps += more;
-        return best.choices;
+        event_budget_ = CandidateEventBudget(failure.events);
+        if (!shrunk || !IsSameFailure(run(shrunk->choices), failure)) {
+            shrunk =
+                ShrinkFailure(failure, has_steps, explorer_shrink_time_, run);
+            shrunk->reductions += explorer_shrink_steps_;
+        }
+        event_budget_ = UINT64_MAX;
+        if (TheOptions().shrink_s > 0)
+            FailureFiles(name_).SaveShrunkCase(seed_, number, *shrunk);
+        *shrink_steps = shrunk->reductions;
+        return shrunk->choices;
     }
 
     const TrialInfo info_;
@@ -726,10 +701,12 @@ class Runner
     std::optional<FailureReport> report_;
     bool stepwise_ = false, tracing_ = false, recording_ = false;
     bool monitored_ = true;
+    uint64_t event_budget_ = UINT64_MAX;
     std::string trace_head_;
     std::optional<std::string> first_trace_; // the trace of the first case
-    int explorer_shrink_steps_ =
-        0; // shrinking steps already made by the explorer
+    // The shrinking that the explorer has already done.
+    int explorer_shrink_steps_ = 0;
+    std::chrono::milliseconds explorer_shrink_time_{0};
 };
 
 } // namespace

@@ -237,7 +237,8 @@ class Printer
         RecordSkipped(plan[printed_++].info);
     }
 
-    bool hung_ = IsRunStopped(), blocked_ = false;
+    bool hung_ = IsRunStopped();
+    bool blocked_ = !plan.empty() && IsBlocked(plan[0].Name());
     size_t printed_ = 0;
     std::map<size_t, Verdict> waiting_; // keyed by position in the plan
 };

@@ -157,6 +157,19 @@ TEST(Shrink, LeavesNoRemovableElement)
     }
 }
 
+// In a long simulation, deleting a choice changes the meaning of all later ones,
+// so faults can only be removed by zeroing them.
+TEST(Shrink, ZeroesALongListInFewAttempts)
+{
+    const auto fails = [](const List &list) {
+        return list.size() >= 1500 && list[700] > 0 && list[1499] > 0;
+    };
+    const List list = RunShrink(List(2000, 1), fails, /*attempts=*/100).list;
+
+    EXPECT_TRUE(fails(list));
+    EXPECT_LE(Sum(list), 16u);
+}
+
 TEST(Shrink, FindsTwoGivenValues)
 {
     List from = Draw(Choices(3), 80, 30);

@@ -22,7 +22,8 @@ from labs.course.errors import UserError
 from labs.course.lab_loader import all_labs
 from tests.builds import build_host, copy_objects
 from tests.kit.journeys.clone import clean_clone
-from tests.support import PYTHON, ROOT, make, run, write_files
+from tests.support import PYTHON, ROOT, make, minimal_environment, run, write_files
+from tests.terminal import run_at_terminal
 
 pytestmark = pytest.mark.skipif(len(all_labs()) > 5, reason="lab 6 already exists")
 
@@ -151,13 +152,45 @@ def test_a_saved_failure_breaks_the_invariant_again(project: Path) -> None:
             make(project, "test-lab7", test, "CASES=30", status=2).split()
         )
         assert rule in report and "wrong step" not in report
-        assert 'with "' in report and "and sequence=1" in report
+        assert re.search(r'with "\w+" and sequence=\d', report)
         assert re.search(r"number \d+ at #\d+, and again for another put", report)
         (saved,) = project.glob("build/hosts/solution/failures/Primary.*.scenario")
         replay = "scenario", f"SCENARIO={saved}"
         assert rule in " ".join(make(project, *replay, status=2).split())
         assert rule not in make(project, *replay, "MONITORS=0", status=None)
     assert "No expectation failed" in make(project, *replay)
+
+
+def test_again_repeats_the_shrunk_run_without_shrinking(project: Path) -> None:
+    def story(*words: str) -> str:
+        report = make(project, "test-lab7", *words, status=2)
+        return report[report.index("What happened") : report.index("Picture")]
+
+    name = "Primary.IsLinearizableWhileNodesCrash"
+    saved = project / f"build/hosts/solution/failures/{name}.shrunk"
+    bug = ".last_sequence = last_sequence", ".last_sequence = 0"
+    with edited(project / "solution/primary.c", *bug):
+        first = story(f"T={name}", "SEED=1")
+        again = re.findall(r"Again +make test-lab7 (.*)", first)[0].split()
+        assert story(*again) == first
+        heading, numbers = saved.read_text().splitlines()
+        saved.write_text(f"{heading}\n9999 {numbers.partition(' ')[2]}\n")
+        assert "shrunk 9999 times" in story(*again)
+        saved.write_text(f"{heading}\n9999\n")  # a case without faults passes
+        assert re.search(r"shrunk (once|\d{1,3} times)", story(*again))
+    make(project, "test-lab7", *again)
+    assert not saved.exists()
+
+
+def test_a_run_at_a_terminal_stops_without_handout_steps(project: Path) -> None:
+    with edited(project / "solution/primary.c", "config->members[0]", "config->self"):
+        status, screen = run_at_terminal(
+            "make", "test-lab7", cwd=project, env=minimal_environment()
+        )
+    assert status == 2 and screen.count("FAIL") == 1, screen
+    assert "To run all tests: make test-lab7 'T=*'" in screen
+    last_run = (project / "build/hosts/solution/failures/last-run").read_text()
+    assert re.findall(r"(\S+) failed", last_run) == ["Primary.GetReturnsTheLatestPut"]
 
 
 @pytest.mark.parametrize("real", [0, 1])
@@ -173,13 +206,18 @@ def test_a_scenario_selects_a_node_by_its_role(real: int, project: Path) -> None
     assert "node 2 is up\nrole: forwarder\n" in output and "node 1 is down" in output
     assert "no node reports 'role=king'" in play("crash role=king\n", 2)
     assert "use role=VALUE" in play("crash rank=primary\n", 2)
+    output = play("put x a at role=primary\nshow node role=primary\n", 0)
+    assert "node 1 is up\nrole: primary\n" in output
+    assert "several nodes report" in play("get x at role=forwarder\n", 2)
+    assert "no node reports" in play("crash 1\nshow node role=primary\n", 2)
+    assert "use role=VALUE" in play("get x at rank=primary\n", 2)
 
 
 def test_a_scenario_selects_a_message_by_its_number(project: Path) -> None:
     path = project / "build/numbers.scenario"
     path.write_text(
         "cluster program primary nodes 3\nhold\nann put x a at 2\nbob put y b at 2\n"
-        "drop do-put sequence=2\nmessages\n"
+        "drop do-put sequence=2 to role=primary\nmessages\n"
     )
     output = make(project, "scenario", f"SCENARIO={path}")
     assert "do-put from 2 to 1   # key x sequence=1\n\n" in output

@@ -220,6 +220,23 @@ TEST(Rules, PollingIsNotAnInfiniteLoop)
     EXPECT_TRUE(violation("times 3 {every 1 {}}"));
 }
 
+TEST(Rules, ARunStopsAtTheEventBudget)
+{
+    const auto op = ScriptOp(0, "every 1 {}; timer 2000 {reply}");
+    const Body body = OneClient(ScriptedSetup(1), {op});
+    const auto violation = [&](uint64_t budget) {
+        const auto limited = [&](Trial &t) {
+            t.SetEventBudget(budget);
+            body(t);
+        };
+
+        return RunOf(Choices(1), limited).violation;
+    };
+
+    EXPECT_TRUE(violation(1000));
+    EXPECT_FALSE(violation(100000));
+}
+
 TEST(Rules, ASingleNodeMayPollButNotSpin)
 {
     const auto wait = [](const std::string &script, uint32_t retry_ms,

@@ -114,6 +114,16 @@ class Trial
     {
         monitored_ = monitored;
     }
+    // A cluster run fails once it exceeds this many events. Shrinking sets the
+    // budget, because a single livelocked candidate could use up all its time.
+    uint64_t EventBudget() const
+    {
+        return event_budget_;
+    }
+    void SetEventBudget(uint64_t events)
+    {
+        event_budget_ = events;
+    }
     // Declares that the handout lists this test before crash recovery, so a
     // register need not persist its counters yet.
     void AssumeNoCrashes()
@@ -306,6 +316,7 @@ class Trial
     SeenEndStates *ends_ = nullptr;
     size_t drawn_ = 0;
     uint64_t events_ = 0, moment_ = 0, kept_moment_ = 0;
+    uint64_t event_budget_ = UINT64_MAX;
     std::vector<std::function<void()>> at_end_;
     std::vector<Metric> metrics_;
 

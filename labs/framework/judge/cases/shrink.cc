@@ -26,6 +26,7 @@ class Shrinker
         while (improved && attempts_ > 0) {
             improved = false;
             improved |= Truncate();
+            improved |= ZeroBlocks();
             improved |= Drop();
             improved |= Zero();
             improved |= Lower();
@@ -81,6 +82,27 @@ class Shrinker
              keep = keep * 2 + 1)
             improved |=
                 Try({best_.begin(), best_.begin() + static_cast<long>(keep)});
+        return improved;
+    }
+
+    // Zeroes halves, then quarters, and so on, of a long list. The other passes
+    // need an attempt for each choice, so they would run out of attempts first.
+    bool ZeroBlocks()
+    {
+        constexpr size_t kLongList = 256, kMinBlock = 4;
+        bool improved = false;
+
+        if (best_.size() < kLongList)
+            return false;
+        for (size_t size = best_.size() / 2; size >= kMinBlock; size /= 2)
+            for (size_t at = 0; at < best_.size() && attempts_ > 0;
+                 at += size) {
+                std::vector<uint64_t> candidate = best_;
+
+                std::fill_n(candidate.begin() + static_cast<long>(at),
+                            std::min(size, candidate.size() - at), 0);
+                improved |= Try(candidate);
+            }
         return improved;
     }
 

@@ -34,7 +34,7 @@ Output:
   --steps=FOLDER           save failures here (default: build/failures)
   --trace=FILE             with --case, write the run's trace
   --source=FOLDER          show this as SRC= in printed commands
-  --shrink-s=SECONDS       limit the time for shrinking a failure (default: 20)
+  --shrink-s=SECONDS       limit the time for shrinking a failure (default: 5)
   --verdicts-only          do not shrink or replay failures
   --changes                print only failures and results that changed
   --quiet                  print nothing

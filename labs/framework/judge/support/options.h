@@ -52,7 +52,7 @@ struct Options {
     // The time limit for shrinking the first failure, in seconds. The nth
     // failure gets 1/n of this limit, so that shrinking ten failures does not
     // take ten times as long.
-    uint64_t shrink_s = 20;
+    uint64_t shrink_s = 5;
     // The number of worker processes. If 0, the tests run in the main process.
     uint64_t jobs = 0;
     bool changes = false; // print only results that differ from the last run

@@ -64,6 +64,13 @@ bool SaveFile(const std::string &path, const std::string &text)
     return true;
 }
 
+// Returns a line that identifies a case of a test.
+std::string CaseHeading(uint64_t seed, uint64_t number)
+{
+    return "seed " + std::to_string(seed) + " case " + std::to_string(number) +
+           " script " + TheOptions().nemesis;
+}
+
 } // namespace
 
 void WriteFile(const std::string &path, const std::string &text)
@@ -107,7 +114,7 @@ void FailureFiles::Remove(const char *extension) const
 void FailureFiles::RemoveAll() const
 {
     for (const char *extension : {".gdb", ".steps", ".calls", ".jsonl", ".html",
-                                  ".nemesis", ".scenario", ".txt"})
+                                  ".nemesis", ".scenario", ".txt", ".shrunk"})
         Remove(extension);
 }
 
@@ -202,6 +209,35 @@ bool FailureFiles::SaveScenario(const std::string &scenario) const
         return false;
     return SaveFile(Path(".scenario"),
                     "# A failing run of " + test_ + ".\n" + scenario);
+}
+
+void FailureFiles::SaveShrunkCase(uint64_t seed, uint64_t number,
+                                  const ShrunkCase &shrunk) const
+{
+    std::string text =
+        CaseHeading(seed, number) + "\n" + std::to_string(shrunk.reductions);
+
+    for (const uint64_t choice : shrunk.choices)
+        text += " " + std::to_string(choice);
+    if (!TheOptions().steps.empty())
+        SaveFile(Path(".shrunk"), text + "\n");
+}
+
+std::optional<ShrunkCase> FailureFiles::LoadShrunkCase(uint64_t seed,
+                                                       uint64_t number) const
+{
+    if (TheOptions().steps.empty())
+        return std::nullopt;
+    std::ifstream file(Path(".shrunk"));
+    std::string heading;
+    ShrunkCase shrunk;
+
+    if (!std::getline(file, heading) || heading != CaseHeading(seed, number) ||
+        !(file >> shrunk.reductions))
+        return std::nullopt;
+    for (uint64_t choice; file >> choice;)
+        shrunk.choices.push_back(choice);
+    return shrunk;
 }
 
 } // namespace judge

@@ -7,6 +7,7 @@
 //     Suite.Test.steps, .gdb    the calls, for replaying in a host under gdb
 //     Suite.Test.txt            all calls, if the report lists only some
 //     Suite.Test.calls          the calls to a cluster's nodes, for gdb
+//     Suite.Test.shrunk         the choices of the shrunk case, for `CASE=`
 //
 // The files are written to the --steps directory. If that option is empty, no
 // files are written.
@@ -52,6 +53,13 @@ class FailureFiles
 
     // Saves a run as a scenario. Returns true if the file was written.
     bool SaveScenario(const std::string &scenario) const;
+
+    // Save and load the result of shrinking case `number` of `seed`. Loading
+    // returns nullopt if the file is missing or belongs to another case.
+    void SaveShrunkCase(uint64_t seed, uint64_t number,
+                        const ShrunkCase &shrunk) const;
+    std::optional<ShrunkCase> LoadShrunkCase(uint64_t seed,
+                                             uint64_t number) const;
 
   private:
     std::string test_;

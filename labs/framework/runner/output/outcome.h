@@ -36,4 +36,9 @@ struct Outcome {
     std::vector<Metric> measures;
 };
 
+struct ShrunkCase {
+    std::vector<uint64_t> choices;
+    int reductions = 0; // number of successful shrinking steps
+};
+
 } // namespace judge

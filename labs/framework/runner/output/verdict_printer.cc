@@ -338,8 +338,7 @@ bool IsReadByPerson()
 
 bool StopsAtFirstFailingStep()
 {
-    return printer.is_brief && on_terminal && IsReadByPerson() &&
-           !TheLab().steps.empty();
+    return printer.is_brief && on_terminal && IsReadByPerson();
 }
 
 bool IsBlocked(const std::string &next)
@@ -353,7 +352,9 @@ bool IsBlocked(const std::string &next)
     const bool is_undecided = tally.step_progress.FollowsStub(test) &&
                               GradedAs(next).Stage() == test.Stage();
 
-    return !test.is_side_trip && !is_undecided;
+    // A second judge may still have tests of earlier steps.
+    return !test.is_side_trip && !is_undecided &&
+           GradedAs(next).Stage() >= test.Stage();
 }
 
 const std::vector<Verdict> &RecordedVerdicts()

@@ -38,7 +38,8 @@ void CompleteLastReport(void (*complete)(Verdict *));
 // Returns false if a program, such as the grader, needs a verdict and a report
 // for every test. Any other run ends at its first hang.
 bool IsReadByPerson();
-// Returns true for a brief run on a terminal, if the lab lists its steps.
+// Returns true for a brief run on a terminal. If the handout has no steps, each
+// part counts as one step.
 bool StopsAtFirstFailingStep();
 // Returns whether a recorded failure ends the run before the test `next`.
 bool IsBlocked(const std::string &next);

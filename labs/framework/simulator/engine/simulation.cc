@@ -126,6 +126,9 @@ void Simulation::CheckEventLimits()
 
     assert(queue.Now() >= instant_); // simulated time never goes backwards
     assert(setup.order == Order::Chosen || queue.Ready().empty());
+    if (events > t.EventBudget())
+        observers.Fail("a shrunk run is not much longer than the original",
+                       "the run exceeded its budget of events");
     if (events - polls > setup.event_limit)
         observers.Fail(
             "a few operations finish within a few thousand events",
