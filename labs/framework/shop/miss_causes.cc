@@ -23,6 +23,10 @@ constexpr MissCause kStoppedRetrying = {
     "The shop retried other calls, but gave up on these. Check its attempt "
     "limit and its budget. A retry after an immediate failure needs no credit, "
     "because the failed call added no load."};
+constexpr MissCause kAbandoned = {
+    "abandoned", "failed while another copy of its call was still in flight",
+    "One copy of a hedged call failed, but another would have succeeded in "
+    "time. Fail a request only once none of its calls is in flight."};
 constexpr MissCause kNodePaused = {
     "paused", "waited for a paused node",
     "A paused node neither replies nor fails, so only a timer can reveal it. "
@@ -189,6 +193,17 @@ bool IsRetryOf(const StoreCall &call, const StoreCall &earlier)
            earlier.origin == call.origin && earlier.is_put == call.is_put;
 }
 
+// Returns whether another copy of a failed call succeeded by the deadline.
+bool HasLaterSuccess(const std::vector<StoreCall> &calls,
+                     const StoreCall &failed, uint64_t deadline_us)
+{
+    return std::any_of(calls.begin(), calls.end(), [&](const StoreCall &copy) {
+        return copy.origin == failed.origin && copy.is_put == failed.is_put &&
+               copy.code == DYN_OK && copy.done_us > failed.done_us &&
+               copy.done_us <= deadline_us;
+    });
+}
+
 // Returns whether a request made too few attempts to reach every replica.
 bool HasUntriedReplicas(const std::vector<StoreCall> &calls, bool is_put,
                         uint32_t n)
@@ -263,8 +278,8 @@ const MissCause &MissAnalysis::CauseOf(size_t index) const
 {
     const uint64_t due_us = record_.day.requests[index].due_us;
     const CustomerReply &reply = record_.replies[index];
-    const uint64_t end_us =
-        std::min(reply.at_us, due_us + SHOP_DEADLINE_MS * kUsPerMs);
+    const uint64_t deadline_us = due_us + SHOP_DEADLINE_MS * kUsPerMs;
+    const uint64_t end_us = std::min(reply.at_us, deadline_us);
 
     if (due_us > record_.collapsed_us.value_or(kNever))
         return kCollapse;
@@ -278,6 +293,8 @@ const MissCause &MissAnalysis::CauseOf(size_t index) const
             const bool failed_immediately =
                 &cause == &kNodeDown || &cause == &kUnreachable;
 
+            if (HasLaterSuccess(calls, call, deadline_us))
+                return kAbandoned;
             if (failed_immediately && has_retries_ &&
                 HasUntriedReplicas(calls, call.is_put, record_.settings.n))
                 return kStoppedRetrying;

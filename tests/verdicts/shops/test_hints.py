@@ -67,3 +67,17 @@ def test_following_the_top_hint_removes_the_top_cause(name):
     after = play(f"{name}, fixed", flaw.kept, flaw.day)
     assert flaw.cause not in [cause["name"] for cause in after["causes"]]
     assert after["goal"]["missed"]["count"] < before["goal"]["missed"]["count"]
+
+
+@pytest.mark.parametrize("attempts", [3, 4])
+def test_a_shop_that_ignores_its_calls_in_flight_is_told_so(attempts):
+    """With three attempts, the partition causes other misses, which keep their hint."""
+
+    def causes(name, edits):
+        limit = {"ATTEMPTS_MAX = 8": f"ATTEMPTS_MAX = {attempts}"}
+        card = play(f"{name} {attempts}", limit | edits, "outage")
+        return {cause["name"]: cause["count"] for cause in card["causes"]}
+
+    before = causes("gives up early", {"else if (task->in_flight == 0)": "else"})
+    assert before.pop("abandoned") > 0
+    assert before == causes("waits", {})
