@@ -36,7 +36,7 @@ void FaultInterpreter::Apply(const NemesisLine &line, uint64_t round,
 
     action.nodes = select(line.nodes);
     action.others = select(line.others);
-    // A selector may pick a node that the other side of a cut lists too.
+    // The selected node may also be listed on the other side of the cut.
     if (line.nodes.who == Who::Matching || line.others.who == Who::Matching)
         for (const uint32_t node : action.nodes)
             action.others.erase(

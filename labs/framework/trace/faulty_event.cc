@@ -198,8 +198,8 @@ size_t CheckedHandler(const Trace &trace, const TraceLinks &links)
 
     if (at == handlers.end())
         return kNoEvent;
-    // In a lab's own protocol, a timer or a message to the node itself may only
-    // reveal a mistake in the handler for the test's input.
+    // In a lab's own protocol, the bug may be in the handler for the test's
+    // input, even if it surfaces only on a later timer or self-message.
     if (trace.run.HasOwnProtocol() &&
         suspect != LastScriptedInput(trace, links))
         return kNoEvent;

@@ -35,8 +35,8 @@ size_t FaultyEvent(const Trace &trace, const TraceLinks &links);
 // it is the handler that received the request or sent the reply.
 size_t HandlerOf(const Trace &trace, const TraceLinks &links, size_t index);
 
-// Returns the last handler in a single-node test for a message or request that
-// the test sent, other than a query.
+// In a single-node test, returns the last handler call that a message or
+// request from the test triggered. Ignores queries.
 size_t LastScriptedInput(const Trace &trace, const TraceLinks &links);
 
 // Returns the handler whose result failed a check in a single-node test,
