@@ -14,6 +14,7 @@ from labs.course.lab_loader import lab_of
 from labs.experiments import lab1_plot, lab2_plot, lab3_plot, lab4_plot, lab5_plot
 from labs.experiments.figures import Figures
 from labs.experiments.page import template_of
+from tests.builds import cached_make
 
 PROGRAMS = ROOT / "build/hosts/solution"
 # One experiment per lab, with the flags that make it finish quickly.
@@ -40,6 +41,18 @@ def test_an_experiment_gets_its_own_page(
     experiments = re.findall(r"<h2>(?!Method<)", page)  # labs 2 to 4 add a Method
     assert len(experiments) == 1
     assert "Skipped" not in page and page.endswith("</html>\n")
+
+
+def test_a_store_with_stubs_is_named_as_the_reason_for_missing_gossip(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    program = "build/hosts/starter/lab4-figures"
+    cached_make(ROOT, program, "SRC=starter")
+    arguments = [f"--program={ROOT / program}", f"--out={tmp_path}", "--only=gossip"]
+    assert lab4_plot.FIGURES.main(arguments) == 1
+    error = capsys.readouterr().err
+    assert "not implemented" in error and "make test-lab4" in error
+    assert "printf" not in error
 
 
 def test_skipping_an_experiment_does_not_change_the_others() -> None:

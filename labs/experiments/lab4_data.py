@@ -5,12 +5,13 @@ from __future__ import annotations
 
 import json
 import math
+import sys
 from collections.abc import Collection
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from labs.experiments.program import run_program
+from labs.experiments.program import FiguresError, run_program
 
 CHECK_RUNS = 1  # the seeds are fixed
 CHECK_NODES = 100  # 1,000 nodes would take almost a minute
@@ -145,7 +146,7 @@ class Data:
     @property
     def lacks_gossip(self) -> str:
         """The reason why the gossip experiment failed, or an empty string."""
-        return str(self.raw["rumours"]["lacks"])
+        return str(self.raw.get("rumours", {}).get("lacks", ""))
 
     def gossip_runs(self) -> dict[int, list[GossipRun]]:
         """Returns the gossip runs by cluster size."""
@@ -163,7 +164,16 @@ def measure(program: Path, runs: int | None, names: Collection[str]) -> Data:
     for name in ("outage", "repair", "scale", "gossip"):
         if name not in names:
             arguments.append(f"--{name}=0")
-    return Data(json.loads(run_program(program, arguments, "test-lab4")))
+    data = Data(json.loads(run_program(program, arguments, "test-lab4")))
+    if data.lacks_gossip:
+        problem = (
+            f"the gossip experiment failed: {data.lacks_gossip.rstrip('.')}. It runs "
+            "your whole store, so make test-lab4 must pass first"
+        )
+        if len(names) == 1:
+            raise FiguresError(problem)
+        print(f"figures: {problem}.", file=sys.stderr)
+    return data
 
 
 # ---- Checks ----

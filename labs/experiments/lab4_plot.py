@@ -5,7 +5,6 @@ The program is tests/lab4-failure/figures_main.cc linked with the lab's files.
 
 from __future__ import annotations
 
-import html
 import json
 import math
 import sys
@@ -243,16 +242,6 @@ def scale_table(data: Data) -> str:
     return table_body(rows)
 
 
-def lacks_gossip(data: Data) -> str:
-    if not data.lacks_gossip:
-        return ""
-    return verdict(
-        f"The gossip experiment failed: {html.escape(data.lacks_gossip)}. "
-        f"Run {command_for('lab4', 'Views*')} for details.",
-        good=False,
-    )
-
-
 def gossip_table(data: Data) -> str:
     return table_body(
         [
@@ -288,7 +277,7 @@ def scale_values(data: Data) -> dict[str, object]:
 
 
 def gossip_values(data: Data) -> dict[str, object]:
-    return {"lacks_gossip": lacks_gossip(data), "gossip_table": gossip_table(data)}
+    return {"gossip_table": gossip_table(data)}
 
 
 EXPERIMENTS = (
@@ -311,6 +300,7 @@ FIGURES = Figures(
     experiments=EXPERIMENTS,
     data_files=lambda data: {"figures.json": json.dumps(data.raw)},
     page_values=lambda data: {"seed": data.raw["seed"]},
+    failed=lambda data: ["gossip"] if data.lacks_gossip else [],
 )
 
 if __name__ == "__main__":
