@@ -5,7 +5,7 @@ COPY labs/packages.txt /opt/labs/
 COPY labs/framework/scripts/*-packages.sh labs/framework/scripts/find-python.sh /opt/labs/framework/scripts/
 # Docker Desktop shows a Windows folder as owned by root, so git must trust other owners.
 RUN apt-get update -qq \
- && sh /opt/labs/framework/scripts/install-packages.sh student judges pages debug figures \
+ && sh /opt/labs/framework/scripts/install-packages.sh student judges pages debug figures export \
  && apt-get install -y -qq --no-install-recommends \
     ca-certificates git less nano openssh-client procps redis-tools sudo \
  && git config --system --add safe.directory '*' \

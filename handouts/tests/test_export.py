@@ -19,15 +19,20 @@ from handouts.tests.course_packages import (
 from handouts.tests.exported_store import assert_serves, cluster, redis
 from handouts.tools import package
 from labs.course.lab_loader import all_labs
-from labs.framework.export import repository
+from labs.framework.export import authorship, diagram, repository
 from labs.framework.export.quorums import Quorums
-from labs.framework.export.stores import STORES
+from labs.framework.export.stores import STORES, Choice, Workspace
 from tests.builds import cached_make, copy_objects
 from tests.kit.real_store import free_ports
 from tests.support import ROOT, wait_until
 from tests.verdicts.optimised.tolerated import FILLS_LOCALS, TOLERATED
 
 pytestmark = pytest.mark.xdist_group("export")
+INDEPENDENT = [
+    path
+    for name in "lab1-tree lab2-list lab3-lists lab4-deep lab4-ordered".split()
+    for path in sorted(ROOT.glob(f"tests/solutions/alternatives/{name}/*.c"))
+]
 
 
 @pytest.fixture(scope="module")
@@ -48,6 +53,23 @@ def names(folder: Path) -> set[str]:
     return {path.name for path in folder.iterdir()}
 
 
+def dead_links_in(export: Path) -> list[str]:
+    pages = ((export / name).read_text() for name in ("README.md", "OPERATIONS.md"))
+    links = re.findall(r"\]\((?!https:)(.*?)\)", "".join(pages))
+    return [link for link in links if not (export / link).exists()]
+
+
+def assert_supports_the_listed_commands(export: Path, port: int) -> None:
+    section = (export / "README.md").read_text().partition("## Redis commands")[2]
+    table, _, rest = section.partition("Other data commands")
+    supported = re.findall(r"(?m)^\| `(.*?)`", table)
+    refused = re.findall(r"`(.*?)`", rest.partition("\n\n")[0])
+    assert len(supported) == 6 and "DEL key" in refused
+    for command in (*supported, *refused):
+        words = ["" if word == "context" else word for word in command.split()]
+        assert redis(port, *words).startswith("ERR") == (command in refused), command
+
+
 def assert_refills_a_lost_folder(export: Path, port: int) -> None:
     shutil.rmtree(export / "data/b")
     with cluster(export, 4) as log:
@@ -57,6 +79,7 @@ def assert_refills_a_lost_folder(export: Path, port: int) -> None:
             try:
                 wait_until(lambda: "peers_up:4" in redis(port, "INFO"))
                 wait_until(lambda: redis(port + 1, "GET", "tea") == "green")
+                assert_supports_the_listed_commands(export, port)
             finally:
                 node.terminate()
 
@@ -89,8 +112,14 @@ def test_a_finished_course_becomes_a_working_store(home: Path, tmp_path: Path) -
     assert "keeps both versions" in output and output.count("Replacing the disk") == 5
     assert "lab4 has not passed" in output
     readme = (export / "README.md").read_text()
-    assert "I wrote" not in readme
-    assert re.search(r"src/coordinator.c.*the course's checkpoints", readme)
+    for copy in ("coordinator", "handoff"):  # a checkpoint, and the reference
+        assert re.search(
+            rf"src/{copy}.c.* \| [01] \| .*from the course's solution", readme
+        )
+    transcript = re.findall(r"(?s)## Surviving a crash.*?```text\n(.*?)```", readme)[0]
+    assert "A new key can be written" in transcript and transcript in output
+    assert "--disk=2" in (export / "OPERATIONS.md").read_text()
+    assert dead_links_in(export) == []
     own = {f"{d}/{name}" for d in ("src", "extras") for name in names(export / d)}
     rows = dict(re.findall(r"(?m)^\| \[`(.*?)`\S* \| (\d+)", readme))
     assert rows == {n: str((export / n).read_text().count("\n")) for n in own}
@@ -151,6 +180,27 @@ def test_only_a_node_that_works_is_ready(home: Path, tmp_path: Path) -> None:
     # The demo does not reach the end of this function.
     output = export("c", "static bool works(void) { int a = 1; if (a) return 1; a++; }")
     assert "'works' can end without returning" in output and "is ready" not in output
+
+
+@pytest.mark.parametrize(
+    "source", INDEPENDENT, ids=lambda p: f"{p.parent.name}-{p.stem}"
+)
+def test_independent_code_is_credited_to_its_author(
+    source: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.chdir(self_study_folder())
+    work = Workspace(source.parent, Path("build"), Path("build/hosts"), {})
+    files = {f"src/{source.name}": source.read_bytes()}
+    (file,) = authorship.student_files(work, Choice(STORES[0], {}), files, "src")
+    assert file.is_own and not file.copied and 0 < (file.written or 0) < file.lines
+
+
+def test_the_diagram_marks_only_the_students_modules() -> None:
+    for store in STORES:
+        drawn = diagram.draw(store.modules, ["ring"], "mine")
+        labels = re.findall(r"<text ([^>]*)>(\w+)\.c<", drawn)
+        assert sorted(name for _, name in labels) == sorted(store.modules)
+        assert [name for style, name in labels if "bold" in style] == ["ring"]
 
 
 def test_weak_quorums_are_named() -> None:

@@ -11,6 +11,7 @@ from labs.course.errors import UserError
 from labs.framework.export import build_rules, course_text, readme
 from labs.framework.export.modules import Modules
 from labs.framework.export.quorums import Quorums
+from labs.framework.export.scorecard import Scorecard
 from labs.framework.export.stores import FRAMEWORK, Choice, Store, Workspace
 
 PACKAGES = (
@@ -40,35 +41,64 @@ def _kit(store: Store) -> dict[str, bytes]:
     return {name: path.read_bytes() for name, path in paths.items()}
 
 
-def contents(
-    work: Workspace, choice: Choice, modules: Modules, card: readme.Scorecard | None
-) -> dict[str, bytes]:
-    store, kit = choice.store, _kit(choice.store)
-    files = course_text.for_visitors(kit | modules.files)
-    default = Quorums(3, 2, 2) if store.is_replicated else Quorums(1, 1, 1)
-    quorums = card.quorums if card else default
+def _quorums(store: Store, card: Scorecard | None) -> Quorums:
+    if card:
+        return card.quorums
+    return Quorums(3, 2, 2) if store.is_replicated else Quorums(1, 1, 1)
+
+
+def _from_templates(values: dict[str, str], *, pages: bool) -> dict[str, bytes]:
+    """Fills in either the Markdown templates, or all the others."""
+    return {
+        TEMPLATE_PATHS.get(path.stem, path.stem): re.sub(
+            "@([A-Z]+)@", lambda m: values[m[1]], path.read_text("utf-8")
+        ).encode()
+        for path in FRAMEWORK.glob("export/template/*.in")
+        if path.name.endswith(".md.in") == pages
+    }
+
+
+def code(store: Store, modules: Modules, card: Scorecard | None) -> dict[str, bytes]:
+    """Returns the files that are needed to build and run the store."""
+    kit, quorums = _kit(store), _quorums(store, card)
     values = {
         "PROGRAM": store.program,
         "SYMBOL": store.symbol,
-        "REPLICAS": str(default.n),
-        "QUORUMS": quorums.settings if card else f"n {default.n}",
-        "FEATURES": readme.features(store, quorums),
-        "SUMMARY": textwrap.fill(store.summary, 100),
-        "PACKAGES": PACKAGES + " libbsd-dev" * build_rules.needs_libbsd(modules),
-        "SCORECARD": card.section if card else "",
-        "AUTHORS": readme.authors(work, choice, modules, files),
+        "QUORUMS": quorums.settings if card else f"n {quorums.n}",
     }
-    for path in FRAMEWORK.glob("export/template/*.in"):
-        text = re.sub("@([A-Z]+)@", lambda m: values[m[1]], path.read_text("utf-8"))
-        files[TEMPLATE_PATHS.get(path.stem, path.stem)] = text.encode()
+    files = course_text.for_visitors(kit | modules.files)
+    files |= _from_templates(values, pages=False)
     kit["kit/main.c"] = files["kit/main.c"]
+    return files | build_rules.build_files(modules, kit)
+
+
+def documents(
+    work: Workspace,
+    choice: Choice,
+    modules: Modules,
+    card: Scorecard | None,
+    code_files: dict[str, bytes],
+    transcript: str,
+) -> dict[str, bytes]:
+    store = choice.store
+    credits, diagram = readme.credits(work, choice, modules, code_files)
+    values = readme.features(store, _quorums(store, card)) | {
+        "PROGRAM": store.program,
+        "REPLICAS": str(_quorums(store, None).n),
+        "SUMMARY": textwrap.fill(store.summary, 100),
+        "CREDITS": credits,
+        "DEMO": readme.demo(transcript),
+        "SCORECARD": card.section if card else "",
+        "PACKAGES": PACKAGES + " libbsd-dev" * build_rules.needs_libbsd(modules),
+    }
+    files = _from_templates(values, pages=True) | {readme.DIAGRAM: diagram.encode()}
     if card:
         files["scorecard.svg"] = card.picture
     holders = rb"\g<0>, and the author of src/ and extras/"
     files["LICENSE"] = re.sub(
         rb"(?m)^Copyright.*", holders, Path("LICENSE").read_bytes()
     )
-    return files | build_rules.build_files(modules, kit)
+    return files
 
 
 def check_destination(work: Workspace, folder: Path) -> None:

@@ -8,6 +8,7 @@ import shutil
 import socket
 import subprocess
 from contextlib import ExitStack, suppress
+from dataclasses import dataclass
 from pathlib import Path
 
 from labs.course.errors import UserError
@@ -15,6 +16,12 @@ from labs.course.jobs import default_jobs
 
 HEADERS = "uv.h lmdb.h msgpuck.h uthash.h openssl/hmac.h".split()
 DEMO_PORTS = 10
+
+
+@dataclass(frozen=True)
+class Demo:
+    transcript: str = ""  # the output of a demo that passed
+    obstacle: str = ""  # why the demo could not run
 
 
 def _has_headers(names: list[str]) -> bool:
@@ -64,22 +71,37 @@ def _free_ports() -> int | None:
     return None
 
 
-def run(folder: Path, files: dict[str, bytes], needs_libbsd: bool) -> str:
-    """Returns why the demo could not run, or an empty string if it passed."""
-    if not _has_headers(HEADERS + ["bsd/string.h"] * needs_libbsd):
-        return "this machine lacks some of its libraries"
-    print("Building the exported node.", flush=True)
-    _build(folder, files)
-    if not shutil.which("redis-cli"):
-        return "its demo needs redis-cli, which this machine lacks"
-    if (port := _free_ports()) is None:
-        return "its demo found no free ports"
-    print("Running its demo.", flush=True)
-    environment = os.environ | {"PORT": str(port)}
-    if subprocess.run(["bash", "demo.sh"], cwd=folder, env=environment).returncode:
+def _run_demo(folder: Path, port: int) -> str:
+    """Shows the demo's output while it runs, and returns it."""
+    transcript = ""
+    with subprocess.Popen(
+        ["bash", "demo.sh"],
+        cwd=folder,
+        env=os.environ | {"PORT": str(port)},
+        stdout=subprocess.PIPE,
+        text=True,
+        errors="replace",
+    ) as demo:
+        for line in demo.stdout or ():
+            print(line, end="", flush=True)
+            transcript += line
+    if demo.returncode != 0:
         raise UserError(
             "the demo failed, so nothing was exported. To repeat it, run make -C "
             f"{folder} demo. To run the store with the sanitizers, which report the "
             "line of a crash, run make cluster"
         )
-    return ""
+    return transcript
+
+
+def run(folder: Path, files: dict[str, bytes], needs_libbsd: bool) -> Demo:
+    if not _has_headers(HEADERS + ["bsd/string.h"] * needs_libbsd):
+        return Demo(obstacle="this machine lacks some of its libraries")
+    print("Building the exported node.", flush=True)
+    _build(folder, files)
+    if not shutil.which("redis-cli"):
+        return Demo(obstacle="its demo needs redis-cli, which this machine lacks")
+    if (port := _free_ports()) is None:
+        return Demo(obstacle="its demo found no free ports")
+    print("Running its demo.", flush=True)
+    return Demo(_run_demo(folder, port))
