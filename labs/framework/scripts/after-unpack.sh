@@ -75,6 +75,24 @@ reset_build() {
         { [ -e .self-study ] || rm -f "$build/current-lab"; }
 }
 
+# Lists the C files for an editor's index. A file of the reference solution is listed only if
+# the student has no version of it, so that each function has a single definition.
+indexed_files() {
+    find starter labs -name '*.c' ! -path 'labs/solution/*' | LC_ALL=C sort
+    for file in labs/solution/*.c; do
+        module=${file##*/}
+        [ ! -f "$file" ] || [ -e "starter/${module%%[_.]*}.c" ] || [ -e "labs/provided/$module" ] || echo "$file"
+    done
+}
+
+# The database has absolute paths, so it also changes when the folder is moved.
+update_editor_index() {
+    database=$(indexed_files | sh "$scripts/compile-commands.sh" \
+        "gcc $(cat compile_flags.txt) -Ilabs/framework -Ilabs/framework/host -Ilabs" '')
+    [ "$database" = "$(cat "$build/compile_commands.json")" ] ||
+        write_file "$build/compile_commands.json" printf '%s\n' "$database"
+}
+
 trap '[ $? = 0 ] || sh "$scripts/full-disk.sh"' EXIT
 mkdir -p "$build" || exit
 # Another user's folder can still be read.
@@ -111,4 +129,6 @@ if has_several_labs && [ -d labs/all-labs ]; then
         mv "labs/all-labs/$file" "${file%.in}" || exit
     done && rm -r labs/all-labs || exit
 fi
+# The build does not need this file, so a failure is ignored.
+update_editor_index 2>/dev/null
 [ -z "$unpacked" ] || print_advice
