@@ -199,7 +199,7 @@ void DataFolder::CheckInPlace() const
 // lock file contains its own inode number and creation time, which a copy does
 // not preserve. A copy that overwrites the files in place does preserve them,
 // so they are followed by the status change time of cluster.name. Releases
-// before 2.8 did not record that time.
+// before 3.0 did not record that time.
 void DataFolder::CheckNotALiveCopy()
 {
     const fs::path path = setup_.data / "lock";

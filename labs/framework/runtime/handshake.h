@@ -35,7 +35,7 @@ struct proof {
     uint8_t own_disk[DISK_ID_SIZE];
     uint8_t peer_disk[DISK_ID_SIZE]; /* as last seen by the signer */
     char settings[SETTINGS_SIZE];    /* padded with zeros */
-    /* Before version 2.8, the next two fields were part of that padding. */
+    /* Before version 3.0, the next two fields were part of that padding. */
     uint8_t uses_positions;
     struct known_positions peer_positions;
     uint8_t is_peer_connected; /* the signer is connected to `peer_disk` */

@@ -7,7 +7,7 @@
  *   "\xff\xffdynamo-labs positions"  a struct known_positions for each node
  *   "\xff\xffdynamo-labs runs"       a struct sync_position per earlier run
  *
- * Stores from before version 2.8 have neither entry. */
+ * Stores from before version 3.0 have neither entry. */
 #ifndef RUNTIME_POSITION_STORE_H
 #define RUNTIME_POSITION_STORE_H
 
