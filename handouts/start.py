@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 
 from handouts import build
-from handouts.tools import git_repository, package
+from handouts.tools import directives, git_repository, package
 from labs.course.errors import UserError
 from labs.course.file_url import page_link
 from labs.course.jobs import default_jobs
@@ -22,19 +22,25 @@ from labs.course.lab import ROOT, Lab
 SCRIPTS = ROOT / "labs/framework/scripts"
 MARKER = ".self-study"
 WHILE_WAITING = """
-While the first lab compiles, open the course in a browser, and read the first handout:
+While the first lab compiles, open the course in a browser:
 
     {home_page}
 """
 NEXT_STEPS = """
-Your folder is ready, and your files are in its starter/ folder. The first handout is:
-
-    {handout}
-
-Run the tests, which name the first function to write:
+Your folder is ready, and your files are in its starter/ folder. Go to it first:
 
     cd {folder}
-    make test-{lab}
+
+To start at the beginning, read this handout. The tests tell you what to write.
+
+    {first_handout}
+    make test-{first}
+
+Or start with lab 5, which needs no earlier code. In {hours}, you will build
+a shop that runs on our store and survives a day of crashes.
+
+    {shop_handout}
+    make shop DAY=stalls
 """
 
 
@@ -86,6 +92,17 @@ def compile_tests(folder: Path, lab: str) -> None:
         )
 
 
+def next_steps(folder: Path, labs: list[Lab]) -> str:
+    shop = next(lab for lab in labs if "shop.c" in lab.files)
+    return NEXT_STEPS.format(
+        folder=shlex.quote(str(folder)),
+        first=labs[0].id,
+        first_handout=page_url(folder, labs[0].id),
+        hours=directives.hours_of(shop, ""),
+        shop_handout=page_url(folder, shop.id),
+    )
+
+
 def main(arguments: list[str]) -> int:
     parser = argparse.ArgumentParser(prog="python3 -m handouts.start")
     parser.add_argument("--folder", default="my-labs")
@@ -107,8 +124,7 @@ def main(arguments: list[str]) -> int:
     except (UserError, OSError, subprocess.CalledProcessError) as error:
         print(f"start: {str(error).rstrip('.')}.", file=sys.stderr)
         return 1
-    first, path = labs[0].id, shlex.quote(str(folder))
-    print(NEXT_STEPS.format(handout=page_url(folder, first), folder=path, lab=first))
+    print(next_steps(folder, labs))
     return 0
 
 

@@ -43,7 +43,7 @@ def test_simulated_and_real_nodes_agree(name: str, tmp_path: Path) -> None:
         out = tmp_path / world
         status, output = run(name, out, f"--real={real}")
         assert status == 0, output
-        outputs.append(output)
+        outputs.append(re.sub(r"(?m)^load: .*", "", output))  # it has latencies
         lines = (out / f"{name}.jsonl").read_text("utf-8").splitlines()
         head, *events = map(json.loads, lines)
         assert head["world"] == world
@@ -131,6 +131,19 @@ def test_anti_entropy_restores_replicas_but_not_hints(tmp_path: Path) -> None:
     status, output = run("lab4-lost-hints", tmp_path)
     assert status == 0, output
     assert "> get milk at 1\nnothing\n> get tea at 1\ngreen\n" in output
+
+
+def test_a_key_moves_while_requests_succeed(tmp_path: Path) -> None:
+    text = (ROOT / "tests/scenarios/lab4-join.scenario").read_text("utf-8")
+    (unsettled := tmp_path / "unsettled.scenario").write_text(
+        text.replace("settle\n", ""), "utf-8"
+    )
+    status, output = run(unsettled, tmp_path)
+    assert status == 0 and re.search(r"load: \d\d+ succeeded, 0 failed", output)
+    before, after = (
+        set(re.findall(r"(?m)^node (\d) +\(", part)) for part in output.split("> join")
+    )
+    assert (before - after, after - before) == ({"2"}, {"5"})
 
 
 def test_overlapping_quorums_do_not_acknowledge_the_put(tmp_path: Path) -> None:

@@ -41,13 +41,19 @@ class Folder:
         (self.home / name).parent.mkdir(parents=True, exist_ok=True)
         (self.home / name).write_text(text)
 
-    def after(self, step: str, lab: str, status: int = 0, day: str = "") -> list[str]:
+    def pass_labs(self, *numbers: int) -> None:
+        for number in numbers:
+            self.write(f"build/finished/lab{number}-test")
+
+    def after(
+        self, step: str, lab: str, status: int = 0, day: str = "", part: str = ""
+    ) -> list[str]:
         """Returns the make commands that are suggested after a step."""
         script = ROOT / "labs/framework/scripts/next-step.sh"
         run = subprocess.run(
             ["sh", script, step, lab, str(status), "build", "starter", "starter"],
             cwd=self.home,
-            env=self.environment | {"DAY": day},
+            env=self.environment | {"DAY": day, "PART": part},
             capture_output=True,
             text=True,
         )
@@ -79,7 +85,15 @@ def folder(tmp_path: Path) -> Folder:
     return Folder(tmp_path, LABS)
 
 
+@pytest.fixture
+def self_study(tmp_path: Path) -> Folder:
+    """Unlike `folder`, this one has side trips."""
+    (tmp_path / ".self-study").touch()
+    return Folder(tmp_path, self_study_labs())
+
+
 def test_a_missed_sales_day_leads_back_to_the_shop(folder: Folder) -> None:
+    folder.pass_labs(1, 2, 3, 4)
     folder.follow("lab5")
     assert folder.after("missed", "lab5") == folder.after("other", "lab5") == ["shop"]
     assert folder.after("shop", "lab5") == []
@@ -94,19 +108,66 @@ def test_only_the_starters_stalls_day_leads_on_to_the_figures(folder: Folder) ->
     assert folder.after("missed", "lab5", day="stalls") == ["shop DAY=stalls"]
 
 
-def test_each_closing_command_is_suggested_until_it_has_run(folder: Folder) -> None:
-    for step in ("test", "figures", "shop"):  # as in a folder of an earlier release
-        folder.write(f"build/finished/lab5-{step}")
-    assert folder.after("bought", "lab5", 1) == ["measure-lab5"]
-    assert folder.after("measure", "lab5") == ["figures-lab5 ONLY=bought"]
-    (folder.home / "build/finished/lab5-measure").unlink()
-    assert folder.after("bought", "lab5") == ["measure-lab5"]
-    assert "finished" not in folder.output
-    assert folder.after("measure", "lab5") == folder.after("shop", "lab5") == []
-    assert folder.output.endswith("build/figures/lab5/bought/index.html\n")
+def test_each_closing_command_is_suggested_until_it_has_run(self_study: Folder) -> None:
+    self_study.pass_labs(1, 2, 3, 4, 5)
+    assert self_study.after("bought", "lab5", 1) == ["shop"]
+    assert self_study.after("shop", "lab5") == ["figures-lab5 ONLY=bought"]
+    assert "finished" not in self_study.output
+    assert self_study.after("bought", "lab5") == self_study.after("shop", "lab5") == []
+    assert self_study.output.endswith("build/figures/lab5/bought/index.html\n")
+
+
+def test_the_first_evening_leads_to_lab_1_and_back(self_study: Folder) -> None:
+    assert self_study.follow("lab5") == (
+        "shop figures-lab5 test-lab5 shop figures-lab5 "
+        "test-lab1 warmup-lab2 test-lab2 test-lab3 test-lab4 shop figures-lab5"
+    )
+    assert self_study.output.count("the same shop on your own store") == 1
+    assert self_study.output.count("finished the course") == 1
+
+
+def test_a_tuned_shop_plays_its_day_again_after_the_tests(self_study: Folder) -> None:
+    self_study.follow("lab5")
+    self_study.write("starter/shop.c", "int tuned;")
+    for step in ("test", "shop"):
+        os.utime(self_study.home / f"build/finished/lab5-{step}", (0, 0))
+    assert self_study.after("shop", "lab5")[0].startswith("test-lab5")
+    assert self_study.after("test", "lab5") == ["shop"]
+    assert self_study.after("shop", "lab5") == []
+
+
+def test_a_learner_who_started_at_lab_3_is_sent_to_the_skipped_labs(
+    self_study: Folder,
+) -> None:
+    assert self_study.follow("lab3") == (
+        "test-lab3 test-lab4 shop figures-lab5 test-lab5 shop figures-lab5 "
+        "test-lab1 warmup-lab2 test-lab2 shop figures-lab5"
+    )
+
+
+@pytest.mark.parametrize("part", ["shop", "I", "Shop"])
+@pytest.mark.parametrize("steps", [("part", "shop"), ("shop", "part")])
+def test_neither_the_shops_tests_nor_its_day_are_repeated(
+    self_study: Folder, steps: tuple[str, str], part: str
+) -> None:
+    self_study.write("starter/lab5.c", "int work;")
+    self_study.after(steps[0], "lab5", part=part)
+    assert self_study.after(steps[1], "lab5", part=part) == ["figures-lab5 ONLY=bought"]
+
+
+@pytest.mark.parametrize(
+    ("lab", "part", "status"),
+    [("lab5", "histogram", 0), ("lab5", "shop", 1), ("lab2", "register", 0)],
+)
+def test_another_selection_does_not_finish_a_lab(
+    self_study: Folder, lab: str, part: str, status: int
+) -> None:
+    self_study.after("part", lab, status, part=part)
+    assert not (self_study.home / f"build/finished/{lab}-test").exists()
 
 
 def test_an_edited_shop_must_pass_its_tests_again(folder: Folder) -> None:
+    folder.pass_labs(1, 2, 3, 4)
     folder.follow("lab5")
     folder.write("starter/shop.c", "int edited;")
     os.utime(folder.home / "build/finished/lab5-test", (0, 0))
@@ -121,7 +182,7 @@ def test_a_self_learner_reaches_the_end(folder: Folder) -> None:
     assert folder.follow("lab1") == (
         "test-lab1 figures-lab1 warmup-lab2 test-lab2 figures-lab2 puzzles "
         "test-lab3 figures-lab3 puzzles test-lab4 figures-lab4 puzzles "
-        "shop figures-lab5 test-lab5 figures-lab5 shop measure-lab5 figures-lab5"
+        "shop figures-lab5 test-lab5 figures-lab5 measure-lab5 shop figures-lab5"
     )
     assert folder.output.count("labs/solution/") == len(LABS) - 1
     assert "lab5-answers.html" in folder.output
@@ -198,16 +259,12 @@ def test_puzzles_are_suggested_by_level_and_can_be_skipped(folder: Folder) -> No
     assert folder.after("puzzles", "lab2", 1) == rest
 
 
-def test_the_short_path_never_leads_to_a_side_trip(
-    tmp_path: Path,
-) -> None:
-    (tmp_path / ".self-study").touch()
-    folder = Folder(tmp_path, self_study_labs())
-    assert folder.follow("lab1") == (
+def test_the_short_path_never_leads_to_a_side_trip(self_study: Folder) -> None:
+    assert self_study.follow("lab1") == (
         "test-lab1 warmup-lab2 test-lab2 test-lab3 test-lab4 "
-        "shop figures-lab5 test-lab5 shop measure-lab5 figures-lab5"
+        "shop figures-lab5 test-lab5 shop figures-lab5"
     )
-    assert "PART=" not in folder.output
+    assert "PART=" not in self_study.output
 
 
 def test_each_step_leads_to_the_next_one(tmp_path: Path) -> None:
@@ -226,10 +283,13 @@ def test_each_step_leads_to_the_next_one(tmp_path: Path) -> None:
     ("lab", "expected"),
     [
         (self_study_labs()[2], {"forwarding": ["cluster", "race"]}),
-        (self_study_labs()[3], {"delivery": ["stale"], "convergence": ["cluster"]}),
+        (
+            self_study_labs()[3],
+            {"delivery": ["stale"], "convergence": ["watch-join", "cluster"]},
+        ),
         (
             chosen(lab_of("lab4"), Syllabus("core", ("A", "D"))),
-            {"suspicion": ["stale"]},
+            {"suspicion": ["stale"], "differences": ["watch-join"]},
         ),
     ],
     ids=["lab3", "lab4", "lab4-without-handoff"],

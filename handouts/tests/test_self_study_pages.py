@@ -12,9 +12,10 @@ from handouts import build
 from handouts.tests.course_packages import self_study_folder
 from handouts.tests.documents import from_html, from_markdown
 from handouts.tests.links import dead_links
-from handouts.tools import directives, package, tour
+from handouts.tools import directives, home_page, package, tour
 from handouts.tools.errors import HandoutError
 from labs.course import questions, short_path
+from labs.course.lab import ROOT
 
 LABS = build.self_study_labs()
 # An instructor's own lab has no tour, and need not have figures or model answers.
@@ -61,6 +62,15 @@ def test_the_pages_link_to_each_other(folder: Path) -> None:
             assert f'href="{target}"' in page
         following = [each.id for each in LABS[number + 1 :]]
         assert re.findall(r'href="(\w+).html" rel="next"', page) == following[:1]
+
+
+def test_the_readme_has_the_hours_of_the_handouts() -> None:
+    readme = (ROOT / "README.md").read_text("utf-8")
+    hours = [directives.hours_of(lab, "") for lab in KIT_LABS]
+    rows = re.findall(r"(?m)^\| \[\d .*\| (.*) \|$", readme)
+    assert [f"{row} hours" for row in rows] == hours
+    assert f"Self-study takes {home_page.short_path_hours(KIT_LABS)}," in readme
+    assert f"In {hours[-1]}, you will build the shop" in readme
 
 
 def test_the_tour_comes_with_the_reference(folder: Path) -> None:

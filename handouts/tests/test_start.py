@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 import subprocess
@@ -13,13 +14,18 @@ import pytest
 
 from handouts import start
 from handouts.build import self_study_labs
-from handouts.tests.course_packages import CORE_LABS, self_study_folder, shortcuts
+from handouts.tests.course_packages import (
+    CORE_LABS,
+    append,
+    self_study_folder,
+    shortcuts,
+)
 from handouts.tests.links import dead_links
 from handouts.tools import package
 from labs.course import puzzles
 from labs.course.starter import partly_solved
 from tests.builds import copy_objects
-from tests.support import git, make
+from tests.support import git, make, run
 
 pytestmark = pytest.mark.xdist_group("start")
 
@@ -51,6 +57,22 @@ def test_the_folder_is_small_and_has_no_dead_link(home: Path) -> None:
     assert git(home, "status", "--porcelain") == ""
     assert not (home / "older-package").exists()
     assert dead_links(home / "handouts") == []
+
+
+def test_an_editor_can_index_each_function_once(home: Path) -> None:
+    """The folder has been moved and cloned since `make start` created it."""
+    entries = json.loads((home / "build/compile_commands.json").read_text())
+    by_file = {entry["file"]: entry for entry in entries}
+    assert {entry["directory"] for entry in entries} == {str(home.resolve())}
+    assert "labs/solution/handoff.c" not in by_file
+    for name in (
+        "starter/handoff.c",
+        "labs/provided/handoff_storage.c",
+        "labs/solution/gossip.c",
+        "labs/lab4-failure/dynamo_node.c",
+        "labs/framework/lib/router.c",
+    ):
+        assert run(*by_file[name]["arguments"], "-fsyntax-only", cwd=home) == ""
 
 
 def test_a_folder_with_other_files_is_refused(tmp_path: Path) -> None:
@@ -109,7 +131,8 @@ def test_the_folder_has_the_sources_of_every_command(home: Path) -> None:
         ("lab5", "step T=Race.LosesAWrite", "lab3"),
         ("lab1", "step PROGRAM=ping", "lab2"),
         ("lab1", "debug-warmup", "lab2"),
-        ("lab4", "cluster PROGRAM=dvv", "lab3"),
+        ("lab4", "cluster PROGRAM=dvv", "lab4"),  # lab 3 is untouched
+        ("lab4", "step PROGRAM=dvv", "lab3"),
         ("lab5", "cluster PROGRAM=dvv", "lab5"),
         ("lab1", "scenario SCENARIO=mine.scenario", "lab3"),
         ("lab1", "test PART=handoff", "lab4"),
@@ -126,6 +149,14 @@ def test_a_command_finds_its_lab(
     plan = make(home / "starter", "-n", *command.split())
     assert (home / "build/current-lab").read_text().strip() == expected
     assert "To view traces" not in plan
+
+
+def test_a_cluster_runs_the_learners_store_once_its_lab_is_started(home: Path) -> None:
+    command = ["-n", "cluster", "LAB=lab3", "PROGRAM=vclock"]
+    assert "store-lab3/host" in make(home, *command)
+    append(home / "starter/vclock.c", "enum { STARTED };")
+    assert "store-lab3/host" not in make(home, *command)
+    assert (home / "build/current-lab").read_text().strip() == "lab3"
 
 
 def test_judges_are_compiled_with_the_original_headers(home: Path) -> None:

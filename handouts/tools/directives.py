@@ -40,6 +40,8 @@ A directive is an HTML comment that is replaced by text generated from another s
     <!-- first-pass -->                  the judge's output when that test passes
     <!-- first-file -->                  the first file to submit, without the .c
     <!-- whose: hedge.c -->              "your" or "the provided"
+    <!-- cost-target: 1 -->              the shop's first cost target, in self-study
+    <!-- folded-questions -->            the written questions that contain hints for it
 
 A course may use only some parts of a lab, or its core track (see
 labs/course/syllabus.py). The section of an omitted part is found by its anchor and
@@ -334,6 +336,22 @@ def whose(lab: Lab, name: str) -> str:
     return "the provided" if name in lab.given else "your"
 
 
+def cost_target(lab: Lab, number: str) -> str:
+    return f"{short_path.cost_targets(lab)[int(number) - 1]} ms"
+
+
+def folded(title: str, markdown: str) -> str:
+    return f"<details><summary>{title}</summary>\n\n{markdown}\n\n</details>"
+
+
+def folded_questions(lab: Lab, _: str) -> str:
+    return "\n\n".join(
+        folded(f"Written question {number}, which contains hints", each.text)
+        for number, each in enumerate(questions.assigned(lab), 1)
+        if questions.is_folded(lab, each)
+    )
+
+
 def commands(lab: Lab, _: str) -> str:
     """Lists the make targets for the lab and its store, with their `make help` text."""
     lists = {
@@ -391,6 +409,8 @@ DIRECTIVES: dict[str, Callable[[Lab, str], str]] = {
     "first-pass": first_pass,
     "first-file": first_file,
     "whose": whose,
+    "cost-target": cost_target,
+    "folded-questions": folded_questions,
 }
 
 

@@ -9,7 +9,7 @@ import re
 
 from handouts.tools import directives
 from labs.course import questions
-from labs.course.lab import Lab
+from labs.course.lab import Lab, Question
 
 INTRODUCTION = """\
 ---
@@ -39,12 +39,18 @@ def figure_keys(lab: Lab) -> list[str]:
     ]
 
 
+def answered(lab: Lab, question: Question) -> str:
+    text = f"{question.text}\n\n**Model answer.** {question.model_answer}"
+    if questions.is_folded(lab, question):
+        text = directives.folded("This contains hints for the optional targets", text)
+    return f"## {question.title}\n\n{text}"
+
+
 def markdown(lab: Lab) -> str:
     sections = dict(SECTION.findall(keys(lab, lab.id)))
     sections.pop("Exam questions", None)
     sections["Written questions"] = "\n\n".join(
-        f"## {each.title}\n\n{each.text}\n\n**Model answer.** {each.model_answer}"
-        for each in questions.assigned(lab)
+        answered(lab, each) for each in questions.assigned(lab)
     )
     sections["Exercises on the figure page"] = "\n\n".join(figure_keys(lab))
     blocks = [f"# {title}\n\n{text}" for title, text in sections.items() if text]

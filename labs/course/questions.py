@@ -19,7 +19,7 @@ from statistics import mean
 
 from labs.course.errors import UserError
 from labs.course.lab import Lab, Question
-from labs.course.short_path import side_trips
+from labs.course.short_path import SPOILERS, side_trips
 
 FILE_NAME = "answers.md"
 FOLDER = "grader/answers"
@@ -89,6 +89,11 @@ def assigned(lab: Lab) -> tuple[Question, ...]:
     return tuple(q for q in pool(lab) if q.parts <= parts)[:PER_PACKAGE]
 
 
+def is_folded(lab: Lab, question: Question) -> bool:
+    """Returns whether a self-learner sees the question only after expanding it."""
+    return lab.self_study and question.title in SPOILERS
+
+
 # ---- The blank file ----
 
 # labs/framework/scripts/student-files.sh also relies on the format of this line.
@@ -104,6 +109,9 @@ toward your grade."""
 SELF_STUDY_INTRODUCTION = """\
 Once your tests pass, answer each question in a few sentences. Then compare your answers
 with the model answers in `handouts/{lab}-answers.html`."""
+FOLDED = """\
+This question gives away hints for the optional targets, so it is folded at the end of
+`handouts/{lab}.html#targets`."""
 # labs/framework/scripts/blank-answers.awk also relies on these two prompts.
 PROMPT = "**Answer:**"
 HOURS_PROMPT = "**Hours spent on this lab, including reading (not graded):**"
@@ -127,7 +135,8 @@ def blank_file(lab: Lab) -> str:
         blocks = [SELF_STUDY_INTRODUCTION.format(lab=lab.id)]
     for number, question in enumerate(assigned(lab), 1):
         blocks.append(f"## Question {number}: {question.title}")
-        blocks += [question.text, f"{PROMPT}\n\n"]
+        text = FOLDED.format(lab=lab.id) if is_folded(lab, question) else question.text
+        blocks += [text, f"{PROMPT}\n\n"]
     body = "\n\n".join(blocks)
     return f"{TITLE.format(lab=lab.id, checksum=_checksum(body))}\n\n{body}"
 

@@ -1,4 +1,5 @@
-"""Lists the required self-study parts. All others are optional "side trips"."""
+"""Describes self-study: the required parts, and the shop's optional cost targets. All
+other parts are optional "side trips"."""
 
 from __future__ import annotations
 
@@ -13,6 +14,16 @@ PATH = {
     "lab4": ("detector", "sloppy", "handoff", "merkle", "antientropy"),
     "lab5": ("shop",),
 }
+
+# In milliseconds per request. tests/solutions/shops/ladder.toml has a design for each.
+COST_TARGETS = (5.0, 3.0, 2.0)
+# The titles of the written questions that reveal how to reach a target.
+SPOILERS = ("What the cost does not measure",)
+
+
+def cost_targets(lab: Lab) -> tuple[float, ...]:
+    """Students in a course get no targets, because they compete for the lowest cost."""
+    return COST_TARGETS if lab.self_study and "shop.c" in lab.files else ()
 
 
 def side_trips(lab: Lab) -> tuple[Part, ...]:

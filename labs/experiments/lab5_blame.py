@@ -13,7 +13,7 @@ from pathlib import Path
 from labs.experiments.lab5_days import Scorecard, play, reference_program, replay
 from labs.experiments.program import FiguresError
 
-SHOP = "Look at shop.c, its settings and the files that it calls, such as cart.c."
+SHOP = "Look at shop.c, its settings and your cart.c, if you have written one."
 
 
 def _link(program: Path, references: Sequence[Path]) -> Path:

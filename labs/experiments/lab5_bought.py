@@ -8,6 +8,7 @@ from typing import Any
 
 from labs.course.jobs import default_jobs
 from labs.experiments.lab5_days import play, replay, shop_program
+from labs.experiments.page import table
 from labs.experiments.plots import BLUE, INK, ORANGE, Axes, Figure, subplots
 
 # The rows of the goal for each mechanism, or None if the day was stopped.
@@ -48,16 +49,37 @@ def measure() -> Goals | None:
         return dict(zip(MECHANISMS, [baseline, *pool.map(goal_without, others)]))
 
 
+def _rules(goals: Goals) -> list[str]:
+    return [name for name in ("missed", "lost", "wrong", "stale") if name in goals[""]]
+
+
+def _label(goal: Any, name: str) -> str:
+    if goal is None:
+        return "the day was stopped"
+    return f"{goal[name]['count']:,}" if goal[name]["checked"] else "not checked"
+
+
+def data_table(goals: Goals) -> str:
+    rules = _rules(goals)
+    return table(
+        ["Run", *(goals[""][name]["title"] for name in rules)],
+        (
+            [MECHANISMS[mechanism], *(_label(goal, name) for name in rules)]
+            for mechanism, goal in goals.items()
+        ),
+    )
+
+
 def _draw_rule(axes: Axes, goals: Goals, name: str) -> None:
     rule = goals[""][name]
     for row, goal in enumerate(goals.values()):
-        count, label = 0, "the day was stopped" if goal is None else "not checked"
+        count = 0
         if goal is not None and goal[name]["checked"]:
-            count, label = goal[name]["count"], f"{goal[name]['count']:,}"
+            count = goal[name]["count"]
             axes.barh(row, count, color=ORANGE if count > goal[name]["limit"] else BLUE)
         box = {"facecolor": "white", "linewidth": 0, "pad": 1}
         axes.annotate(
-            label,
+            _label(goal, name),
             # Keep the label clear of the dashed line.
             (max(count, rule["limit"]) if 4 * count > rule["limit"] else count, row),
             (4, 0),
@@ -77,7 +99,7 @@ def _draw_rule(axes: Axes, goals: Goals, name: str) -> None:
 
 
 def draw(goals: Goals) -> Figure:
-    rules = [name for name in ("missed", "lost", "wrong", "stale") if name in goals[""]]
+    rules = _rules(goals)
     figure, panels = subplots((10, 4.2), columns=len(rules), sharey=True)
     for axes, name in zip(panels, rules):
         _draw_rule(axes, goals, name)

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-import json
 import os
+import re
 import sys
 from html import escape
 from pathlib import Path
@@ -11,29 +11,34 @@ from string import Template
 from typing import Any
 
 from labs.experiments.lab5_days import Scorecard, play, replay, shop_program
-from labs.experiments.lab5_measure_page import routing_table
 from labs.experiments.lab5_scorecard import COST, FIGURES, MEAN, P999, rule_cell
 from labs.experiments.page import ROOT, Row, table, template_of, verdict
 from labs.experiments.program import FiguresError
 
 # The keys are "starter" (the starter's scorecard), "own" (the learner's scorecard),
-# "routing" (the result of `make measure-lab5`, or None if it has not been run) and
+# "next" (the number of the first lab that has not passed its tests, or None) and
 # "handouts" (the path of the handouts, relative to the page).
 Ending = dict[str, Any]
 
+SHOP_LAB = 5
 FINISHED = (
     "<b>You have finished the course.</b> You have built a replicated store, and a "
     "shop that stays fast and loses nothing while the store's nodes fail."
 )
-UNMEASURED = "Run <code>make measure-lab5</code>, which adds your Table 2 to this page."
+STORE_REMAINS = (
+    "<b>Your shop survived the day, with the help of the store below it.</b> The chart "
+    "shows which of the store's mechanisms saved it. You build them in labs 1 to 4: "
+    'continue with <a href="{handouts}/lab{next}.html">lab {next}</a>.'
+)
+UNTESTED = "One step remains. Run <code>make test-lab5 PART=shop</code>."
 
 
-def _routing(build: Path) -> Any:
-    try:
-        results = json.loads((build / "measure/lab5/measurements.json").read_bytes())
-    except (OSError, ValueError, RecursionError):
-        return None
-    return results.get("routing")
+def _next_lab(hosts: Path) -> int | None:
+    """Reads the markers that next-step.sh writes."""
+    labs = range(1, SHOP_LAB + 1)
+    return next(
+        (n for n in labs if not (hosts / f"finished/lab{n}-test").exists()), None
+    )
 
 
 def measure() -> Ending | None:
@@ -49,7 +54,7 @@ def measure() -> Ending | None:
     return {
         "starter": _summary(starter),
         "own": _summary(own),
-        "routing": _routing(build),
+        "next": _next_lab(program.parent),
         "handouts": os.path.relpath(ROOT / "handouts", build / "figures/lab5/bought"),
     }
 
@@ -71,18 +76,20 @@ def _days_table(cards: list[Scorecard]) -> str:
 def texts(ending: Ending) -> dict[str, str]:
     """Returns the page's title, and its text before and after the chart."""
     values = {
-        "verdict": verdict(f"One step remains. {UNMEASURED}", good=False),
         "days": _days_table([ending["starter"], ending["own"]]),
-        "table_2": f"<p>{UNMEASURED}</p>",
         "handouts": escape(ending["handouts"]),
+        "next": ending["next"],
     }
-    if ending["routing"]:
-        values["verdict"] = verdict(FINISHED, good=True)
-        values["table_2"] = routing_table(ending["routing"])
-    parts = template_of("lab5-ending").split("$chart\n")
-    opening, closing = (Template(part).substitute(values) for part in parts)
-    return {
-        "title": "The Dynamo that you built",
-        "opening": opening,
-        "closing": closing,
-    }
+    opening, for_shop, for_course = (
+        Template(part).substitute(values)
+        for part in re.split(r"\$chart\n|\$or\n", template_of("lab5-ending"))
+    )
+    if ending["next"] is None:
+        title, closing = "The Dynamo that you built", for_course
+        status = verdict(FINISHED, good=True)
+    else:
+        title, closing = "What saved your shop", for_shop
+        status = verdict(STORE_REMAINS.format(**values), good=True)
+        if ending["next"] == SHOP_LAB:
+            status = verdict(UNTESTED, good=False)
+    return {"title": title, "opening": status + opening, "closing": closing}

@@ -26,7 +26,6 @@ from typing import Any
 from labs.course.file_url import page_name
 from labs.experiments.lab5_measure_cluster import NODES, Cluster, ramdisk, running
 from labs.experiments.lab5_measure_page import LONGER_RUN, draw, few_samples_notice
-from labs.experiments.lab5_plot import add_table_2
 from labs.experiments.plots import set_up_matplotlib
 from labs.experiments.program import FiguresError
 
@@ -268,10 +267,8 @@ def measure_and_draw(options: argparse.Namespace) -> None:
     results = measure(options, skipped)
     options.out.mkdir(parents=True, exist_ok=True)
     (options.out / "measurements.json").write_text(json.dumps(results), "utf-8")
-    if "routing" in results:
-        add_table_2(results["routing"], options.out / "../../figures/lab5/bought")
-        if notice := few_samples_notice(results["routing"]):
-            print(f"\n{textwrap.fill(notice, 80)}\n    {LONGER_RUN}\n")
+    if "routing" in results and (notice := few_samples_notice(results["routing"])):
+        print(f"\n{textwrap.fill(notice, 80)}\n    {LONGER_RUN}\n")
     print(f"Open {page_name(draw(results, options.out))} in a browser.")
 
 

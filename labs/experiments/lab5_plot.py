@@ -526,16 +526,6 @@ def measure_with_ending(
     return Data(data.raw | {"ending": ending}) if ending else data
 
 
-def add_table_2(routing: dict[str, Any], folder: Path) -> None:
-    """Redraws the last page of self-study with new measurements, if it exists."""
-    try:
-        raw = json.loads((folder / "figures.json").read_bytes())
-        raw["ending"]["routing"] = routing
-    except (OSError, ValueError, KeyError, RecursionError):
-        return
-    FIGURES.draw(Data(raw), ["bought"], folder)
-
-
 EXPERIMENTS = (
     Experiment("stall", "Coordinated omission", draw_stall, stall_values),
     Experiment("stores", "Averaging percentiles", draw_stores, store_values),
@@ -550,7 +540,7 @@ EXPERIMENTS = (
         "bought",
         lab5_bought.TITLE,
         lambda data: lab5_bought.draw(data.raw["bought"]),
-        lambda _: {},
+        lambda data: {"bought_table": lab5_bought.data_table(data.raw["bought"])},
     ),
 )
 

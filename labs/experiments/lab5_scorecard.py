@@ -18,6 +18,7 @@ from pathlib import Path
 from typing import Any
 
 from labs.course.file_url import page_link
+from labs.experiments import lab5_targets
 from labs.experiments.lab5_blame import blame
 from labs.experiments.lab5_cost import (
     HEADINGS,
@@ -130,6 +131,18 @@ FIGURES: dict[str, Callable[[Scorecard], str]] = {
     "Timeout of a get or put (give_up_ms)": interval("give_up_ms"),
     "Hinted handoff interval (handoff_ms)": interval("handoff_ms"),
     "Anti-entropy interval (sync_ms)": interval("sync_ms"),
+}
+# The rows of the exported README.
+COUNT_MEANINGS = {
+    "missed": "requests that failed or took longer than 300 ms",
+    "lost": "added items that were missing from their cart after the day",
+    "wrong": "views of a cart that lacked an added item or showed a removed one",
+    "invented": "views of a cart with contents that did not come from the store",
+}
+FIGURE_MEANINGS = {  # the goal, and the meaning
+    "Median latency": ("at most 20 ms", "half of the requests were faster"),
+    P999: ("at most 300 ms", "one request in a thousand was slower"),
+    COST: ("none", "the time that all nodes together spent working on a request"),
 }
 
 
@@ -300,24 +313,48 @@ def page_values(
     )
 
 
-def render(values: dict[str, str], findings: list[str], costs: list[list[str]]) -> str:
+def target_text(card: Scorecard, targets: list[float]) -> str:
+    program = shop_program()
+    is_tested = program is not None and lab5_targets.has_passed_tests(program.parent)
+    return lab5_targets.describe(card, targets, is_tested)
+
+
+def render(
+    values: dict[str, str],
+    findings: list[str],
+    costs: list[list[str]],
+    target: str = "",
+) -> str:
     """Returns the page. `values` has the results of page_values and draw_plots."""
     notices = "".join(verdict(escape(text), good=False) for text in findings)
+    if target:
+        notices += f"<p><b>{escape(target)}</b></p>"
     values = values | {"findings": notices, "cost": cost_html(costs)}
     return render_page(template_of("lab5-scorecard"), values)
 
 
 def markdown(card: Scorecard) -> str:
-    rows = {rule["rule"]: rule["result"] for rule in card["goal"].values()}
-    rows |= {title: show(card) for title, show in FIGURES.items()}
+    """Summarises the day for a reader who does not know the course."""
+    goal = card["goal"]
+    rows = [
+        f"{goal[name]['title']} | {goal[name]['count']:,} of {goal[name]['out_of']:,} "
+        f"| at most {goal[name]['limit']:,} | {meaning}"
+        for name, meaning in COUNT_MEANINGS.items()
+        if goal[name]["checked"]
+    ]
+    rows += [
+        f"{title} | {FIGURES[title](card)} | {limit} | {meaning}"
+        for title, (limit, meaning) in FIGURE_MEANINGS.items()
+    ]
     return (
-        "The course's final benchmark runs a shopping cart service on the store, "
-        f"through a day of load and failures. This run ({describe_run(card)}) "
-        f"**{card['verdict']}**. "
-        f"{card['store'].replace('your own', 'the exported')}\n\n"
+        "In the course's final benchmark, a shopping cart service (`extras/shop.c`) "
+        "uses this store.\nIt compresses a day of sales and faults into two minutes: "
+        "nodes pause, crash and lose their\ndisks, and the network splits. This run "
+        f"({describe_run(card)})\n**{card['verdict']}** of the course. "
+        "The times come from a simulator, and do not describe any real machine.\n\n"
         "![Latency and load over the day, with the faults](scorecard.svg)\n\n"
-        "| Measure | Result |\n|---|---|\n"
-    ) + "".join(f"| {title} | {value} |\n" for title, value in rows.items())
+        "| Measure | Result | Goal | Meaning |\n|---|---|---|---|\n"
+    ) + "".join(f"| {row} |\n" for row in rows)
 
 
 def load(path: Path) -> Scorecard | None:
@@ -333,6 +370,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
     parser.add_argument("--trace-tool", type=Path, required=True)
     parser.add_argument("--reference", type=Path, action="append", default=[])
+    parser.add_argument("--target", type=float, action="append", default=[])
     parser.add_argument("folder", type=Path)
     options = parser.parse_args()
     page = options.folder / "scorecard.html"
@@ -353,10 +391,13 @@ def main() -> int:
         found = blame(card, program, options.reference), explanation(card, costs)
         findings = [text for text in found if text]
         rows = cost_rows(card, costs, previous)
-        page.write_text(render(values, findings, rows), "utf-8")
+        target = target_text(card, options.target)
+        page.write_text(render(values, findings, rows, target), "utf-8")
         page.with_suffix(".svg").write_text(values["timeline"], "utf-8")
         page.with_suffix(".md").write_text(markdown(card), "utf-8")
         print(summary(card, cost_rows(card, costs), findings))
+        if target:
+            print(f"\n{textwrap.fill(target, 80, break_on_hyphens=False)}")
         print(f"\nScorecard: {page_link(page)}", flush=True)
     except BrokenPipeError:  # as in `make shop | head`
         sys.stdout = sys.stderr  # so that the unwritten text is not flushed at exit

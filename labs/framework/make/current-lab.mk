@@ -31,7 +31,13 @@ named_lab := $(or $(call labs_in,$(MAKECMDGOALS)),$(lab_of_target),$(call labs_i
     $(call lab_of_program,$(call program_in,$(SCENARIO))))
 labs := $(or $(named_lab),$(current_lab))
 
-remember_lab := yes
+# A handout opens with a session on the previous lab's store. If a self-learner has skipped
+# that lab, the session uses the reference's files (see cluster.mk).
+ifneq ($(and $(self_study),$(filter cluster,$(MAKECMDGOALS)),$(filter-out ping,$(PROGRAM)),$(filter lab1 lab2 lab3 lab4,$(labs))),)
+skipped_lab := $(shell . $(F)/scripts/student-files.sh && is_started $(labs) $(SRC) || echo $(labs))
+endif
+
+remember_lab := $(if $(skipped_lab),,yes)
 ifneq ($(named_lab),)
 $(if $(remember_lab),$(file >$(B)/current-lab,$(lastword $(labs))))
 else ifeq ($(filter progress add-lab clean deps serve export version,$(MAKECMDGOALS)),)

@@ -4,7 +4,7 @@
 #     sh next-step.sh STEP LAB STATUS HOSTS FOLDER SHOWN_FOLDER
 #
 # STEP has just ended with STATUS, which is also this script's exit status. It is one of
-# the steps in steps_of, or "selection" (PART= or T=), "case" (CASE=), "progress",
+# the steps in steps_of, or "part" (PART=), "selection" (T=), "case" (CASE=), "progress",
 # "missed" (a sales day that missed its goal) or "other". Finished steps are recorded in
 # HOSTS. If a test fails, the judge prints the line, because it knows which function or
 # test to work on.
@@ -18,8 +18,23 @@ exists() { [ -e "$1" ]; }
 # labs/course/lab_facts.py describes the format of tests.txt.
 tests_of() { awk '$4 == "test"' "labs/$1"-*/tests.txt; }
 has_shop() { tests_of "$1" | grep -q '^Shop[.]'; }
-# In self-study, the shop's lab comes last. It begins with two experiments.
+# In self-study, the shop's lab comes last, but a learner may also start with it. It begins
+# with two experiments.
 has_ending() { [ -e .self-study ] && has_shop "$1"; }
+shop_changed_since() { [ -n "$(find -L "$folder" -name 'shop*.[ch]' -newer "$1")" ]; }
+
+# Prints the first lab before lab $1 whose tests have not passed, if there is one.
+skipped_lab() {
+    for each in labs/*/lab.toml; do
+        each=$(lab_in "$each")
+        [ "$each" != "$1" ] || return 0
+        [ -e "$finished/$each-test" ] || { echo "$each" && return; }
+    done
+}
+
+# Succeeds if step $2 of lab $1 ran on the provided store, and the learner has since
+# finished their own.
+has_new_store() { grep -qsx provided "$finished/$1-$2" && [ -z "$(skipped_lab "$1")" ]; }
 
 # Prints the steps of lab $1 that this folder has, in order. The experiments and the
 # puzzles may build on side trips, so they wait until those are finished.
@@ -30,10 +45,10 @@ steps_of() {
     skipped=$(unfinished_parts "$1" side)
     if [ -z "$skipped" ]; then
         if exists "labs/$1"-*/figures.c || exists "tests/$1"-*/*figures*.cc; then echo figures; fi
-        has_ending "$1" || ! exists "labs/$1"-*/measure || echo measure
+        ! exists "labs/$1"-*/measure || echo measure
     fi
     ! has_shop "$1" || echo shop
-    ! has_ending "$1" || echo measure bought
+    ! has_ending "$1" || echo bought
     [ -n "$skipped" ] || ! exists "labs/$1"-*/puzzles/*.toml || echo puzzles
     [ -e .self-study ] || echo handin
 }
@@ -44,7 +59,9 @@ is_finished() {
     case $2 in
     warmup | stalls | omission) [ -e "$marker" ] || [ -e "$finished/$1-test" ] || is_started "$1" "$folder" ;;
     # A shop can meet the goal of a sales day, and still fail its tests.
-    test) [ -e "$marker" ] && { ! has_shop "$1" || [ -z "$(find -L "$folder" -name 'shop*.[ch]' -newer "$marker")" ]; } ;;
+    test) [ -e "$marker" ] && ! { has_shop "$1" && shop_changed_since "$marker"; } ;;
+    shop) [ -e "$marker" ] && ! shop_changed_since "$marker" && ! has_new_store "$1" "$2" ;;
+    bought) [ -e "$marker" ] && ! has_new_store "$1" "$2" ;;
     handin) [ "$1-$2" = "$current-$ended" ] ||
         { [ -e "$marker" ] && [ -z "$(find -L "$folder" -type f -newer "$marker")" ]; } ;;
     *) [ -e "$marker" ] ;;
@@ -62,6 +79,13 @@ unfinished_parts() {
         result[$1] != "passed" && !seen[$3]++ { print $3 }'
 }
 unfinished_part() { unfinished_parts "$1" main "${2:-}" | head -n 1; }
+
+# Succeeds if all other parts of the current lab than $1 are side trips. $1 is a part's
+# name or its letter.
+is_only_required_part() {
+    tests_of "$current" | awk -v part="$1" -v side_trips=" $(lab_value "$current" side_trips) " '
+        !index(side_trips, " " $3 " ") && $2 != toupper(part) && $3 != tolower(part) { exit 1 }'
+}
 
 # unfinished_step LAB PART prints the handout anchor of the part's first step with a
 # test that has not passed. A package lists its tests in step order.
@@ -100,7 +124,9 @@ suggest() {
 suggest_tests() {
     part=$([ "$ended" != shop ] || unfinished_part "$1" '^Shop[.]')
     part=${part:-$(unfinished_part "$1")}
-    if ! is_started "$1" "$folder"; then
+    if ! is_started "$1" "$folder" && has_ending "$1"; then
+        suggest "start on the shop: handouts/$1.html#part-i" "test-$1"
+    elif ! is_started "$1" "$folder"; then
         suggest "read handouts/$1.html, and start the lab" "test-$1"
     elif [ "$1" != "$current" ]; then
         suggest "test $1, and finish it if needed" "test-$1"
@@ -127,11 +153,17 @@ suggest_step() {
     omission) suggest "see fan-out and coordinated omission: handouts/$1.html#tail" "figures-$1" ;;
     bought)
         suggest_answers "$1"
-        suggest "draw your last page, which shows what you have built" "figures-$1 ONLY=bought"
+        suggest "see which parts of the store saved your shop" "figures-$1 ONLY=bought"
         ;;
     figures) suggest "run the experiments, which plot how your code behaves" "figures-$1" ;;
     measure) suggest "measure the paper's Table 2 on your store: handouts/$1.html#table-2" "measure-$1" ;;
-    shop) suggest "run a sales day on your shop and store, and read the scorecard" shop ;;
+    shop)
+        if has_new_store "$1" shop; then
+            suggest "run the same shop on your own store, and compare the scorecards" shop
+        else
+            suggest "run the full sales day, and read the scorecard: handouts/$1.html#sales-day" shop
+        fi
+        ;;
     puzzles) suggest "try the puzzles, in which you break a flawed store" "puzzles LAB=$1" ;;
     handin)
         ! exists "labs/$1"-*/answers.md.in || suggest "answer the questions in $(answers_file "$folder" "$1")"
@@ -139,6 +171,12 @@ suggest_step() {
         ;;
     esac
     exit "$status"
+}
+
+suggest_steps() {
+    for step in $(steps_of "$1"); do
+        is_finished "$1" "$step" || suggest_step "$1" "$step"
+    done
 }
 
 step_has_passed() {
@@ -187,8 +225,15 @@ suggest_review() {
 }
 
 announce_ending() {
-    [ -n "$has_command" ] ||
+    [ -z "$has_command" ] || exit "$status"
+    earlier=$(skipped_lab "$1")
+    if [ -z "$earlier" ]; then
         suggest "you have finished the course! Open ${hosts%/hosts/*}/figures/$1/bought/index.html"
+        exit "$status"
+    fi
+    suggest "your shop is finished. Lower its cost if you like: handouts/$1.html#targets"
+    lead='      or build its store:'
+    suggest_steps "$earlier"
     exit "$status"
 }
 
@@ -208,13 +253,22 @@ suggest_export() {
     suggest "export your store as a standalone project" "export DIR=$shown_parent$target"
 }
 
+record_store() {
+    if [ -n "$(skipped_lab "$current")" ]; then echo provided; else echo own; fi >"$finished/$current-$ended"
+}
+
 # An experiment counts only once the lab passes. Its status is ignored, so that it does
 # not block the remaining steps.
 record() {
     mkdir -p "$finished"
     [ "$ended" != figures ] || touch "$finished/$current-omission"
     case $ended:$status in
-    test:0 | warmup:0 | handin:0 | stalls:* | bought:0) touch "$finished/$current-$ended" ;;
+    # The checksums identify the files that passed (see lab5_targets.py).
+    test:0) cat "$hosts/$current/sums" >"$finished/$current-test" 2>/dev/null ;;
+    warmup:0 | handin:0 | stalls:*) touch "$finished/$current-$ended" ;;
+    # While a finished shop is being tuned, a day confirms a target only after the tests.
+    shop:0) if is_finished "$current" test || [ ! -e "$finished/$current-bought" ]; then record_store; fi ;;
+    bought:0) record_store ;;
     selection:0 | case:0 | progress:0 | warmup:* | bought:*) ;;
     test:* | selection:* | case:* | progress:*) rm -f "$finished/$current-test" ;;
     missed:*) rm -f "$finished/$current-shop" ;;
@@ -256,6 +310,9 @@ suggest_rest_of_step() {
 
 # The handout runs this day on the starter, only to look at its latencies.
 if [ "$ended-${DAY:-}" = missed-stalls ] && is_starter "$folder/shop.c"; then ended=stalls; fi
+if [ "$ended" = part ]; then
+    if [ "$status" = 0 ] && is_only_required_part "${PART:-}"; then ended='test'; else ended=selection; fi
+fi
 if [ "$status" != 0 ] && sh "$scripts/full-disk.sh"; then
     case $ended in test | selection | case) record ;; esac
     exit "$status"
@@ -269,9 +326,7 @@ for toml in labs/*/lab.toml; do
     lab=$(lab_in "$toml")
     [ "$lab" != "$current" ] || reached=yes
     [ -n "$reached" ] || continue
-    for step in $(steps_of "$lab"); do
-        is_finished "$lab" "$step" || suggest_step "$lab" "$step"
-    done
+    suggest_steps "$lab"
     ! has_ending "$lab" || announce_ending "$lab"
     if [ "$lab" = "$current" ] && [ -e .self-study ]; then suggest_review; fi
 done

@@ -14,6 +14,7 @@ from fnmatch import fnmatchcase
 import pytest
 
 from handouts.build import self_study_labs
+from handouts.tests import sessions
 from handouts.tools import checkpoints, directives
 from labs.course import course_file
 from labs.course.starter import starter_of
@@ -159,17 +160,16 @@ def test_taking_the_whole_file_keeps_every_earlier_version(learner):
     assert "pending_set_retry" in path.read_text()
 
 
-def test_the_next_lines_lead_from_the_starter_shop_to_the_ending(learner):
-    start_over(learner, LABS["lab5"])
+def test_the_first_evening_leads_from_the_starter_shop_to_lab_1(learner):
+    for lab in LABS.values():
+        start_over(learner, lab)
     figures, typed = learner.folder / "build/figures/lab5", []
     output = learner("make next-step LAB=lab5")
-    while "you have finished" not in output:
+    while "make test-lab1" not in output:
         advice = output[output.rindex("Next: ") :]
         command = [*re.findall(r"(?m)^ +(make .*)", advice), "make test-lab5"][0]
         if "FAIL  Shop." in output or "fix the main cause" in advice:
             take_whole_file(learner, "lab5", next_step(advice + " html#failover"))
-        if command == "make measure-lab5":
-            command += " SECONDS=1"
         typed.append(command)
         assert len(typed) < 20
         output = at_terminal(learner, command)
@@ -178,10 +178,25 @@ def test_the_next_lines_lead_from_the_starter_shop_to_the_ending(learner):
     assert re.findall("<h2>(.*)</h2>", lesson) == ["Coordinated omission", "Fan-out"]
     assert "Check failed" not in lesson and "<p class=verdict>" not in lesson
     ending = (figures / "bought/index.html").read_text()
-    assert "You have finished" in ending and "Table 2: ratio" in ending
+    assert "What saved your shop" in ending and "lab1.html" in ending
+    assert "You have finished" not in ending and "make export" not in ending
     assert re.search(r"<td class=far>\d{3} missed</td><td>0 missed", ending)
     for link in re.findall(r'href="([.][^"#]*)', ending):
         assert (figures / "bought" / link).exists()
+
+
+@pytest.mark.parametrize("number", [2, 3, 4])
+def test_the_opening_session_works_if_the_earlier_labs_were_skipped(
+    learner, number, tmp_path
+):
+    for lab in LABS.values():
+        start_over(learner, lab)
+    current = learner.folder / "build/current-lab"
+    current.write_text(f"lab{number}")
+    handout = directives.expand(LABS[f"lab{number}"])
+    (transcript,) = re.findall(r"(?s)```text\n(\$ make cluster LAB=.*?)```", handout)
+    sessions.replay_cluster(sessions.parse(transcript), learner.folder, str(tmp_path))
+    assert current.read_text() == f"lab{number}"
 
 
 @pytest.mark.thorough(only=True)

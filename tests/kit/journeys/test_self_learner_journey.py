@@ -73,8 +73,6 @@ def follow(learner, output):
                 script = "printf 'put tea green\\nget tea\\nquit\\n'"
                 session = learner(f"{script} | {command} PORT={free_ports(5)}")
                 assert "\ngreen" in session and "error" not in session
-            elif target == "measure-lab5" and not is_thorough():
-                output = learner(f"{command} SECONDS=1")
             elif target == "figures-lab1" and not is_thorough():
                 output = learner(f"{command} {fewer_trials(learner.home)}")
             else:
@@ -87,16 +85,19 @@ def follow(learner, output):
 def test_a_self_learner(tmp_path):
     variables = {} if is_thorough() else ccache_variables()
     learner = Shell(tmp_path, clean_clone(tmp_path / "kit"), **variables)
-    change_folder, command = commands_in(learner("make start"))
+    change_folder, command, first_evening = commands_in(learner("make start"))
     learner(change_folder)
     if not is_thorough():
         copy_objects(learner.folder, judges=True)
+    assert "make figures-lab5" in learner(first_evening)
     assert "(handouts/lab1.html#positions)" in learner(command, status=2)
 
     typed = follow(learner, f"Next:\n  {command}")
     ending = (learner.folder / "build/figures/lab5/bought/index.html").read_text()
-    assert "You have finished" in ending and "Table 2: ratio" in ending
+    assert "You have finished" in ending
     (export_command,) = re.findall(r"<code>(make export .*?)</code>", ending)
+    assert "Open build/figures/lab4/gossip/" in learner("make figures-lab4 ONLY=gossip")
+    learner("make measure-lab5" if is_thorough() else "make measure-lab5 SECONDS=1")
     measured = (learner.folder / "build/measure/lab5/index.html").read_text()
     assert "built from your own" in measured and "Table 2: ratio" in measured
     assert "provided histogram.c, load.c, client.c, hedge.c." in measured
@@ -126,6 +127,8 @@ def test_a_self_learner(tmp_path):
     assert (export / "scorecard.svg").is_file()
     readme = (export / "README.md").read_text()
     assert "(the full day with seed 1, simulated) **meets the goal**" in readme
+    assert "views of a cart that lacked" in readme
+    assert "from the course's solution" not in readme.partition("extras/")[0]
     assert_serves(export)
 
     # An unfinished handler must not be mistaken for a stub in an optional part.

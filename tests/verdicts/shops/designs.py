@@ -31,6 +31,7 @@ class Design:
     name: str
     files: dict[str, str]  # the files that differ from the reference solution
     meets_goal: bool | None = None
+    target: int | None = None
 
     @property
     def slug(self) -> str:
@@ -70,7 +71,9 @@ def ladder() -> list[Design]:
             files |= tuned(root["tuned"] | table["choices"]).files
         source = files.get("shop.c") or whole("shop.c")
         files["shop.c"] = _with_settings(source, table.get("settings", {}))
-        designs.append(Design(table["name"], files, table.get("meets_goal")))
+        designs.append(
+            Design(table["name"], files, table.get("meets_goal"), table.get("target"))
+        )
     return designs
 
 

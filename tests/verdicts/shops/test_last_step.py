@@ -36,6 +36,12 @@ def test_a_shop_without_a_budget_fails_after_the_blackout() -> None:
     assert card["goal"]["slow"]["result"] == "does not apply"
 
 
+def test_a_shop_that_hedges_once_survives_the_blackout_without_a_budget() -> None:
+    once = {"task->timer = env": "if (task->attempts == 1) task->timer = env"}
+    edits = hedging_after(number_after("a delay of")) | NO_BUDGET | once
+    assert play("hedges once", edits, "blackout")["meets_goal"]
+
+
 @pytest.mark.thorough(only=True)
 def test_aggressive_hedging_collapses_the_full_day() -> None:
     edits = hedging_after(number_after("say every")) | NO_BUDGET
