@@ -56,9 +56,11 @@ def test_only_the_files_that_were_tested_count(tmp_path):
     sums.write_text("1 10 starter/shop.c\n")
     assert not has_passed_tests(tmp_path)
     passed.write_text(sums.read_text())
+    sums.write_text("1 10 starter/shop.c\n3 30 build/reference/cart.o\n")
     assert has_passed_tests(tmp_path)
-    sums.write_text("2 10 starter/shop.c\n")
-    assert not has_passed_tests(tmp_path)
+    for text in ("2 10 starter/shop.c", "1 10 starter/shop.c\n4 9 starter/shop_a.h"):
+        sums.write_text(text)
+        assert not has_passed_tests(tmp_path)
 
 
 @pytest.mark.parametrize("name", CLASSES)

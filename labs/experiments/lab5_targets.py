@@ -2,17 +2,22 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from pathlib import Path
 
 from labs.experiments.lab5_days import Scorecard
 
 
+def _shop_checksums(path: Path) -> list[bytes]:
+    return re.findall(rb"(?m)^.*/shop(?:_[^/\n]*)?\.[ch]$", path.read_bytes())
+
+
 def has_passed_tests(hosts: Path) -> bool:
-    """Returns whether the files in lab 5's host are the ones that last passed the
-    tests. next-step.sh records their checksums."""
-    passed = hosts / "finished/lab5-test"
-    return passed.exists() and passed.read_bytes() == (hosts / "lab5/sums").read_bytes()
+    """Returns whether the shop's files in lab 5's host are the ones that last passed
+    the tests. next-step.sh records their checksums."""
+    passed, built = hosts / "finished/lab5-test", hosts / "lab5/sums"
+    return passed.exists() and _shop_checksums(passed) == _shop_checksums(built)
 
 
 def _counts(card: Scorecard) -> bool:
