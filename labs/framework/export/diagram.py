@@ -44,7 +44,7 @@ def draw(modules: Collection[str], own: Collection[str], own_label: str) -> str:
             label = f"{name}.c" if name in modules else name
             x = LABEL_WIDTH + column * step
             elements += _box(x, y, step - GAP, label, name in own)
-    y = height - ROW_HEIGHT / 2
+    y = height - ROW_HEIGHT // 2
     legend = {own_label: svg.BLUE, "provided by the course": PROVIDED_FILL}
     for column, (label, fill) in enumerate(legend.items()):
         x = LABEL_WIDTH + column * (WIDTH - LABEL_WIDTH) / 2

@@ -49,13 +49,12 @@ def _quorums(store: Store, card: Scorecard | None) -> Quorums:
 
 def _from_templates(values: dict[str, str], *, pages: bool) -> dict[str, bytes]:
     """Fills in either the Markdown templates, or all the others."""
-    return {
-        TEMPLATE_PATHS.get(path.stem, path.stem): re.sub(
-            "@([A-Z]+)@", lambda m: values[m[1]], path.read_text("utf-8")
-        ).encode()
-        for path in FRAMEWORK.glob("export/template/*.in")
-        if path.name.endswith(".md.in") == pages
-    }
+    files = {}
+    for path in FRAMEWORK.glob("export/template/*.in"):
+        if path.name.endswith(".md.in") == pages:
+            text = re.sub("@([A-Z]+)@", lambda m: values[m[1]], path.read_text("utf-8"))
+            files[TEMPLATE_PATHS.get(path.stem, path.stem)] = text.encode()
+    return files
 
 
 def code(store: Store, modules: Modules, card: Scorecard | None) -> dict[str, bytes]:

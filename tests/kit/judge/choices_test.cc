@@ -157,8 +157,8 @@ TEST(Shrink, LeavesNoRemovableElement)
     }
 }
 
-// In a long simulation, deleting a choice changes the meaning of all later ones,
-// so faults can only be removed by zeroing them.
+// In a long simulation, deleting a choice changes the meaning of all later
+// ones, so faults can only be removed by zeroing them.
 TEST(Shrink, ZeroesALongListInFewAttempts)
 {
     const auto fails = [](const List &list) {

@@ -11,8 +11,8 @@ namespace judge
 {
 
 // Returns the number of events after which a candidate is abandoned, if the
-// original failure had `events` events. A simpler run can be longer, for example
-// if it no longer has the fault that caused an early failure.
+// original failure had `events` events. A simpler run can be longer, for
+// example if it no longer has the fault that caused an early failure.
 constexpr uint64_t CandidateEventBudget(uint64_t events)
 {
     return 4 * events + 5000;
