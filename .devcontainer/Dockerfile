@@ -1,6 +1,6 @@
 # Development container for editors and hosted workspaces. It builds natively on x86-64
-# and Arm.
-FROM debian:12
+# and Arm. Debian 14 (forky) is the first release with GCC 16.
+FROM debian:forky
 COPY labs/packages.txt /opt/labs/
 COPY labs/framework/scripts/*-packages.sh labs/framework/scripts/find-python.sh /opt/labs/framework/scripts/
 # Docker Desktop shows a Windows folder as owned by root, so git must trust other owners.

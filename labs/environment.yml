@@ -9,8 +9,8 @@ channels:
 dependencies:
   - __glibc >=2.28
   # Building and debugging
-  - gcc
-  - gxx
+  - gcc >=16
+  - gxx >=16
   - conda-gcc-specs
   # Every x86_64 machine builds against the oldest supported glibc. On Arm, this is unused.
   - sysroot_linux-64 =2.28

@@ -27,7 +27,7 @@ jobs:
       CCACHE_DIR: /var/cache/ccache
       CCACHE_SLOPPINESS: pch_defines,time_macros,include_file_mtime,include_file_ctime
     container:
-      image: debian:12
+      image: debian:forky
       # The full sandbox needs namespaces, and orphaned processes must be reaped.
       options: --privileged --init
     steps:

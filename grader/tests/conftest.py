@@ -47,7 +47,7 @@ def folder() -> Iterator[Path]:
 def confine() -> Iterator[Path]:
     """Builds the sandbox launcher and yields its path."""
     sources = sorted(map(str, (HERE.parent / "sandbox/confine").glob("*.c")))
-    flags = ["-std=c11", "-O1", "-Wall", "-Wextra", "-Wpedantic", "-Werror"]
+    flags = ["-std=c23", "-O1", "-Wall", "-Wextra", "-Wpedantic", "-Werror"]
     flags += [f"-I{ROOT}/labs/framework"]
     with traversable_folder() as path:
         program = path / "built-confine"

@@ -25,7 +25,7 @@ from labs.framework.export.stores import STORES, Choice, Workspace
 from tests.builds import cached_make, copy_objects
 from tests.kit.real_store import free_ports
 from tests.support import ROOT, wait_until
-from tests.verdicts.optimised.tolerated import FILLS_LOCALS, TOLERATED
+from tests.verdicts.optimised.tolerated import TOLERATED
 
 pytestmark = pytest.mark.xdist_group("export")
 INDEPENDENT = [
@@ -170,8 +170,7 @@ def test_only_a_node_that_works_is_ready(home: Path, tmp_path: Path) -> None:
             home, "export", f"DIR={tmp_path}/{name}", flags, status=status
         )
 
-    if FILLS_LOCALS:
-        assert "is ready" in export("a", TOLERATED)
+    assert "is ready" in export("a", TOLERATED)
     text = (
         "static bool works(void) {\n#ifdef __OPTIMIZE__\nreturn 0;\n#endif\nreturn 1;}"
     )

@@ -1,9 +1,9 @@
-"""Checks that packages built on this machine link on Debian 11, and therefore on
-Ubuntu 22.04, and with the glibc 2.28 of the conda environment.
+"""Checks that packages built on this machine link with the glibc 2.28 of the conda
+environment.
 
 The judges are statically linked, but the explorers and the program of `make shop` are
-linked on the student's machine. Their objects may use only symbols that those
-libraries export, or that labs/framework/runner/linking/debian11_shims.cc defines.
+linked on the student's machine. Their objects may use only symbols that this version
+exports, or that labs/framework/runner/linking/glibc_shims.cc defines.
 """
 
 from __future__ import annotations
@@ -16,8 +16,8 @@ from labs.course import prebuilt_judges
 from labs.course.lab_loader import all_labs
 from tests.support import ROOT
 
-LIBRARIES = ("libc.so.6", "libm.so.6", "libstdc++.so.6")
-OLDEST = {"GLIBC": (2, 28), "GLIBCXX": (3, 4, 28), "CXXABI": (1, 3, 12)}
+LIBRARIES = ("libc.so.6", "libm.so.6")
+OLDEST = (2, 28)
 
 
 def output(*words: str | Path) -> str:
@@ -31,9 +31,9 @@ def too_new() -> set[str]:
     for library in LIBRARIES:
         path = output("g++", f"-print-file-name={library}").strip()
         listed = output("nm", "-D", "--defined-only", path)
-        for name, family, number in re.findall(r"(\w+)@+([A-Z]+)_([\d.]+)\n", listed):
+        for name, number in re.findall(r"(\w+)@+GLIBC_([\d.]+)\n", listed):
             version = tuple(map(int, number.split(".")))
-            (old if version <= OLDEST[family] else new).add(name)
+            (old if version <= OLDEST else new).add(name)
     return new - old
 
 
@@ -46,4 +46,4 @@ def test_explorers_need_nothing_that_older_systems_lack() -> None:
         defined = set(re.findall(r"(?m)^[0-9a-f]+ [A-Z] (\w+)$", listed))
         needed = set(re.findall(r"(?m)^ +U (\w+)$", listed)) - defined
         assert "memcpy" in needed
-        assert not needed & lacking, "Define these in debian11_shims.cc"
+        assert not needed & lacking, "Define these in glibc_shims.cc"

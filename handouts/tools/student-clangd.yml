@@ -6,7 +6,7 @@ If:
   PathMatch: [tests/.*, labs/framework/(@CXX_FOLDERS@)/.*]
 CompileFlags:
   Remove: [-std=c11, -x]
-  Add: [-xc++, -std=c++17, -Itests]
+  Add: [-xc++, -std=c++23, -Itests]
 ---
 # These files include libraries that you need not have installed, such as GoogleTest and libuv.
 If:

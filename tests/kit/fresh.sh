@@ -2,7 +2,7 @@
 # fresh.sh: checks that the kit works on a minimal Debian system with only git and make
 # installed.
 #
-#     sh tests/kit/fresh.sh [FOLDER]      (as root; needs about 3 GB; default: build/fresh)
+#     sh tests/kit/fresh.sh [FOLDER]      (as root; needs about 3 GB; default: build/fresh-SUITE)
 #
 # Creates a minimal Debian system with debootstrap, adds git and make, clones this
 # repository into it, and runs `make grade` and `make test-all`: first as root, then in a
@@ -23,15 +23,15 @@
 # in a chroot, with the clone under a /root of mode 700, which mimics a new user working
 # in a container.
 #
-# SUITE=trixie selects Debian 13, and adds tests/kit/packages.sh, which tests the student
-# packages built by `make handout`. On any other release, only that script runs by default.
+# The default system is Debian 14, which has GCC 16. Its `packages` target runs
+# tests/kit/packages.sh on the student packages from `make handout`. SUITE=bookworm selects
+# Debian 12, whose compiler matches Gradescope's, and runs only `gradescope` by default.
 set -eu
-suite=${SUITE:-bookworm}
+suite=${SUITE:-forky}
 folder=build/fresh-$suite
 case $suite in
-bookworm) folder=build/fresh users='root student' targets='manual gradescope grade test-all installs' ;;
-trixie) users='student root' targets='manual gradescope packages grade test-all installs' ;;
-*) users=student targets=packages ;;
+bookworm) users=root targets=gradescope ;;
+*) users='student root' targets='manual packages grade test-all installs' ;;
 esac
 folder=$(realpath -m "${1:-$folder}")
 modes=${MODES:-pivot chroot}

@@ -67,7 +67,7 @@ bool IsPartitionFunction(const Call &call)
 
     for (const char *name :
          {"ring_partition(", "ring_owner(", "ring_encode(", "ring_decode("})
-        if (text.rfind(name, 0) == 0)
+        if (text.starts_with(name))
             return true;
     return false;
 }

@@ -339,7 +339,7 @@ GRADED_WORLD(Store, KeysAreIndependent, /*cases=*/1, /*explored=*/0,
     // byte.
     for (const uint32_t node : AllNodes(setup))
         for (const auto &[key, value] : world.Stored(node))
-            if (key.find("client key") == std::string::npos)
+            if (!key.contains("client key"))
                 for (const std::string &part : {key, key.substr(1)})
                     if (!part.empty() && part.size() <= KEY_SIZE_MAX &&
                         keys.size() < kMaxKeys)

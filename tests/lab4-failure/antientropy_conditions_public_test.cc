@@ -184,7 +184,7 @@ void ExpectNoSuspects(Trial &t, SyncCluster *cluster, node_id node)
     const OwnedMessage status =
         cluster->Node(node).Ask(kTestSender, MessageOf(MESSAGE_ASK_STATUS),
                                 "the node reports its status");
-    t.Expect(status.value.find("suspects:\n") != std::string::npos,
+    t.Expect(status.value.contains("suspects:\n"),
              "a healthy peer is never suspected, because detector_asked is "
              "called only for messages that get a reply",
              "node " + std::to_string(node) +

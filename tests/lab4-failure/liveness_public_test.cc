@@ -152,11 +152,9 @@ class BusyCluster
         // Without anti-entropy, only the hints on healthy nodes can be
         // delivered.
         if (setup_.sync_ms == 0)
-            missing_.erase(std::remove_if(missing_.begin(), missing_.end(),
-                                          [this](const std::string &key) {
-                                              return !HintHolderOf(key);
-                                          }),
-                           missing_.end());
+            std::erase_if(missing_, [this](const std::string &key) {
+                return !HintHolderOf(key);
+            });
     }
 
     std::optional<uint32_t> HintHolderOf(const std::string &key) const

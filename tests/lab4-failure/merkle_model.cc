@@ -448,7 +448,7 @@ void ExpectCheapExchange(Trial &t, uint64_t count, uint64_t differ)
     const double depth = std::log(static_cast<double>(count)) / std::log(16.0);
     const auto limit = static_cast<uint64_t>(
         static_cast<double>(differ) *
-        (257 * (std::ceil(depth) + 1) + MERKLE_LEAF_MAX * 32.0));
+        (257 * (std::ceil(depth) + 1) + MERKLE_LEAF_MAX * 32));
 
     t.Expect(found == keys && exchange.keys.size() == keys.size(),
              "the " + std::to_string(differ) +

@@ -113,27 +113,14 @@ def test_a_refused_bubblewrap_does_not_hide_a_working_one(home):
     assert detect(Options.confine).name == "full"
 
 
-# Stands in for gcc 11. Its own version of libgcc distinguishes it from the real gcc.
-OLD_GCC = f"""case $1 in
--dumpversion | -print-libgcc-file-name) echo 11 ;; *) exec {GCC} "$@" ;; esac"""
-
-
-def test_a_newer_compiler_replaces_an_old_default(home, folder):
-    if int(run(str(GCC), "-dumpversion").split(".")[0]) < toolchain.MIN_GCC:
-        pytest.skip(f"requires gcc {toolchain.MIN_GCC}")
-    install(home, {"bin/gcc": OLD_GCC, "bin/gcc-12": f"{LINK}{GCC}"})
-    toolchain.require_recent_compiler()
-    with Slot(Options.confine, detect(Options.confine), 0, folder) as slot:
-        argv = [*toolchain.compiler_launcher(), "gcc", "-dumpversion"]
-        done = slot.run_build(argv, kit=Options.confine, files={}, out=Path("out"))
-    assert done.output.decode() == run(str(GCC), "-dumpversion")
+OLD_GCC = f'case $1 in -dumpversion) echo 11 ;; *) exec {GCC} "$@" ;; esac'
 
 
 def test_an_old_compiler_grades_nothing(home, course, monkeypatch):
     install(home, {"bin/gcc": OLD_GCC})
     monkeypatch.setenv("PATH", str(home / "bin"))
     course.add_submission("ada")
-    with pytest.raises(GraderError, match="apt install gcc-12"):
+    with pytest.raises(GraderError, match="put GCC 16 first in PATH"):
         course.grade()
     assert not list(course.out.glob("results/*.json"))
 

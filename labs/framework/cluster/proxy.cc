@@ -174,12 +174,12 @@ uint16_t Proxy::Open(node_id to)
 
 void Proxy::SetTargetPort(node_id to, uint16_t port)
 {
-    state_->RunInLoop([=] { state_->context.targets[to] = port; });
+    state_->RunInLoop([=, this] { state_->context.targets[to] = port; });
 }
 
 void Proxy::Cut(node_id from, node_id to)
 {
-    state_->RunInLoop([=] {
+    state_->RunInLoop([=, this] {
         bool *cut = &state_->context.rules[{from, to}].cut;
 
         if (!*cut)
@@ -190,7 +190,7 @@ void Proxy::Cut(node_id from, node_id to)
 
 void Proxy::Join(node_id from, node_id to)
 {
-    state_->RunInLoop([=] {
+    state_->RunInLoop([=, this] {
         bool *cut = &state_->context.rules[{from, to}].cut;
 
         if (*cut)
@@ -201,12 +201,14 @@ void Proxy::Join(node_id from, node_id to)
 
 void Proxy::Delay(node_id from, node_id to, uint32_t ms)
 {
-    state_->RunInLoop([=] { state_->context.rules[{from, to}].delay_ms = ms; });
+    state_->RunInLoop([=, this] {
+        state_->context.rules[{from, to}].delay_ms = ms;
+    });
 }
 
 void Proxy::Fault(node_id from, node_id to, FrameFault fault, uint64_t k)
 {
-    state_->RunInLoop([=] {
+    state_->RunInLoop([=, this] {
         LinkRules &rules = state_->context.rules[{from, to}];
 
         rules.faults[rules.counts.arrived + k] = fault;

@@ -104,7 +104,7 @@ std::set<node_id> NodesIn(const fs::path &data)
         const std::string name =
             path.extension() == ".witness" ? path.stem() : path.filename();
 
-        if (name.rfind(prefix, 0) != 0)
+        if (!name.starts_with(prefix))
             continue;
         if (const auto number = ReadNumber(name.substr(prefix.size())))
             nodes.insert(static_cast<node_id>(*number));

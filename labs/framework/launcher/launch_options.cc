@@ -103,7 +103,7 @@ std::string FindLabFile(const LaunchOptions &options, const std::string &id)
     std::error_code ignored;
 
     for (const auto &entry : fs::directory_iterator(labs, ignored))
-        if (entry.path().filename().string().rfind(id + "-", 0) == 0 &&
+        if (entry.path().filename().string().starts_with(id + "-") &&
             fs::exists(entry.path() / "lab.toml", ignored))
             return entry.path() / "lab.toml";
     return "";

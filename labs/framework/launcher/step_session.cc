@@ -49,7 +49,7 @@ class StepSession
 
     json Answer(const std::string &input)
     {
-        const bool brief = input.rfind('-', 0) == 0;
+        const bool brief = input.starts_with('-');
         json reply = {{"error", nullptr},        {"skipped", false},
                       {"events", json::array()}, {"pending", json::array()},
                       {"cuts", json::array()},   {"now_us", 0},
@@ -59,7 +59,7 @@ class StepSession
                       {"lab", nullptr}};
 
         try {
-            if (input.rfind('?', 0) == 0)
+            if (input.starts_with('?'))
                 Preview(input.substr(1));
             else
                 reply["skipped"] = !Execute(input.substr(brief ? 1 : 0));

@@ -294,12 +294,12 @@ RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
             const std::string line = text.substr(0, end);
 
             text.erase(0, end + 1);
-            if (line.rfind("at ", 0) == 0) {
+            if (line.starts_with("at ")) {
                 at = std::strtoull(line.c_str() + 3, nullptr, 10);
                 progress.At(*at);
-            } else if (line.rfind("found ", 0) == 0) {
+            } else if (line.starts_with("found ")) {
                 found = ReadFound(line);
-            } else if (line.rfind("none ", 0) == 0) {
+            } else if (line.starts_with("none ")) {
                 done = true;
             }
         }

@@ -127,7 +127,7 @@ void HoldGtestReport()
 
     // GoogleTest uses this name for its JSON writer too.
     report_writer = listeners.Release(listeners.default_xml_generator());
-    report_is_json = output.rfind("json", 0) == 0;
+    report_is_json = output.starts_with("json");
     output.clear(); // --gtest_list_tests uses the flag instead of the writer
 }
 

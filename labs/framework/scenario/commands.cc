@@ -229,7 +229,7 @@ std::vector<std::string> Completions(const CommandScope &scope,
                 words.push_back("for");
         }
         for (const std::string &word : words)
-            if (word.rfind(prefix, 0) == 0)
+            if (word.starts_with(prefix))
                 matches.insert(word);
     }
     return {matches.begin(), matches.end()};

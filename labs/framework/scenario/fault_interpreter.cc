@@ -39,9 +39,7 @@ void FaultInterpreter::Apply(const NemesisLine &line, uint64_t round,
     // The selected node may also be listed on the other side of the cut.
     if (line.nodes.who == Who::Matching || line.others.who == Who::Matching)
         for (const uint32_t node : action.nodes)
-            action.others.erase(
-                std::remove(action.others.begin(), action.others.end(), node),
-                action.others.end());
+            std::erase(action.others, node);
     const bool is_unmatched =
         (line.nodes.who == Who::Matching && action.nodes.empty()) ||
         (line.others.who == Who::Matching && action.others.empty());

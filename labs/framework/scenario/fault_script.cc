@@ -217,7 +217,7 @@ std::string WithUnixLines(const std::string &text)
 {
     std::string converted;
 
-    for (size_t i = text.rfind("\xef\xbb\xbf", 0) == 0 ? 3 : 0; i < text.size();
+    for (size_t i = text.starts_with("\xef\xbb\xbf") ? 3 : 0; i < text.size();
          i++)
         if (text.compare(i, 2, "\r\n") != 0)
             converted += text[i] == '\r' ? '\n' : text[i];

@@ -232,7 +232,7 @@ class SyntaxMatcher
             in_.RejectNext("a file name");
         in_.Next();
         for (const std::string prefix : {"~/", "$HOME/"})
-            if (path.rfind(prefix, 0) == 0 && home != nullptr)
+            if (path.starts_with(prefix) && home != nullptr)
                 return home + path.substr(prefix.size() - 1);
         if (path[0] == '~' || path[0] == '$')
             in_.Reject("cannot expand " + QuoteWord(path) +

@@ -20,6 +20,7 @@ else
     tools="the system's tools"
     state=$(stat --printf '%y ' /var/lib/dpkg/status /usr/bin /usr/include 2>/dev/null)
 fi
+state="$state $(gcc -dumpversion 2>/dev/null)"
 
 if [ "$mode" = stale ]; then
     grep -LxF "$tools|$state" "$@"

@@ -242,9 +242,7 @@ class DayPlayer
             }
             if (fault.kind == FaultKind::NewDisk &&
                 fault.begin_us > change.due_us)
-                intact.erase(
-                    std::remove(intact.begin(), intact.end(), fault.nodes[0]),
-                    intact.end());
+                std::erase(intact, fault.nodes[0]);
         }
         if (intact.empty() && !record_.convergence_us)
             lost.example += ". All of its replicas got new disks during the "

@@ -331,8 +331,7 @@ std::vector<size_t> EventsLeadingTo(const Trace &trace, const TraceLinks &links,
             trigger == kNoEvent ? kNoEvent : links.events[trigger].handler;
         events.insert(events.end(), {trigger, handler});
     }
-    events.erase(std::remove(events.begin(), events.end(), kNoEvent),
-                 events.end());
+    std::erase(events, kNoEvent);
     return events;
 }
 

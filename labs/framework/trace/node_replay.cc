@@ -71,10 +71,10 @@ std::string Lab4Functions(const Trace &trace, const TraceLinks &links,
         HandlerOf(trace, links, RequestAnsweredBy(trace, links, handler));
     const std::string sender =
         requester == kNoEvent ? "" : Lab4Functions(trace, links, requester);
-    if (sender.rfind("antientropy_", 0) == 0)
+    if (sender.starts_with("antientropy_"))
         return "antientropy_take";
-    return sender.rfind("handoff_", 0) == 0 ? "handoff_take"
-                                            : "dvv_program.on_message";
+    return sender.starts_with("handoff_") ? "handoff_take"
+                                          : "dvv_program.on_message";
 }
 
 // ---- Choosing where to stop ----

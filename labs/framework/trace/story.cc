@@ -175,7 +175,7 @@ std::string InStoryTerms(const StoryScope &scope, const Story &story,
             mentions->emplace(step, Readable(out).size());
         if (length > 0) {
             // Avoid "the get in step 2 returned "a" in step 2".
-            if (words.rfind("in step", 0) == 0 &&
+            if (words.starts_with("in step") &&
                 !Match(out, (words + "[^0-9]").c_str()).empty()) {
                 out.pop_back();
                 words.clear();

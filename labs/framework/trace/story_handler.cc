@@ -135,8 +135,7 @@ void AvoidRepeating(const std::string &values, std::string *previous,
     if (values.size() >= kMinLength && values == *previous &&
         at != std::string::npos)
         text->replace(at, values.size(),
-                      values[0] == '{' ||
-                              values.find(" and ") != std::string::npos
+                      values[0] == '{' || values.contains(" and ")
                           ? "that set"
                           : "that value");
     if (!values.empty())

@@ -188,7 +188,7 @@ class OperationWriter
         if (!is_put_ && !scope_.trace.run.HasOwnProtocol())
             text += events_[index].holds ? " by read repair" : " by write-back";
         else if (is_put_ && name_.empty() && reads_.empty() &&
-                 text.rfind(repeated, 0) == 0 &&
+                 text.starts_with(repeated) &&
                  text.find('"', repeated.size()) == std::string::npos)
             text.replace(0, repeated.size(), "stores it");
         AddToGroup(&changes_, text, *events_[index].n);

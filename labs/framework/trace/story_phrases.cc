@@ -132,8 +132,7 @@ std::string ListPhrase(const std::vector<std::string> &items)
         if (i > 0 && i + 1 < items.size())
             text += ", ";
         else if (i > 0)
-            text +=
-                text.find(" and ") == std::string::npos ? " and " : ", and ";
+            text += !text.contains(" and ") ? " and " : ", and ";
         text += items[i];
     }
     return text;
@@ -190,9 +189,8 @@ std::string ValuesPhrase(const StoryScope &scope, const TraceEvent &event)
         if (quote != 0 && quote != std::string::npos)
             return RecordPhrase(scope, text.substr(0, quote - 1),
                                 text.substr(quote));
-        return text.find("\\x") == std::string::npos
-                   ? Abbreviated(text)
-                   : BinaryRecordPhrase(scope, *event.value);
+        return !text.contains("\\x") ? Abbreviated(text)
+                                     : BinaryRecordPhrase(scope, *event.value);
     }
     if (const auto set = OtherField(event, "versions"))
         return SetPhrase(scope, *set);

@@ -59,7 +59,7 @@ std::optional<TracedSet> ParseTracedSet(const std::string &text)
     TracedSet set = {text, {}, {}};
     std::string versions = text;
 
-    if (text.find("...(") != std::string::npos)
+    if (text.contains("...("))
         return std::nullopt;
     if (const size_t of = text.rfind(before_clock);
         of != std::string::npos && text[0] != '<') {

@@ -15,7 +15,7 @@ std::string WithViolation(const std::string &trace,
 
     // Quotes inside JSON strings are escaped, so only a field can match.
     if (header_end == std::string::npos || header_end + 1 == trace.size() ||
-        trace.find("\"e\":\"violation\"") != std::string::npos)
+        trace.contains("\"e\":\"violation\""))
         return trace;
     const TraceEvent last =
         ReadTrace(trace.substr(0, header_end) +

@@ -18,10 +18,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#ifndef __FILE_NAME__ /* predefined by gcc 12 and later */
-#define __FILE_NAME__ (strrchr("/" __FILE__, '/') + 1)
-#endif
-
 /* ---- Guarantees ----
  *
  * Replies. Every request gets exactly one reply, unless its node crashes.

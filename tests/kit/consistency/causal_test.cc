@@ -394,11 +394,9 @@ class SiblingStore
         for (const Version &it : *set)
             if (it.put == version.put || it.past.count(version.put) > 0)
                 return;
-        set->erase(std::remove_if(set->begin(), set->end(),
-                                  [&](const Version &it) {
-                                      return version.past.count(it.put) > 0;
-                                  }),
-                   set->end());
+        std::erase_if(*set, [&](const Version &it) {
+            return version.past.count(it.put) > 0;
+        });
         set->push_back(version);
     }
 

@@ -209,7 +209,7 @@ TEST(DiagnoseExit, SurvivesForgedAndDamagedReports)
             const std::string &piece = pieces[choices.Choose(count)];
             // Use the valid host frame only in early rounds, because each
             // occurrence starts a symbolizer process.
-            if (piece.find("host+0x1") == std::string::npos || round < 20)
+            if (!piece.contains("host+0x1") || round < 20)
                 text += piece;
         }
         const Violation violation =

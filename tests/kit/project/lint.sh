@@ -45,6 +45,6 @@ git ls-files -co --exclude-standard '*.sh' .ci/run grader/packaging/dynamo-labs 
 shallow='-Xclang -analyzer-config -Xclang mode=shallow,max-inlinable-size=100,max-nodes=10000'
 [ "${THOROUGH:-}" = 1 ] && shallow=
 git ls-files -co --exclude-standard 'labs/*.c' 'solution/*.c' 'grader/sandbox/confine/*.c' |
-    xargs -P "$(sh labs/framework/scripts/default-jobs.sh)" -n 4 sh -c 'clang-tidy --quiet "$@" -- -std=c11 -D_GNU_SOURCE \
+    xargs -P "$(sh labs/framework/scripts/default-jobs.sh)" -n 4 sh -c 'clang-tidy --quiet "$@" -- -std=c2x -D_GNU_SOURCE \
         -Ilabs/include -Ilabs/framework/host -Ilabs/framework -Ilabs -Isolution/provided '"$shallow"' 2>/dev/null' tidy || status=1
 exit $status

@@ -44,7 +44,7 @@ def test_all_languages_print_the_same_links(tmp_path):
     scripts = (f"labs/framework/scripts/{n}.sh" for n in ("page-link", "find-python"))
     files = {n: (ROOT / n).read_bytes() for n in ("labs/course/file_url.py", *scripts)}
     kit = write_files(tmp_path / "kit", files | {"a.cc": source, "build/a b.html": b""})
-    run("g++", "-std=c++17", f"-I{ROOT}/labs/framework", "a.cc", cwd=kit)
+    run("g++", "-std=c++23", f"-I{ROOT}/labs/framework", "a.cc", cwd=kit)
 
     def link(page, environment):
         commands = ["./a.out"], ["sh", "labs/framework/scripts/page-link.sh"]

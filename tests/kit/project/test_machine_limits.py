@@ -1,13 +1,10 @@
 """Tests how the kit adapts to a machine's limits and to an old compiler."""
 
 import os
-import shutil
 
 import pytest
 
-from labs.course.merged_source import whole
-from tests.builds import build_host
-from tests.support import ROOT, run, write_files
+from tests.support import ROOT, minimal_environment, run, write_files
 
 SCRIPTS = ROOT / "labs/framework/scripts"
 LIMIT = "Max processes             64                   {}                  processes"
@@ -65,13 +62,13 @@ def test_a_judge_that_cannot_be_executed_gets_one_message(tmp_path):
     assert output.startswith("Programs cannot run") and output.count("\n") == 1
 
 
-def test_gcc_11_warns_that_it_misses_uninitialised_variables(tmp_path):
-    gcc = '#!/bin/sh\n[ "$1" != -dumpversion ] || exec echo 11\n'
-    # A ccache wrapper on PATH would call this script again.
-    gcc += f'exec {shutil.which("gcc", path=os.defpath)} "$@"\n'
-    write_files(tmp_path, {"gcc": gcc.encode(), "ring.c": whole("ring.c").encode()})
-    (tmp_path / "gcc").chmod(0o755)
-    variables = {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
-    built = build_host("lab1", [tmp_path / "ring.c"], tmp_path / "out", **variables)
-    assert built.returncode == 0, built.stderr
-    assert "gcc 11 may miss uninitialised variables" in built.stderr
+@pytest.mark.parametrize("version", ["9", "12", "15.2.0"])
+def test_an_old_compiler_gets_one_message(tmp_path, version):
+    """The second build has a valid stamp from the first, and an up-to-date object."""
+    command = ["make", "-s", f"B={tmp_path}", tmp_path / "kit/obj/base/err.o"]
+    run(*command, env=minimal_environment())
+    write_files(tmp_path, {"bin/gcc": f"#!/bin/sh\necho {version}\n".encode()})
+    (tmp_path / "bin/gcc").chmod(0o755)
+    environment = minimal_environment(PATH=f"{tmp_path}/bin:{os.environ['PATH']}")
+    output = run(*command, env=environment, status=2)
+    assert output.count("need GCC 16 or later") == 1 and "conda" in output

@@ -39,7 +39,7 @@ std::string AskUntilServed(RealCluster &cluster, node_id node,
 
     Await("node " + std::to_string(node) + " serves " + words[0], [&] {
         answer = Ask(cluster, node, words);
-        return answer.rfind("(error) UNAVAILABLE", 0) != 0;
+        return !answer.starts_with("(error) UNAVAILABLE");
     });
     return answer;
 }

@@ -53,7 +53,7 @@ def test_both_versions_compile(tmp_path: Path) -> None:
             ["gcc", "-std=c11", "-Wpedantic", *USERS],
             [
                 "g++",
-                "-std=c++17",
+                "-std=c++23",
                 "-Ilabs/framework",
                 "labs/framework/cluster/resp_client.cc",
             ],

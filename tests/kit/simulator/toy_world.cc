@@ -99,7 +99,7 @@ std::vector<uint64_t> Numbers(const Trace &trace, uint64_t node,
     std::vector<uint64_t> numbers;
 
     for (const std::string &note : Notes(trace, node))
-        if (note.rfind(name + " ", 0) == 0)
+        if (note.starts_with(name + " "))
             numbers.push_back(std::stoull(note.substr(name.size() + 1)));
     return numbers;
 }

@@ -182,8 +182,7 @@ TEST(NarrativeTest, Fits100Columns)
     std::istringstream lines(Narrative(trace));
     std::string line;
     while (std::getline(lines, line))
-        EXPECT_LE(line.size() - (line.find("\xc3") != std::string::npos), 100u)
-            << line;
+        EXPECT_LE(line.size() - (line.contains("\xc3")), 100u) << line;
 }
 
 TEST(NarrativeTest, ReportsThatThereIsNoViolation)

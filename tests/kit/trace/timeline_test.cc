@@ -126,8 +126,9 @@ std::string GetOf(const std::string &one, const std::string &other,
 TEST(FailureTimelineTest, ReportsAMissingWriteBack)
 {
     const auto reports_missing_write_back = [](const std::string &text) {
-        return text.find("no write request was sent (1 more replica must store "
-                         "the value)\n") != std::string::npos;
+        return text.contains(
+            "no write request was sent (1 more replica must store "
+            "the value)\n");
     };
 
     EXPECT_TRUE(reports_missing_write_back(GetOf("\"1.1\"", "\"1.2\"")))

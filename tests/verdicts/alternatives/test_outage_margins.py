@@ -50,7 +50,7 @@ class Scores:
 def model(tmp_path_factory: pytest.TempPathFactory) -> Path:
     out = tmp_path_factory.mktemp("outage") / "model.o"
     source = Path(__file__).with_name("outage_seeds.cc")
-    command = ["g++", "-std=c++17", "-O1", *INCLUDES, "-c", str(source), "-o", str(out)]
+    command = ["g++", "-std=c++23", "-O1", *INCLUDES, "-c", str(source), "-o", str(out)]
     subprocess.run(command, check=True)
     return out
 

@@ -14,15 +14,13 @@ from labs.course.merged_source import whole
 from tests.builds import build_host
 from tests.support import ROOT, run
 from tests.verdicts import workbench
-from tests.verdicts.optimised.tolerated import FILLS_LOCALS, TOLERATED
+from tests.verdicts.optimised.tolerated import TOLERATED
 
 pytestmark = pytest.mark.thorough
 
 LAB = lab_of("lab1")
 TEST = "RingLeave.RejectsNonMembers"
-fills_locals = pytest.mark.skipif(
-    not FILLS_LOCALS, reason="-ftrivial-auto-var-init needs gcc 12"
-)
+
 
 HELPERS = """
 #include <assert.h>
@@ -136,9 +134,7 @@ def test_warnings_precede_the_verdict_on_every_run(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("body", "message"),
     [
-        pytest.param(
-            "char *p; return *p;", "SEGV", marks=fills_locals, id="uninitialised"
-        ),
+        pytest.param("char *p; return *p;", "SEGV", id="uninitialised"),
         pytest.param(
             "int *p; { int a = 1; p = &a; } return *p;", "out of scope", id="expired"
         ),
@@ -149,7 +145,6 @@ def test_the_tests_catch_it(tmp_path: Path, body: str, message: str) -> None:
     assert message in failure(tmp_path)
 
 
-@fills_locals
 def test_what_the_tests_tolerate_works_when_optimised(tmp_path: Path) -> None:
     build(tmp_path, TOLERATED)
     assert failure(tmp_path) == ""

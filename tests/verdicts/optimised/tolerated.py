@@ -4,7 +4,4 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from tests.support import run
-
 TOLERATED = Path(__file__).with_name("tolerated.c").read_text()
-FILLS_LOCALS = int(run("gcc", "-dumpversion").split(".")[0]) >= 12

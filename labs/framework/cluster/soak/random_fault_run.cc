@@ -144,8 +144,7 @@ class Chaos
     {
         std::vector<node_id> nodes = NodesInState(true, false);
 
-        nodes.erase(std::remove(nodes.begin(), nodes.end(), spared_),
-                    nodes.end());
+        std::erase(nodes, spared_);
         return nodes;
     }
 
@@ -218,8 +217,7 @@ class Chaos
     {
         std::vector<node_id> nodes = NodesInState(true, false);
 
-        nodes.erase(std::remove(nodes.begin(), nodes.end(), recently_wiped_),
-                    nodes.end());
+        std::erase(nodes, recently_wiped_);
         if (!may_change_ || nodes.empty())
             return;
         const node_id contact = AnyOf(nodes), node = AnyOf(cluster_.Nodes());

@@ -92,7 +92,7 @@ std::vector<std::string> FrameOffsets(const std::vector<std::string> &lines,
     std::vector<std::string> offsets;
 
     for (size_t i = from; i < lines.size(); i++) {
-        if (lines[i].find("#") == std::string::npos)
+        if (!lines[i].contains("#"))
             break;
         if (lines[i].size() >= 300 || offsets.size() == 20)
             continue;
@@ -132,7 +132,7 @@ std::string FormatFrames(const std::vector<SourceFrame> &frames,
 size_t FindLine(const std::vector<std::string> &lines, size_t from,
                 const char *text)
 {
-    while (from < lines.size() && lines[from].find(text) == std::string::npos)
+    while (from < lines.size() && !lines[from].contains(text))
         from++;
     return from;
 }
@@ -169,7 +169,7 @@ Violation Located(ViolationKind kind, const std::string &cause,
     // not identify the bug. Prefer the student's files to provided ones.
     const SourceFrame *site = nullptr;
     for (const SourceFrame &frame : frames)
-        if (frame.place.find(".c:") != std::string::npos &&
+        if (frame.place.contains(".c:") &&
             (site == nullptr || (site->is_provided && !frame.is_provided)))
             site = &frame;
     if (site != nullptr) {
@@ -285,7 +285,7 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
     std::string details = ExplainFillPattern(access + " " + lines[at]);
 
     for (const auto &error : kSanitizerErrors)
-        if (lines[at].find(error.name) != std::string::npos) {
+        if (lines[at].contains(error.name)) {
             cause = error.cause;
             meaning.clear();
             if (error.meaning == nullptr)
@@ -308,7 +308,7 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
         details += "  " + access +
                    (access.empty() || where.empty() ? "" : ", ") + where + "\n";
     std::vector<SourceFrame> frames = NextStack(lines, at);
-    if (lines[at].find("stack-overflow") != std::string::npos)
+    if (lines[at].contains("stack-overflow"))
         frames = RecursiveFrames(frames);
     return Located(kind, cause, details + BlockHistory(lines, at), frames);
 }
@@ -334,9 +334,8 @@ std::optional<Violation> DiagnoseTrap(const std::string &err,
                                       size_t at)
 {
     const std::string symbol = NameAfter(err, HOST_MARKER_SYMBOL);
-    const bool is_write =
-        err.find(HOST_MARKER_READ_ONLY) != std::string::npos &&
-        err.find("caused by a READ memory access") == std::string::npos;
+    const bool is_write = err.contains(HOST_MARKER_READ_ONLY) &&
+                          !err.contains("caused by a READ memory access");
     const std::string variable =
         is_write ? NameAfter(err, " inside of global variable '") : "";
 
@@ -360,7 +359,7 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
     std::string fill = ExplainFillPattern(text);
     if (fill.empty() && !Match(text, "address 0x[1-9a-f][0-9a-f]{14}").empty())
         fill = kWildPointer;
-    const bool is_null = text.find("null pointer") != std::string::npos;
+    const bool is_null = text.contains("null pointer");
     const auto place = Match(text, "^([^:]+:)([0-9]+):[0-9]+: runtime error: ");
     std::vector<SourceFrame> frames = NextStack(lines, at);
 
@@ -373,7 +372,7 @@ Violation DiagnoseUndefined(const std::vector<std::string> &lines, size_t at)
     // In optimised code, the line number in the sanitizer's message is more
     // accurate than the one in the stack trace.
     if (!place.empty() && !frames.empty() &&
-        frames[0].place.rfind(place[1], 0) == 0) {
+        frames[0].place.starts_with(place[1])) {
         frames[0].place = place[1] + place[2];
         text.erase(0, place[0].size());
     }
@@ -485,7 +484,7 @@ Violation DiagnoseSignal(int signal, const std::string &out,
     if (signal == SIGABRT)
         return DiagnoseAbort(out, err);
     // The sandbox prints this message when it enforces its memory limit.
-    if (err.find(kSandboxMemoryLimit) != std::string::npos)
+    if (err.contains(kSandboxMemoryLimit))
         return {ViolationKind::Memory, "",
                 "the process used too much memory and was killed. Check for "
                 "an infinite loop that allocates memory, or for deep "
@@ -533,13 +532,11 @@ RunSymbolizer(const std::vector<std::string> &offsets)
         // does not help the reader.
         line = line.substr(0, line.find(" (discriminator "));
         const size_t at = line.find(" at ");
-        const bool in_kit = line.find("dynamo-kit/") != std::string::npos ||
-                            line.find("??") != std::string::npos ||
-                            line.find("libsanitizer/") != std::string::npos ||
-                            (line.find(".c:") == std::string::npos &&
-                             line.find(".h:") == std::string::npos) ||
-                            line.rfind("__", 0) == 0 ||
-                            line.rfind("_Z", 0) == 0;
+        const bool in_kit = line.contains("dynamo-kit/") ||
+                            line.contains("??") ||
+                            line.contains("libsanitizer/") ||
+                            (!line.contains(".c:") && !line.contains(".h:")) ||
+                            line.starts_with("__") || line.starts_with("_Z");
 
         if (at == std::string::npos || in_kit || line.size() > 600) {
             locations.emplace_back();
@@ -616,10 +613,10 @@ bool FailedToStart(int status, const std::string &err)
 
     // If the executable exists but cannot be run, it was linked incorrectly.
     // This is not a sandbox failure.
-    if (err.find(kSandboxCannotRun) != std::string::npos)
+    if (err.contains(kSandboxCannotRun))
         return false;
-    return (code >= 125 && code <= 127) || err.rfind("bwrap: ", 0) == 0 ||
-           err.rfind(kSandboxPrefix, 0) == 0;
+    return (code >= 125 && code <= 127) || err.starts_with("bwrap: ") ||
+           err.starts_with(kSandboxPrefix);
 }
 
 Violation DiagnoseExit(int status, const std::string &out,
@@ -629,21 +626,19 @@ Violation DiagnoseExit(int status, const std::string &out,
     const std::string no_memory = HOST_MARKER_NO_MEMORY;
 
     for (size_t i = 0; i < lines.size(); i++) {
-        const bool address =
-            lines[i].find("ERROR: AddressSanitizer") != std::string::npos;
+        const bool address = lines[i].contains("ERROR: AddressSanitizer");
 
-        if (!address && lines[i].find(": runtime error: ") == std::string::npos)
+        if (!address && !lines[i].contains(": runtime error: "))
             continue;
         const auto trap = address ? DiagnoseTrap(err, lines, i) : std::nullopt;
         Violation violation = trap      ? *trap
                               : address ? DiagnoseAddress(lines, i)
                                         : DiagnoseUndefined(lines, i);
-        violation.is_minor =
-            err.find(HOST_MARKER_RECOVERABLE) != std::string::npos;
+        violation.is_minor = err.contains(HOST_MARKER_RECOVERABLE);
         // If an allocation failed earlier, mention it, because the crash may be
         // caused by an unchecked NULL result.
         for (const std::string &line : lines)
-            if (line.rfind(no_memory, 0) == 0)
+            if (line.starts_with(no_memory))
                 violation.seen +=
                     "before the error, " +
                     Printable(
@@ -655,7 +650,7 @@ Violation DiagnoseExit(int status, const std::string &out,
     if (WIFSIGNALED(status))
         return DiagnoseSignal(WTERMSIG(status), out, err);
     const int code = WEXITSTATUS(status);
-    if (code == 98 && err.find(kForbidden) != std::string::npos)
+    if (code == 98 && err.contains(kForbidden))
         return DiagnoseForbidden(out, err);
     if (code == 64)
         return {ViolationKind::Channel, "",

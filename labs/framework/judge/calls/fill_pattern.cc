@@ -58,7 +58,7 @@ void SetNodeHostFill(unsigned fill)
 
 std::string ExplainFillPattern(const std::string &text)
 {
-    const bool is_bool = text.find("load of value") != std::string::npos;
+    const bool is_bool = text.contains("load of value");
     std::istringstream words(text.substr(0, 400));
 
     for (std::string word, before; words >> word; before = word) {
@@ -67,7 +67,7 @@ std::string ExplainFillPattern(const std::string &text)
         if (number.empty())
             continue;
         const uint64_t value = std::strtoull(number[2].c_str(), nullptr, 0);
-        const bool is_pointer = number[2].rfind("0x", 0) == 0;
+        const bool is_pointer = number[2].starts_with("0x");
         const bool may_be_narrow =
             before == "value" || before == "index" || before == "exponent";
 

@@ -121,7 +121,7 @@ std::vector<pid_t> NamespacePids(pid_t pid)
     std::string line;
 
     while (std::getline(status, line))
-        if (line.rfind("NSpid:", 0) == 0) {
+        if (line.starts_with("NSpid:")) {
             std::istringstream words(line.substr(6));
 
             for (pid_t number; words >> number;)
@@ -423,14 +423,13 @@ void ForkServer::ThrowExitDiagnosis(const std::string &output,
     if (!started_ && FailedToStart(status_, errors))
         throw InfraError("the host could not be started: " +
                          Tail(Printable(errors), 5));
-    if (!killed_ && errors.find(kSandboxLimit) == std::string::npos &&
+    if (!killed_ && !errors.contains(kSandboxLimit) &&
         !ExternalSignal(status_).empty())
         ThrowKilledExternally(ExternalSignal(status_));
     // No host was forked, so none of the student's functions has run yet.
     if (fork_replies_.empty() &&
-        (errors.find(kSandboxCannotRun) != std::string::npos ||
-         errors.find("ERROR: AddressSanitizer failed to ") !=
-             std::string::npos))
+        (errors.contains(kSandboxCannotRun) ||
+         errors.contains("ERROR: AddressSanitizer failed to ")))
         ThrowKilledExternally("it failed during startup (" +
                               Tail(Printable(errors), 2) + ")");
     throw DiagnoseExit(status_, output, errors);

@@ -25,7 +25,7 @@ inline std::string Variable(const char *name)
 
 inline bool HasPrefix(const std::string &text, const std::string &prefix)
 {
-    return text.rfind(prefix, 0) == 0;
+    return text.starts_with(prefix);
 }
 
 inline std::string PercentEncoded(const std::string &path)

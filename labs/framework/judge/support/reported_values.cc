@@ -67,7 +67,7 @@ std::string SelectorProblem(const std::string &program,
     std::string forms;
 
     for (const std::string &name : ReportedNames(program)) {
-        if (selector.rfind(name + "=", 0) == 0)
+        if (selector.starts_with(name + "="))
             return "";
         forms += (forms.empty() ? "" : " or ") + name + "=VALUE";
     }

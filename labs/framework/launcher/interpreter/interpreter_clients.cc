@@ -45,7 +45,7 @@ std::string DescribeValues(std::vector<std::string> values)
 std::string DescribeError(int code)
 {
     const std::string name = dyn_error_name(code);
-    std::string text = name.substr(name.rfind("DYN_E", 0) == 0 ? 5 : 0) + ": " +
+    std::string text = name.substr(name.starts_with("DYN_E") ? 5 : 0) + ": " +
                        dyn_error_text(code);
 
     if (const Place stub = code == DYN_ETODO ? FindStubFor({}) : Place();

@@ -30,7 +30,7 @@ WarningSummary SummarizeWarnings(const std::string &host)
         return {};
     // -Wunused warnings are normal in unfinished code, so list them last.
     std::stable_partition(found.begin(), found.end(), [](const auto &line) {
-        return line.find("[-Wunused") == std::string::npos;
+        return !line.contains("[-Wunused");
     });
     const std::string count = "  " + std::to_string(found.size()) +
                               " compiler warning" +

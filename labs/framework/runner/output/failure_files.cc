@@ -169,7 +169,7 @@ bool FailureFiles::SaveCalls(const Session &session) const
     }
     std::ostringstream gdb;
     // These calls run a program's handlers, whose names are not known here.
-    if (function.rfind("node_", 0) == 0) {
+    if (function.starts_with("node_")) {
         const std::string event = function.substr(5);
 
         gdb << "source labs/framework/scripts/replay.gdb\n"

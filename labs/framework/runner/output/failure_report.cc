@@ -133,7 +133,7 @@ std::string CauseOf(const Outcome &outcome)
         return KindName(violation.kind) + (" " + violation.site);
     if (FailedInNode(outcome) || steps.empty() ||
         steps.back().function.empty() ||
-        steps.back().function.rfind("node_", 0) == 0)
+        steps.back().function.starts_with("node_"))
         return violation.expected;
     return steps.back().function;
 }

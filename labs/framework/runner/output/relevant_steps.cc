@@ -170,8 +170,7 @@ std::vector<size_t> RelevantSteps(const std::vector<Step> &steps,
             if (!is_unrelated(*at))
                 related.merge(ObjectsIn(steps[*at].call, all));
     }
-    kept.erase(std::remove_if(kept.begin(), kept.end(), is_unrelated),
-               kept.end());
+    std::erase_if(kept, is_unrelated);
     return kept;
 }
 

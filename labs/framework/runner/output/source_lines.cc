@@ -102,8 +102,7 @@ std::vector<std::string> StackClauses(const std::string &start,
     std::vector<std::string> clauses;
 
     for (const SourceFrame &frame : SourceFrames(addresses))
-        if (!frame.is_provided &&
-            frame.place.find(".c:") != std::string::npos &&
+        if (!frame.is_provided && frame.place.contains(".c:") &&
             clauses.size() < kMaxClauses)
             clauses.push_back(
                 (clauses.empty() ? start + " in " : "called from ") +
@@ -157,7 +156,7 @@ std::vector<std::string> LocateLastStep(const Session &session)
 
     if (!ShowsSourceLines() ||
         std::none_of(steps.begin(), steps.end(), [](const Step &step) {
-            return step.function.rfind("node_open", 0) == 0;
+            return step.function.starts_with("node_open");
         }))
         return {};
     for (size_t at = 0; at < script.size(); at += size) {

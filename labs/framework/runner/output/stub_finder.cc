@@ -88,21 +88,19 @@ Code ReadCode()
             const auto head = Match(line, R"(^[A-Za-z_].*[ *](\w+)\()");
 
             if (!head.empty()) {
-                const bool is_static = line.rfind("static ", 0) == 0;
+                const bool is_static = line.starts_with("static ");
 
                 functions.push_back({{head[1], file}, is_static, false, {}});
                 continue;
             }
-            if (line.find(".name = ") != std::string::npos)
+            if (line.contains(".name = "))
                 program = AssignedWord(line, "name");
-            if (line.find(".open = ") != std::string::npos)
+            if (line.contains(".open = "))
                 code.opens[program] = {AssignedWord(line, "open"), file};
             Function &function = functions.back();
-            function.is_stub |=
-                line.find(" return DYN_ETODO;") != std::string::npos ||
-                line.find("{.code = DYN_ETODO}") != std::string::npos;
-            function.mentions_todo |=
-                line.find("DYN_ETODO") != std::string::npos;
+            function.is_stub |= line.contains(" return DYN_ETODO;") ||
+                                line.contains("{.code = DYN_ETODO}");
+            function.mentions_todo |= line.contains("DYN_ETODO");
             AddCalls(line, &function.calls);
         }
     }
@@ -206,7 +204,7 @@ std::string TextFromFirstInclude(const std::string &path)
     std::string text;
 
     for (std::string line; std::getline(file, line);)
-        if (!text.empty() || line.rfind("#include", 0) == 0)
+        if (!text.empty() || line.starts_with("#include"))
             text += line + "\n";
     return text;
 }

@@ -187,7 +187,7 @@ class CallFollower
     // A retransmission has the same operation number as the original.
     void TakeSend(const std::string &line)
     {
-        if (line.find(key_field_) == std::string::npos)
+        if (!line.contains(key_field_))
             return;
         const auto operation = std::pair(node_, NumberIn(line, "operation"));
 

@@ -52,7 +52,7 @@ ShopOptions ParseShopOptions(int argc, char **argv)
         const std::string argument = argv[i];
         const size_t equals = argument.find('=');
 
-        if (argument.rfind("--", 0) != 0 || equals == std::string::npos ||
+        if (!argument.starts_with("--") || equals == std::string::npos ||
             options.count(argument.substr(2, equals - 2)) == 0)
             throw std::runtime_error("unknown option " + Quoted(argument) +
                                      "; run this program through make shop");

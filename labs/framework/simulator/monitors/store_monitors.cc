@@ -289,9 +289,7 @@ class StoreMonitor : public Monitor
     {
         std::vector<Request> &requests = state_.requests;
 
-        requests.erase(
-            std::remove_if(requests.begin(), requests.end(), predicate),
-            requests.end());
+        std::erase_if(requests, predicate);
     }
 
     void BeginHandler(Key *key)

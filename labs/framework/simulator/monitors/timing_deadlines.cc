@@ -131,11 +131,9 @@ class Deadlines : public Monitor
 
     void Forget(node_id node)
     {
-        open_.erase(std::remove_if(open_.begin(), open_.end(),
-                                   [node](const OpenRequest &request) {
-                                       return request.node == node;
-                                   }),
-                    open_.end());
+        std::erase_if(open_, [node](const OpenRequest &request) {
+            return request.node == node;
+        });
     }
 
     void Fail(const OpenRequest &request, const std::string &outcome,

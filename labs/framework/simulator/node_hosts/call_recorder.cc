@@ -35,8 +35,7 @@ void CallRecorder::TraceNextNode(const TraceLog &trace)
     };
 
     if (std::any_of(nodes.begin(), nodes.end(), is_ahead))
-        nodes.erase(std::remove_if(nodes.begin(), nodes.end(), is_same),
-                    nodes.end());
+        std::erase_if(nodes, is_same);
     current_recorder->next_trace_ = &trace;
 }
 

@@ -68,7 +68,7 @@ void StepRecorder::Link(node_id from, node_id to, bool cut)
     if (from == to)
         return;
     if (!entries_.empty() && entries_.back().time_us == now_us_ &&
-        entries_.back().line.rfind(start, 0) == 0)
+        entries_.back().line.starts_with(start))
         entries_.back().line += " " + std::to_string(to);
     else
         Add(Kind::Action, start + std::to_string(to));

@@ -1,15 +1,10 @@
-// debian11_shims.cc: defines symbols that the precompiled tests need but that
-// Debian 11's libraries or glibc 2.28 lack. Students link the precompiled tests
-// with their own code, against the libraries installed on their machines.
+// glibc_shims.cc: defines symbols that the precompiled tests need but that
+// glibc 2.28 lacks. Students link the precompiled tests with their own code,
+// against the libraries installed on their machines.
 #include <cstdarg>
-#include <exception>
 #include <fcntl.h>
-#include <ios>
-#include <new>
 #include <sys/syscall.h>
 #include <unistd.h>
-
-// ---- For tests compiled on Debian 12 or later ----
 
 // <sys/stat.h> is not included, because it declares these functions as
 // non-throwing, which would prevent the weak definitions.
@@ -41,53 +36,9 @@ __attribute__((weak, alias("stat"))) int stat64(const char *, void *);
 __attribute__((weak, alias("lstat"))) int lstat64(const char *, void *);
 __attribute__((weak, alias("fstat"))) int fstat64(int, void *);
 
-// std::exception_ptr::_M_release. This version leaks the exception, which
-// occurs only when a real cluster has failed.
-void release_exception(void *) __asm__(
-    "_ZNSt15__exception_ptr13exception_ptr10_M_releaseEv");
-
-__attribute__((weak, visibility("hidden"))) void release_exception(void *)
-{
-}
-
 // Reporting the process as multithreaded (0) is always safe, although slightly
 // slower.
 __attribute__((weak)) char __libc_single_threaded = 0;
-
-} // extern "C"
-
-namespace std
-{
-
-__attribute__((weak)) void __throw_bad_array_new_length()
-{
-    throw bad_array_new_length();
-}
-
-} // namespace std
-
-// ---- For tests compiled on Debian 13 or later ----
-
-// Newer versions of libstdc++ initialise std::cout themselves, and export this
-// function as a marker. With older versions, the object below initialises the
-// streams before other constructors run.
-namespace std
-{
-
-__attribute__((weak)) void ios_base_library_init()
-{
-}
-
-} // namespace std
-
-static std::ios_base::Init streams __attribute__((init_priority(101)));
-
-extern "C" {
-
-__attribute__((weak, noreturn)) void __cxa_call_terminate(void *) noexcept
-{
-    std::terminate();
-}
 
 // The C23 versions of these functions differ only in that they accept a 0b
 // prefix. The headers redirect the standard names to the C23 versions, so the
