@@ -335,13 +335,15 @@ def render(
 
 def markdown(card: Scorecard) -> str:
     """Summarises the day for a reader who does not know the course."""
-    goal = card["goal"]
-    rows = [
-        f"{goal[name]['title']} | {goal[name]['count']:,} of {goal[name]['out_of']:,} "
-        f"| at most {goal[name]['limit']:,} | {meaning}"
-        for name, meaning in COUNT_MEANINGS.items()
-        if goal[name]["checked"]
-    ]
+    rows = []
+    for name, rule in card["goal"].items():
+        if name in COUNT_MEANINGS:
+            count = f"{rule['count']:,} of {rule['out_of']:,}"
+            result = count if rule["checked"] else "not checked"
+            limit = f"at most {rule['limit']:,}"
+            rows.append(
+                f"{rule['title']} | {result} | {limit} | {COUNT_MEANINGS[name]}"
+            )
     rows += [
         f"{title} | {FIGURES[title](card)} | {limit} | {meaning}"
         for title, (limit, meaning) in FIGURE_MEANINGS.items()
@@ -349,8 +351,8 @@ def markdown(card: Scorecard) -> str:
     return (
         "In the course's final benchmark, a shopping cart service (`extras/shop.c`) "
         "uses this store.\nIt compresses a day of sales and faults into two minutes: "
-        "nodes pause, crash and lose their\ndisks, and the network splits. This run "
-        f"({describe_run(card)})\n**{card['verdict']}** of the course. "
+        "nodes pause, crash and lose their\ndisks, and the network splits.\n"
+        f"This run ({describe_run(card)}) **{card['verdict']}** of the course.\n"
         "The times come from a simulator, and do not describe any real machine.\n\n"
         "![Latency and load over the day, with the faults](scorecard.svg)\n\n"
         "| Measure | Result | Goal | Meaning |\n|---|---|---|---|\n"

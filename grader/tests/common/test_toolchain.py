@@ -14,7 +14,8 @@ from grader.tests.support.folders import traversable_folder
 from labs.course.merged_source import whole
 from tests.support import PYTHON, run, write_files
 
-GCC = shutil.which("gcc")
+GCC = shutil.which("gcc")  # may be a wrapper itself
+DRIVER, *SYSROOT = toolchain.unwrapped_compiler()
 LINK = "-> "
 # The files in a home folder, where ~ stands for that folder. A program that prints
 # "wrapped" shows that the wrapper's options were used.
@@ -22,9 +23,9 @@ LAYOUTS = {
     "link": ({"bin/gcc": LINK + "../opt/gcc", "opt/gcc": f"{LINK}{GCC}"}, "plain"),
     "wrapper": (
         {
-            "bin/gcc": 'exec ~/current/gcc -isystem ~/sdk "$@"',
-            "current": LINK + "gcc-12",
-            "gcc-12/gcc": f"{LINK}{GCC}",
+            "bin/gcc": f'exec ~/current/gcc {"".join(SYSROOT)} -isystem ~/sdk "$@"',
+            "current": LINK + "gcc-16",
+            "gcc-16/gcc": f"{LINK}{DRIVER}",
             "sdk/site.h": "",
         },
         "wrapped",
@@ -40,7 +41,7 @@ LAYOUTS = {
     "wrapper-that-searches-home": ({"bin/gcc": f'exec {GCC} -I~ -L~ "$@"'}, "plain"),
     "ccache": ({"bin/gcc": f"{LINK}{shutil.which('ccache')}"}, "plain"),
 }
-SECRETS = "notes bin/notes lib/notes include/notes opt/notes gcc-12/notes".split()
+SECRETS = "notes bin/notes lib/notes include/notes opt/notes gcc-16/notes".split()
 PROGRAM = b"""\
 #include <stdio.h>
 #if __has_include(<site.h>)

@@ -4,6 +4,7 @@ grader must report which tool is broken and must not assign a score."""
 from __future__ import annotations
 
 import os
+import shlex
 import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -15,6 +16,7 @@ import pytest
 from grader.cli.parser import main
 from grader.common.errors import GraderError
 from grader.common.options import Options
+from grader.common.toolchain import unwrapped_compiler
 from grader.intake.find_submissions import find_submissions
 from grader.platforms.registry import PLATFORMS
 from grader.results.result import Result, load
@@ -32,7 +34,7 @@ from tests.thorough import is_thorough
 
 pytestmark = pytest.mark.thorough
 
-GCC, OBJCOPY = shutil.which("gcc"), shutil.which("objcopy")
+GCC, OBJCOPY = shlex.join(unwrapped_compiler()), shutil.which("objcopy")
 # This getpid() call never runs, but is reported as a violation if nm is broken.
 UNUSED_CALL = "int getpid(void); if ((size_t)config == 1) getpid();"
 RING = broken("ring.c", "ring_open", UNUSED_CALL)

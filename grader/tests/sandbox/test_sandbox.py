@@ -356,7 +356,9 @@ def test_tools_cannot_read_secrets(slot: Slot, folder: Path, empty: Path) -> Non
     secret = folder / "results.json"
     secret.write_text("{}")
     secret.chmod(0o644)
-    for path in (secret, HERE, "/root", "/home", "/etc/passwd", "/var", "/usr/local"):
+    # The compiler may be in /usr/local/bin.
+    system = "/root /home /etc/passwd /var /usr/local/share /usr/local/src".split()
+    for path in (secret, HERE, *system):
         # Landlock does not restrict stat(), so `ls` must list the folder's contents.
         process = shell(slot, folder, empty, f"ls {path}/ || cat {path}")
         assert process.returncode != 0, path
@@ -578,7 +580,7 @@ def test_this_module_passes_for_an_unprivileged_user(folder: Path) -> None:
         cwd=copy,
         capture_output=True,
         text=True,
-        env={"PATH": "/usr/bin:/bin"},
+        env={"PATH": f"{Path(toolchain.tool('gcc')).parent}:/usr/bin:/bin"},
     )
     assert process.returncode == 0, process.stdout[-4000:] + process.stderr
 

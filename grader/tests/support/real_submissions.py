@@ -18,12 +18,12 @@ LABS = {lab.id: lab for lab in course_file.recommended()["six-weeks"].chosen_lab
 DESIGNS = "lab1-tree", "lab2-list", "lab3-lists", "lab4-deep", "lab4-ordered"
 DECISION = "    if (quorum->yes >= quorum->needed)"
 TIE_BREAK = "    return (a.writer > b.writer) - (a.writer < b.writer);"
-EMPTY_COPY = "char *none = NULL; __builtin_memmove(&none, none, (size_t)none);\n"
+OVERFLOW = "volatile int largest = 2147483647; largest = largest + 1;\n"
 # Each mistake is a file, a string in it, and its replacement.
 MISTAKES = {
     "old-leak": ("ring.c", "    free(ring->members.items);", ""),
     "leak": ("quorum.c", "    free(quorum);", "(void)quorum;"),
-    "undefined": ("quorum.c", DECISION, EMPTY_COPY + DECISION),
+    "undefined": ("quorum.c", DECISION, OVERFLOW + DECISION),
     "off-by-one": ("quorum.c", DECISION, DECISION.replace(">=", ">")),
     "no-tie-break": ("register.c", TIE_BREAK, "return 0;"),
 }

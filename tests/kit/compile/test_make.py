@@ -47,7 +47,9 @@ def test_no_lab_reuses_an_object_built_from_another_source(
         host = (hosts / lab / "host").relative_to(ROOT)
         command = ["make", "-C", ROOT, f"SRC={tmp_path}", host]
         subprocess.run(command, check=True, capture_output=True)
-        return (hosts / lab / "ring.o").read_bytes()
+        # The path is in the debug information, which may be compressed.
+        dump = ["readelf", "--decompress", "-p", ".debug_str", hosts / lab / "ring.o"]
+        return subprocess.check_output(dump)
 
     own = bytes(tmp_path / "ring.c")
     try:

@@ -127,8 +127,16 @@ def test_a_split_file_overrides_the_library(
     assert f" U warn.{name}\n" in symbols
 
 
-def test_an_ignored_library_replacement_is_reported(workspace: Workspace) -> None:
-    workspace.write(ring=REST + CALLS + CALLS_WARN, ring_util=WARN.replace(";", ""))
+@pytest.mark.parametrize(
+    "broken",
+    [WARN.replace(";", ""), WARN + "int = 1;\n", WARN + '#include "ring_bad.h"\n'],
+    ids=["in-the-function", "after-it", "in-a-header"],
+)
+def test_an_ignored_library_replacement_is_reported(
+    workspace: Workspace, broken: str
+) -> None:
+    workspace.write(ring_bad_h="int = 1;\n")
+    workspace.write(ring=REST + CALLS + CALLS_WARN, ring_util=broken)
     assert "ring_util.c does not build, so its definition of 'warn'" in (
         workspace.must_use()
     )

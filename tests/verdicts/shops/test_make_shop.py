@@ -310,7 +310,7 @@ def test_the_lecture_demo_collapses_and_claims_nothing_unchecked():
         "during a flash sale" in " ".join(output.split()) and "collapsed at" in output
     )
     assert re.search("not checked +No added item", output) and " ok " not in output
-    assert "is lost | not checked" in (ROOT / "build/shop/scorecard.md").read_text()
+    assert "Lost items | not checked" in (ROOT / "build/shop/scorecard.md").read_text()
 
 
 def test_a_suspended_machine_is_blamed_and_gets_no_scorecard(reference, tmp_path):

@@ -20,9 +20,11 @@ print_definitions() (
         nm -gP --defined-only "$object" | cut -d ' ' -f 1
         exit
     fi
-    # -Q prints each name after a space, and ends with a table of timings.
-    LC_ALL=C.UTF-8 gcc $language -w -Q -fsyntax-only -fno-diagnostics-show-caret "$object.i" 2>&1 |
-        sed -n '/^Time variable/q; /^ /s/ /\n/gp' | grep .
+    # -Q prints each name after a space, and ends with a table of timings. A diagnostic may
+    # follow a name directly, so a colour code marks where its path begins.
+    LC_ALL=C.UTF-8 GCC_COLORS=locus=01 gcc $language -w -Q -fsyntax-only -fno-diagnostics-show-caret \
+        -fdiagnostics-color=always "$object.i" 2>&1 |
+        sed -n '/^Time variable/q; s/\(In file included from \)\?\x1b.*//; /^ /s/ /\n/gp' | grep .
 ) </dev/null 2>/dev/null
 
 # Writes the symbols of each given file NAME.c to OUT/probed/NAME.o.defines.
