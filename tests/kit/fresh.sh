@@ -49,8 +49,9 @@ bare=$folder-bare # never entered, only copied
 if [ ! -f "$bare/ready" ]; then
     mirror=$(sed -n 's/^deb \(\[[^]]*\] \)\?\([^ ]*\) bookworm main.*/\2/p;s/^URIs: //p' \
         /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | head -1)
+    # All Debian releases use sid's script, and an older debootstrap lacks the newer names.
     debootstrap --variant=minbase --include=git,make,ca-certificates,sudo \
-        "$suite" "$bare" "${mirror:-http://deb.debian.org/debian}"
+        "$suite" "$bare" "${mirror:-http://deb.debian.org/debian}" sid
     # Reuse this machine's apt configuration.
     [ "$suite" != bookworm ] || cp -a /etc/apt/sources.list* "$bare/etc/apt/" 2>/dev/null || true
     cp -a /etc/apt/apt.conf.d /etc/apt/trusted.gpg.d "$bare/etc/apt/" 2>/dev/null || true
