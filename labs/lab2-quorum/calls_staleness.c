@@ -30,7 +30,7 @@ static void write_outcomes(struct writer *out,
 
 /* staleness_once(n, r, w, f, [write, ack, read, response, ...], null)
  *     -> [code, [put, get, fresh_after], untouched] */
-static void call_once(struct reader *in, struct writer *out)
+static void call_staleness_once(struct reader *in, struct writer *out)
 {
     struct staleness_outcome *outcome = alloc_marked(sizeof *outcome);
     struct quorum_sizes sizes = read_sizes(in);
@@ -167,7 +167,7 @@ static void call_available(struct reader *in, struct writer *out)
 }
 
 const struct call staleness_calls[] = {
-    {"staleness_once", 6, call_once},
+    {"staleness_once", 6, call_staleness_once},
     {"staleness_many", 11, call_many},
     {"staleness_fresh", 3, call_fresh},
     {"staleness_wait", 4, call_wait},
