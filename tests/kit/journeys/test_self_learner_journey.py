@@ -128,7 +128,8 @@ def test_a_self_learner(tmp_path):
     readme = (export / "README.md").read_text()
     assert "(the full day with seed 1, simulated) **meets the goal**" in readme
     assert "views of a cart that lacked" in readme
-    assert "from the course's solution" not in readme.partition("extras/")[0]
+    # solve() takes the files that have side trips from the reference.
+    assert "I took most or all of `ring.c`, `vclock.c` from" in readme
     assert_serves(export)
 
     # An unfinished handler must not be mistaken for a stub in an optional part.
