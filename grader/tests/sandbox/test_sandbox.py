@@ -362,6 +362,9 @@ def test_tools_cannot_read_secrets(slot: Slot, folder: Path, empty: Path) -> Non
         # Landlock does not restrict stat(), so `ls` must list the folder's contents.
         process = shell(slot, folder, empty, f"ls {path}/ || cat {path}")
         assert process.returncode != 0, path
+    listing = shell(slot, folder, empty, "find /usr/local ! -type d 2>/dev/null")
+    tools = {f"/usr/local/bin/{name}" for name in toolchain._BUILD_TOOLS}
+    assert set(listing.output.decode().split()) <= tools
     process = shell(slot, folder, empty, f"cat /proc/{os.getpid()}/cmdline")
     assert process.returncode != 0 and b"pytest" not in process.output
 
