@@ -5,8 +5,8 @@
 #
 # gold links four times as fast as ld, which matters because this runs on every save.
 # It is tried only if it is installed next to the compiler's own linker. It may still
-# fail: it rejects some options that a compiler or its wrapper adds, and Debian 11's
-# version cannot link an explorer. The default linker then decides the result.
+# fail: it rejects some options that a compiler or its wrapper adds. The default
+# linker then decides the result.
 
 linker_path() { command -v "$("$1" -print-prog-name="$2")"; }
 
