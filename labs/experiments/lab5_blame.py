@@ -14,6 +14,10 @@ from labs.experiments.lab5_days import Scorecard, play, reference_program, repla
 from labs.experiments.program import FiguresError
 
 SHOP = "Look at shop.c, its settings and your cart.c, if you have written one."
+COST = (
+    " A store can pass all of its tests and still do so much work that the day "
+    "overloads it. If yours passes them, reduce its cost as described below."
+)
 
 
 def _link(program: Path, references: Sequence[Path]) -> Path:
@@ -36,9 +40,15 @@ def _broken_rules(card: Scorecard | None) -> str:
     return f" ({', '.join(r['result'] for r in rules if r['count'] > r['limit'])})"
 
 
-def blame(card: Scorecard, program: Path | None, references: Sequence[Path]) -> str:
+def blame(
+    card: Scorecard,
+    program: Path | None,
+    references: Sequence[Path],
+    is_expensive: bool = False,
+) -> str:
     """Returns a paragraph for the student. `references` has the reference's object for
-    each of the student's files in the store."""
+    each of the student's files in the store. Set `is_expensive` if the next paragraph
+    explains why that store costs more than the reference store."""
     if card["meets_goal"]:
         return ""
     if program is None or not references:
@@ -75,14 +85,15 @@ def blame(card: Scorecard, program: Path | None, references: Sequence[Path]) -> 
     # Near a limit, any change can flip the verdict. Blame the suspect file only if it
     # also causes a failure in an otherwise correct store.
     suspect, other = references[good], (seed + 1) % 2**64
+    cost = COST if is_expensive else ""
     if not passes([suspect], other) and passes([], other):
         return (
             "The store is at fault: this shop meets the goal with STORE=reference, "
             f"and your {suspect.stem}.c makes the difference with two seeds. "
-            "Run the tests of that file's lab."
+            f"Run the tests of that file's lab.{cost}"
         )
     return (
         "This shop meets the goal with STORE=reference, but not on your store. The kit "
         "does not know which file is at fault, if any, because a second seed did not "
-        "confirm the result."
+        f"confirm the result.{cost}"
     )

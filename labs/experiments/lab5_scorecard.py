@@ -390,7 +390,8 @@ def main() -> int:
             values = draw_plots(card, previous)
             values |= page_values(card, previous, requests, options.trace_tool)
             costs = pending.result() if pending else None
-        found = blame(card, program, options.reference), explanation(card, costs)
+        excess = explanation(card, costs)
+        found = blame(card, program, options.reference, bool(excess)), excess
         findings = [text for text in found if text]
         rows = cost_rows(card, costs, previous)
         target = target_text(card, options.target)

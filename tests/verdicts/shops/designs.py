@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
 import re
+import shutil
 import subprocess
 import tempfile
 from dataclasses import dataclass, replace
@@ -16,6 +18,7 @@ from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits
 from labs.course.toml_reader import read_toml
 from tests.builds import build_host
+from tests.support import write_files
 
 LADDER = ROOT / "tests/solutions/shops/ladder.toml"
 TUNABLE = LADDER.with_name("tunable.c")
@@ -107,3 +110,20 @@ def play(command: list[str | Path], seed: int, day: str = "full") -> Scorecard:
         _run(*command, f"--seed={seed}", f"--day={day}", f"--out={out}", "--traces=0")
         scorecard: Scorecard = json.loads(Path(out, "scorecard.json").read_bytes())
     return scorecard
+
+
+def make_shop(files: dict[str, str], *options: str) -> subprocess.CompletedProcess[str]:
+    """Runs make shop in a folder with the reference's lab 5 and these files. All calls
+    use the same folder, so that make compiles only the files that differ. Callers must
+    therefore be in the xdist group "make-shop"."""
+    folder = FOLDER / "own-store"
+    shutil.rmtree(ROOT / folder, ignore_errors=True)
+    write_files(ROOT / folder, {n: whole(n).encode() for n in LAB.files})
+    write_files(ROOT / folder, {n: text.encode() for n, text in files.items()})
+    return subprocess.run(
+        ["make", "-s", "shop", f"SRC={folder}", *options],
+        cwd=ROOT,
+        env=os.environ | {"MAKEFLAGS": ""},
+        capture_output=True,
+        text=True,
+    )

@@ -52,6 +52,8 @@ def test_a_file_is_named_only_if_a_second_seed_confirms_it(monkeypatch, fails, n
     )
     text = lab5_blame.blame(card(), OWN, FILES)
     assert named in text if named else "does not know" in text and ".c" not in text
+    assert "cost" not in text
+    assert "reduce its cost" in lab5_blame.blame(card(), OWN, FILES, is_expensive=True)
 
 
 @pytest.mark.parametrize(

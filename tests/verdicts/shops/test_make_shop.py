@@ -4,7 +4,6 @@ import html
 import json
 import os
 import re
-import shutil
 import signal
 import statistics
 import subprocess
@@ -17,7 +16,6 @@ from handouts.tools import sample_scorecard
 from labs.course.lab import ROOT
 from labs.course.merged_source import whole
 from tests import support
-from tests.support import write_files
 from tests.verdicts.shops import designs
 
 LADDER = {design.name: design for design in designs.ladder()}
@@ -210,29 +208,15 @@ def test_a_broken_shop_gets_a_clear_message(tmp_path, name, find, replace, messa
     assert done.returncode == 1 and message in done.stderr, done.stderr
 
 
-def make_shop(files, *options):
-    """Runs make shop in a folder with the reference's lab 5 and these files. All calls
-    use the same folder, so that make compiles only the files that differ."""
-    folder = ROOT / "build/shops/own-store"
-    shutil.rmtree(folder, ignore_errors=True)
-    write_files(folder, {n: whole(n).encode() for n in designs.LAB.files})
-    write_files(folder, {n: text.encode() for n, text in files.items()})
-    return subprocess.run(
-        ["make", "-s", "shop", f"SRC={folder.relative_to(ROOT)}", *options],
-        cwd=ROOT,
-        env=os.environ | {"MAKEFLAGS": ""},
-        capture_output=True,
-        text=True,
-    )
-
-
 def test_a_failed_day_names_the_store_file_or_the_shop():
     store = {name: whole(name) for name in ("antientropy.c", "dvv.c", "sloppy.c")}
     weak = LADDER["`detector.c` never suspects a node"].files
-    output = " ".join(make_shop(store | weak, "DAY=outage").stdout.split())
+    output = " ".join(designs.make_shop(store | weak, "DAY=outage").stdout.split())
     assert "The store is at fault" in output and "your detector.c makes" in output
     assert "detector.c makes" in (ROOT / "build/shop/scorecard.html").read_text()
-    output = make_shop(store | weak | LADDER["the starter"].files, "DAY=outage").stdout
+    output = designs.make_shop(
+        store | weak | LADDER["the starter"].files, "DAY=outage"
+    ).stdout
     assert re.search(r"The shop is at fault.* \(\d+ missed", " ".join(output.split()))
 
 
@@ -259,7 +243,7 @@ def test_the_part_that_makes_a_store_expensive_is_named(part):
     source, (find, replace) = whole("coordinator.c"), WASTE[part]
     assert source.count(find) == 1
     files = {"coordinator.c": source.replace(find, replace)}
-    done = make_shop(files, "DAY=crashes", "shop_flags=--traces=0")
+    done = designs.make_shop(files, "DAY=crashes", "shop_flags=--traces=0")
     print(done.stdout, done.stderr)
     last_lines = " ".join(done.stdout.splitlines()[-17:])
     page = (ROOT / "build/shop/scorecard.html").read_text()
@@ -370,7 +354,7 @@ def test_a_crash_in_the_students_store_is_located():
     line = "    return found && now_ms"
     crash = "    if (found)\n        *(volatile int *)(size_t)(4 * node) = 1;\n"
     files = {"detector.c": whole("detector.c").replace(line, crash + line)}
-    done = make_shop(files, "DAY=crashes")
+    done = designs.make_shop(files, "DAY=crashes")
     assert "your own detector.c" in done.stdout
     assert done.returncode != 0 and "detector_suspects" in done.stderr, done.stderr
 
