@@ -11,8 +11,8 @@ A cluster runs in a pseudo-terminal, on free ports. It starts with an empty stor
 unless an earlier session of the page has named the same DATA folder. The package must
 contain a solution, and a session is skipped if its LAB is not in the package.
 
-This file uses only the standard library of Python 3.9, because tests/kit/packages.sh
-runs it on Debian 11.
+This file uses only the standard library, because tests/kit/packages.sh runs it on a
+minimal system.
 """
 
 from __future__ import annotations
