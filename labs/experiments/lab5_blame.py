@@ -15,8 +15,8 @@ from labs.experiments.program import FiguresError
 
 SHOP = "Look at shop.c, its settings and your cart.c, if you have written one."
 COST = (
-    " A store can pass all of its tests and still do so much work that the day "
-    "overloads it. If yours passes them, reduce its cost as described below."
+    " Even a store that passes all of its tests can do so much work that it becomes "
+    "overloaded. If yours passes them, reduce its cost as described below."
 )
 
 
@@ -46,9 +46,9 @@ def blame(
     references: Sequence[Path],
     is_expensive: bool = False,
 ) -> str:
-    """Returns a paragraph for the student. `references` has the reference's object for
-    each of the student's files in the store. Set `is_expensive` if the next paragraph
-    explains why that store costs more than the reference store."""
+    """Returns a paragraph for the student. `references` has the reference solution's
+    object file for each of the student's files in the store. Set `is_expensive` if the
+    next paragraph explains why the student's store costs more than the reference."""
     if card["meets_goal"]:
         return ""
     if program is None or not references:
@@ -89,7 +89,7 @@ def blame(
     if not passes([suspect], other) and passes([], other):
         return (
             "The store is at fault: this shop meets the goal with STORE=reference, "
-            f"and your {suspect.stem}.c makes the difference with two seeds. "
+            f"and replays with two seeds both point to your {suspect.stem}.c. "
             f"Run the tests of that file's lab.{cost}"
         )
     return (

@@ -212,8 +212,8 @@ def test_a_failed_day_names_the_store_file_or_the_shop():
     store = {name: whole(name) for name in ("antientropy.c", "dvv.c", "sloppy.c")}
     weak = LADDER["`detector.c` never suspects a node"].files
     output = " ".join(designs.make_shop(store | weak, "DAY=outage").stdout.split())
-    assert "The store is at fault" in output and "your detector.c makes" in output
-    assert "detector.c makes" in (ROOT / "build/shop/scorecard.html").read_text()
+    assert "The store is at fault" in output and "to your detector.c" in output
+    assert "to your detector.c" in (ROOT / "build/shop/scorecard.html").read_text()
     output = designs.make_shop(
         store | weak | LADDER["the starter"].files, "DAY=outage"
     ).stdout

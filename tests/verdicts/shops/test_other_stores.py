@@ -18,7 +18,8 @@ from tests.verdicts.workbench import SOLUTIONS
 
 ALTERNATIVES = sorted(SOLUTIONS.glob("alternatives/lab[1-4]-*"))
 STORE_FILES = set(store_of(designs.LAB).sources) - {"outage.c"}
-# The alternatives that add messages to every get, with the index of that edit.
+# Alternatives that send extra messages on every get, each with the index of the edit
+# that adds those messages.
 WASTEFUL = {"lab3-extra-messages": 1, "lab4-talkative": 0}
 
 
@@ -51,6 +52,6 @@ def test_a_correct_but_overloaded_store_is_told_to_reduce_its_cost(name):
     done = designs.make_shop({"coordinator.c": files["coordinator.c"]})
     page = (ROOT / "build/shop/scorecard.html").read_text()
     for text in (" ".join(done.stdout.split()), page):
-        assert "your coordinator.c makes the difference" in text, done.stdout
+        assert "both point to your coordinator.c" in text, done.stdout
         advice = text.partition("reduce its cost as described below")[2]
         assert "Look for needless retransmissions, read repairs" in advice
