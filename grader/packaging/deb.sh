@@ -13,7 +13,8 @@ rm -rf "$work" dynamo-labs_*_all.deb
 mkdir -p "$work/DEBIAN" "$work/usr/share/doc/dynamo-labs"
 sh "$kit/grader/packaging/install.sh" --staged "$work/usr" >/dev/null
 cp "$kit/LICENSE" "$work/usr/share/doc/dynamo-labs/copyright"
-needed=$("$work/usr/bin/dynamo-labs" --packages | sed '/^similarity-tester$/d; s/^python3$/python3 (>= 3.11)/' | paste -s -d , | sed 's/,/, /g')
+# Do not run the staged command, which would make its files private as in a personal installation.
+needed=$("$kit/grader/packaging/dynamo-labs" --packages | sed '/^similarity-tester$/d; s/^python3$/python3 (>= 3.11)/' | paste -s -d , | sed 's/,/, /g')
 cat >"$work/DEBIAN/control" <<END
 Package: dynamo-labs
 Version: $version

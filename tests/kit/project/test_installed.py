@@ -153,14 +153,15 @@ def test_contains_all_files_of_the_student_packages(prefix: Path) -> None:
 
 
 def test_a_debian_package_has_the_same_files(prefix: Path, tmp_path: Path) -> None:
-    result = run(
-        "sh", ROOT / "grader/packaging/deb.sh", tmp_path / "work", cwd=tmp_path
-    )
+    """It is built in a home folder, but must be readable by all users."""
+    command = "sh", ROOT / "grader/packaging/deb.sh", tmp_path / "work"
+    result = run(*command, cwd=tmp_path, HOME=str(tmp_path))
     assert result.returncode == 0, result.stderr
     (file,) = tmp_path.glob("dynamo-labs_*_all.deb")
     subprocess.run(["dpkg-deb", "-x", file, tmp_path / "root"], check=True)
     shutil.rmtree(tmp_path / "root/usr/share/doc")
     assert content(tmp_path / "root/usr") == content(prefix)
+    assert all(path.stat().st_mode & 0o004 for path in (tmp_path / "root").rglob("*"))
 
 
 def test_the_source_archive_builds_the_same_wheel(prefix: Path, tmp_path: Path) -> None:
