@@ -153,7 +153,7 @@ def test_contains_all_files_of_the_student_packages(prefix: Path) -> None:
 
 
 def test_a_debian_package_has_the_same_files(prefix: Path, tmp_path: Path) -> None:
-    """It is built in a home folder, but must be readable by all users."""
+    """A package that is built in a home folder must be readable by all users too."""
     command = "sh", ROOT / "grader/packaging/deb.sh", tmp_path / "work"
     result = run(*command, cwd=tmp_path, HOME=str(tmp_path))
     assert result.returncode == 0, result.stderr
