@@ -18,7 +18,7 @@ from grader.common.paths import judge_path
 from grader.common.submission import Submission
 from grader.common.text import one_line
 from grader.run.backend import Backend
-from grader.run.build import Built, Target
+from grader.run.build import Built
 from grader.run.fallbacks import repaired
 from grader.run.judge_process import Judge, judge_memory_mb
 from grader.run.selection import Selection
@@ -115,7 +115,7 @@ class Workbench:
 
     def _build(self, files: Mapping[str, bytes], out: Path) -> Built:
         built = self.tools.backend.build(
-            self.slot, self.options.kit, Target.of(self.lab), self.names, files, out
+            self.slot, self.options.kit, self.lab.id, self.names, files, out
         )
         if built.status == BuildStatus.INFRA_ERROR:
             raise GraderError(one_line(built.log, 300))

@@ -78,7 +78,7 @@ _HASHED_COURSE_MODULES = (
 _JUDGE_FOLDERS = """base cluster consistency env host judge launcher lib runner runtime
     scenario shop simulator store trace wire""".split()
 _C_SUFFIXES = (".c", ".cc", ".h", ".def")
-_SUFFIXES = (*_C_SUFFIXES, ".awk", ".mk", ".py", ".sh", ".syms", ".toml", ".txt")
+_SUFFIXES = (*_C_SUFFIXES, *".awk .flags .mk .py .sed .sh .syms .toml .txt".split())
 _INCLUDE = re.compile(rb'(?m)^#include [<"]([\w./-]+)')
 _INCLUDE_PATH = ("labs/include", "labs", "tests")
 
@@ -130,7 +130,8 @@ def of_support(lab_id: str) -> list[Path]:
         for name in names
         for rest in (".c", "_*")
     ]
-    return sorted({*_files([*patterns, "labs/framework/host/compile/*"]), *of_grader()})
+    patterns.append("labs/framework/host/compile/**/*")
+    return sorted({*_files(patterns), *of_grader()})
 
 
 def grading_code(folder: Path) -> list[tuple[str, Path]]:

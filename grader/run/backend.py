@@ -7,7 +7,7 @@ from contextlib import AbstractContextManager
 from pathlib import Path
 
 from grader.run import machine_faults
-from grader.run.build import Built, Target, build
+from grader.run.build import Built, build
 from grader.sandbox.private_paths import made_private, require_outside_toolchain
 from grader.sandbox.slot import Level, Slot, SlotConfig, detect
 
@@ -41,13 +41,13 @@ class Backend:
         self,
         slot: Slot,
         kit: Path,
-        target: Target,
+        lab_id: str,
         names: Sequence[str],
         files: Mapping[str, bytes],
         out: Path,
         incremental: bool = False,
     ) -> Built:
-        return build(slot, kit, target, names, files, out, incremental=incremental)
+        return build(slot, kit, lab_id, names, files, out, incremental=incremental)
 
     def check_memory(self, slot: Slot, kit: Path, heap_mb: int) -> str | None:
         return machine_faults.check_memory(slot, kit, heap_mb)

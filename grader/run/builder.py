@@ -9,7 +9,7 @@ from uuid import uuid4
 
 from grader.results.statuses import BuildStatus, Fault
 from grader.run import machine_faults
-from grader.run.build import TOO_SLOW, Built, Target
+from grader.run.build import TOO_SLOW, Built
 from grader.run.host_tests import Bench, InfraError
 from grader.run.selection import Selection
 
@@ -51,10 +51,10 @@ class Builder:
     def link(self, files: Selection) -> Built:
         """Runs one build, without caching the result or retrying a compile error."""
         self.last.clear()
-        kit, target = self.job.options.kit, Target.of(self.job.lab)
+        kit, lab_id = self.job.options.kit, self.job.lab.id
         names, texts = files.build_inputs(self.job.options.reference)
         built = self.job.backend.build(
-            self.slot, kit, target, names, texts, OUT, incremental=self.has_objects
+            self.slot, kit, lab_id, names, texts, OUT, incremental=self.has_objects
         )
         self.has_objects = True
         is_stopped = built.retryable and built.status == BuildStatus.COMPILE_ERROR

@@ -20,7 +20,7 @@ from grader.common.errors import GraderError
 from grader.common.paths import reference_object
 from grader.results.report_fields import render
 from grader.results.statuses import BuildStatus, Kind, Verdict
-from grader.run.build import STANDARD_HEADERS, Target
+from grader.run.build import STANDARD_HEADERS
 from grader.run.job import Job
 from grader.run.judge_launcher import STANDARD_SEED, JudgeLauncher
 from grader.run.judge_process import JudgeDied, JudgeTimeout, TestOutcome
@@ -129,8 +129,7 @@ class KnownGood:
                 raise GraderError(f"{path} is missing; build it with 'make reference'")
             files[path.name] = path.read_bytes()
         names = ["trial.c", *(path.name for path in objects)]
-        kit, target = job.options.kit, Target.of(lab)
-        built = job.backend.build(slot, kit, target, names, files, _OUT)
+        built = job.backend.build(slot, job.options.kit, lab.id, names, files, _OUT)
         if built.status != BuildStatus.OK:
             return built.log.removeprefix(f"{BUILD}: ") or "there is no build log"
         if _MARKER.encode() not in slot.host_file(_OUT).read_bytes():

@@ -8,7 +8,6 @@ from __future__ import annotations
 from pathlib import Path
 
 from grader.common import toolchain
-from grader.run.build import Target
 from grader.run.job import Job
 from grader.run.judge_process import TestOutcome, judge_memory_mb
 from grader.results.statuses import BuildStatus, Kind, Verdict
@@ -51,8 +50,7 @@ def outcome(job: Job, slot: Slot, private: Path, name: str) -> TestOutcome:
     try:
         store = job.options.judges / puzzles.store_object(name)
         files = {store.name: store.read_bytes()}
-        kit, target = job.options.kit, Target("none")
-        built = job.backend.build(slot, kit, target, [*files], files, _OUT)
+        built = job.backend.build(slot, job.options.kit, "none", [*files], files, _OUT)
         if built.status != BuildStatus.OK:
             return TestOutcome.infra_error(f"Cannot link {store.name}: {built.log}")
         verdict = answer.check(puzzle, text, _launcher(job, slot, private))

@@ -61,6 +61,7 @@ class Document:
     def code(self) -> list[str]:
         """The same lines, reduced to the ASCII code that sim_c needs to see."""
         text = b"\n".join(map(without_comments, self.files.values()))
+        text = text.replace(b"'", b"")  # sim_c does not know digit separators
         text = re.sub(rb"[^ -~\n]", b" ", re.sub(rb"(\w{40})\w+", rb"\1", text))
         text = re.sub(rb"(?m)^ *# *include.*", b"", text)
         return text.decode("ascii").split("\n")

@@ -198,10 +198,8 @@ def test_the_prompt_prints_what_the_handout_shows(package: Package) -> None:
 def test_editors_get_the_flags_of_the_build(package: Package) -> None:
     """clangd reads compile_flags.txt, which has one compiler argument per line."""
     flags = package.read("compile_flags.txt").splitlines()
-    build_flags = re.findall(
-        r"-(?:std|D)\S+", package.read("labs/framework/host/compile/build-host.sh")
-    )
-    assert set(build_flags[:2]) <= set(flags)
+    standard = package.read("labs/framework/host/compile/standard.flags")
+    assert set(standard.split()) <= set(flags)
     sources = [str(Path("starter", name)) for name in package.lab.files]
     command = ["gcc", "-fsyntax-only", "-Werror", *flags, *sources]
     subprocess.run(command, cwd=package.home, check=True)

@@ -61,7 +61,7 @@ def figures_of(ring: str, folder: Path) -> Path:
         *ROOT.glob("labs/lab1-ring/figures*.c"),
         *ROOT.glob("labs/framework/base/*.c"),
     ]
-    command = ["gcc", "-std=c11", "-D_DEFAULT_SOURCE=", "-w", "-o", program]
+    command = ["gcc", "-w", "-o", program]
     command += [f"-I{ROOT}/labs/include", f"-I{ROOT}/labs/framework"]
     command += [*sources, folder / "ring.c"]
     subprocess.run([*command, "-lcrypto", "-lm"], check=True)

@@ -35,10 +35,7 @@ UNUSED = "unused"
 
 _RULE = ROOT / FRAMEWORK / "scripts/package-versions.sh"
 _RAW_STRING = rb'R"(?P<delimiter>\w*)\(.*?\)(?P=delimiter)"'
-_DIGIT_SEPARATOR = rb"'(?<=[0-9a-fA-F]')"  # as in 50'000
-_COMMENT_OR_LITERAL = re.compile(
-    b"|".join((COMMENT, _RAW_STRING, _DIGIT_SEPARATOR, QUOTED)), re.DOTALL
-)
+_COMMENT_OR_LITERAL = re.compile(b"|".join((COMMENT, _RAW_STRING, QUOTED)), re.DOTALL)
 # A directive counts as one token, because its whitespace is significant.
 _TOKEN = re.compile(rb"#.*|\w+|[-+&|<>=]+|\S")
 _INCLUDE = re.compile(rb'#\s*include\s*["<](.+?)[">]')

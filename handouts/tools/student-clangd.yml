@@ -5,7 +5,7 @@
 If:
   PathMatch: [tests/.*, labs/framework/(@CXX_FOLDERS@)/.*]
 CompileFlags:
-  Remove: [-std=c11, -x]
+  Remove: [-std=*, -x]
   Add: [-xc++, -std=c++23, -Itests]
 ---
 # These files include libraries that you need not have installed, such as GoogleTest and libuv.

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from labs.course import puzzles
 from labs.course.errors import UserError
-from labs.course.lab import ROOT
+from labs.course.lab import C_STANDARD, ROOT
 from labs.course.lab_loader import load_lab
 from labs.course.merged_source import whole
 from labs.course.mutant_edits import apply_edits, library_files
@@ -29,8 +29,8 @@ TABLES = """\
 const struct program *const lab_programs[] = {&%s_program, 0};
 const struct call *const lab_calls[] = {0};
 """
-FLAGS = """-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -DNDEBUG -O1 -fno-ident -fno-common
-    -ffunction-sections -fdata-sections -r -nostdlib -Wl,--gc-sections""".split()
+FLAGS = """-DNDEBUG -O1 -fno-ident -fno-common -ffunction-sections -fdata-sections
+    -r -nostdlib -Wl,--gc-sections""".split()
 # Merges the sections, which are named after their functions and variables.
 LINKER_SCRIPT = """SECTIONS {
     .text 0 : { *(.text*) }
@@ -66,7 +66,7 @@ def compile_store(puzzle: Puzzle, out: Path) -> None:
         FRAMEWORK / "lib",
         home,
     )
-    link = ["gcc", *FLAGS, "-Tmerge.ld", "-o", "store.o", *texts]
+    link = ["gcc", f"@{C_STANDARD}", *FLAGS, "-Tmerge.ld", "-o", "store.o", *texts]
     link += [f"-I{folder}" for folder in includes]
     link += [f"-Wl,--undefined={name}" for name in EXPORTS]
     hide = ["objcopy", f"--redefine-syms={FRAMEWORK}/host/compile/heap.syms", "store.o"]

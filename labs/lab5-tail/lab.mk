@@ -27,7 +27,7 @@ files_benchmark := $(filter-out $(unstarted),$(files_lab5))
 needs_benchmark := $(needs_lab5) $(unstarted)
 replaced_benchmark := $(replaced_lab5) $(unstarted)
 $(H)/benchmark/host: $(H)/%/host: $$(sources) $(H)/%/sums $(KIT)/stamp $(call lab_objects,lab5)
-	@$(call build_host,$(needs_lab5)) lab5 $(sources)
+	@$(build_host) lab5 $(sources)
 figures_host_lab5 := benchmark
 figures-lab5: export PROVIDED_FILES := $(unstarted) $(given_lab5)
 $(H)/benchmark-figures: $(H)/%-figures: $(wildcard labs/lab5-tail/figures*) labs/lab5-tail/histogram_stubs.h $(H)/%/host $$(plain_o) $(plain_library)

@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from grader.run.build import Built, Target, build
+from grader.run.build import Built, build
 from grader.results.statuses import BuildStatus
 from grader.sandbox.command_prefix import BUILD_LIMITS
 from grader.sandbox.slot import Slot, detect
@@ -20,7 +20,7 @@ from grader.sandbox.slot import Slot, detect
 SCRIPT = """\
 if grep -q FORBIDDEN "$4"; then echo "$4: the word FORBIDDEN is not allowed" >&2
 exit 2; fi
-gcc -std=c11 -Wall -g -c "$4" -o "$2/part.o" || exit 1
+gcc -Wall -g -c "$4" -o "$2/part.o" || exit 1
 gcc "$2/part.o" -o "$2/host" || exit 1
 """
 VALID_SOURCE = "int main(void) { return 0; }\n"
@@ -51,7 +51,7 @@ class Builder:
         out = self.folder / "out"
         build_limits = replace(BUILD_LIMITS, **limits)
         return build(
-            self.slot, self.kit, Target("lab1"), list(files), files, out, build_limits
+            self.slot, self.kit, "lab1", list(files), files, out, build_limits
         )
 
 
@@ -91,7 +91,7 @@ def test_a_timeout_blames_only_a_file_that_uses_a_whole_attempt(
     (tmp_path / "build-host.sh").write_text(SLOW_SCRIPT)
     files = dict.fromkeys(("a.c", "b.c", "link"), b"") | slow
     limits = replace(BUILD_LIMITS, wall_s=1)
-    built = build(slot, tmp_path, Target("lab1"), [], files, Path("out"), limits)
+    built = build(slot, tmp_path, "lab1", [], files, Path("out"), limits)
     assert (built.status, built.culprits) == expected
 
 

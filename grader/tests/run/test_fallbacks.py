@@ -6,7 +6,7 @@ import pytest
 
 from grader.common.options import Options
 from grader.common.submission import Submission
-from grader.run.build import Target, build
+from grader.run.build import build
 from grader.run.fallbacks import Gradings
 from grader.run.selection import Selection
 from grader.sandbox.slot import Slot, detect
@@ -31,8 +31,8 @@ def replaced(folder, confine):
 
     def build_host(files):
         names, texts = files.build_inputs(Options.reference)
-        target, reuse = Target.of(files.lab), slot.host_file(out).parent.exists()
-        built = build(slot, Options.kit, target, names, texts, out, incremental=reuse)
+        lab_id, reuse = files.lab.id, slot.host_file(out).parent.exists()
+        built = build(slot, Options.kit, lab_id, names, texts, out, incremental=reuse)
         assert built.status != "infra-error", built.log
         return built
 

@@ -49,7 +49,7 @@ class JoinsScripts(FakeBackend):
     a function of that file.
     """
 
-    def build(self, slot, kit, target, names, files, out, incremental=False):
+    def build(self, slot, kit, lab_id, names, files, out, incremental=False):
         for error, status in ERRORS.items():
             for name in (n for n in names if files[n].startswith(error.encode())):
                 return Built(status, f"{name}:1: error", culprits=(name,))
@@ -74,7 +74,7 @@ class JoinsScripts(FakeBackend):
                 os.kill(os.getpid(), signal.SIGKILL)
         symbols = "".join(symbol_table(name, files[name].decode()) for name in names)
         slot.host_file(out).with_name("symbols").write_text(symbols)
-        return super().build(slot, kit, target, ["all"], {"all": script}, out)
+        return super().build(slot, kit, lab_id, ["all"], {"all": script}, out)
 
 
 @pytest.fixture

@@ -18,7 +18,7 @@ import pytest
 from grader.common.errors import GraderError
 from grader.results.statuses import BuildStatus, Fault, Verdict
 from grader.run import machine_faults, scheduler
-from grader.run.build import LARGE_MB, Built, Target, build
+from grader.run.build import LARGE_MB, Built, build
 from grader.run.judge_process import judge_memory_mb
 from grader.sandbox import command_prefix
 from grader.sandbox.command_prefix import BUILD_LIMITS, host_limits
@@ -70,7 +70,7 @@ def built_after(slot: Slot, folder: Path, *failures: Completed) -> tuple[Built, 
     files = {"ring.c": b"int main(void) { return 0; }\n"}
     scripted = ScriptedSlot(slot, list(failures))
     out = folder / "out"
-    result = build(cast(Slot, scripted), kit, Target("lab1"), ["ring.c"], files, out)
+    result = build(cast(Slot, scripted), kit, "lab1", ["ring.c"], files, out)
     return result, scripted.builds
 
 

@@ -136,9 +136,9 @@ def test_a_standalone_part_reaches_no_stub_of_another_file(grade, lab, part):
 class RefusesVariants(NeverBusyBackend):
     """Makes grading fail if a host is linked with the reference version of hedge.c."""
 
-    def build(self, slot, kit, target, names, *rest, **options):
+    def build(self, slot, kit, lab_id, names, *rest, **options):
         assert "hedge.o" not in names
-        return super().build(slot, kit, target, names, *rest, **options)
+        return super().build(slot, kit, lab_id, names, *rest, **options)
 
 
 def test_a_failed_shop_is_not_rerun_without_files_that_it_never_calls(grade):

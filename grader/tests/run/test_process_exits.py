@@ -14,7 +14,7 @@ import pytest
 
 from grader.common.errors import GraderError
 from grader.common.paths import judge_path
-from grader.run.build import Target, build
+from grader.run.build import build
 from grader.results.statuses import Fault
 from grader.sandbox.command_prefix import host_limits
 from grader.sandbox.slot import LEVELS, Slot, detect
@@ -93,7 +93,7 @@ def diagnose(request: pytest.FixtureRequest, folder: Path) -> Iterator[Diagnose]
         out = Path("host")
         kit = kit_without_rules()  # the faults need inline assembly
         built = build(
-            slot, kit, Target("lab1"), ["ring.c"], {"ring.c": text.encode()}, out
+            slot, kit, "lab1", ["ring.c"], {"ring.c": text.encode()}, out
         )
         assert built.status == "ok", built.log
         host = slot.host_file(out)
@@ -148,7 +148,7 @@ def test_a_large_cluster_runs_in_the_reduced_sandbox(folder: Path) -> None:
         names = [*lab.files, *lab.needs]
         paths = with_split(ROOT / "solution", names)
         files = {name: path.read_bytes() for name, path in paths.items()}
-        built = build(slot, KIT, Target(lab.id), names, files, out)
+        built = build(slot, KIT, lab.id, names, files, out)
         assert built.status == "ok", built.log
         judge = str(judge_path(ROOT / "build/judge", lab, "hidden"))
         flags = slot.host_flags(out, host_limits(lab.limits.heap_mb))

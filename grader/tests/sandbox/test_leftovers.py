@@ -8,7 +8,7 @@ import pytest
 from grader.common.options import Options
 from grader.results.folders import work_folder
 from grader.results.statuses import BuildStatus, Status
-from grader.run.build import Target, build
+from grader.run.build import build
 from grader.run.sharding import fingerprint
 from grader.sandbox.slot import Slot, detect
 from labs.course.merged_source import whole
@@ -22,7 +22,7 @@ def test_a_deep_include_is_refused_with_advice(folder, confine):
         files = {"ring.c": f'#include "{path}ring.h"\n{whole("ring.c")}'.encode()}
         with Slot(confine, detect(confine), 0, folder) as slot:
             return build(
-                slot, Options.kit, Target("lab1"), [*files], files, Path("out")
+                slot, Options.kit, "lab1", [*files], files, Path("out")
             )
 
     refused = built(DEEP)

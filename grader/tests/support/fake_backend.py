@@ -18,7 +18,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from grader.run.backend import Backend
-from grader.run.build import Built, Target
+from grader.run.build import Built
 from grader.results.statuses import BuildStatus, Fault
 from grader.sandbox.command_prefix import HOST_LIMITS, Limits
 from grader.sandbox.slot import Level, Slot, SlotConfig
@@ -61,7 +61,7 @@ class FakeBackend(Backend):
         self,
         slot: Slot,
         kit: Path,
-        target: Target,
+        lab_id: str,
         names: Sequence[str],
         files: Mapping[str, bytes],
         out: Path,

@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from grader.results.statuses import BuildStatus
-from grader.run.build import Built, Target
+from grader.run.build import Built
 from grader.sandbox.slot import Level, Slot, detect
 from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.support.replay_judge import key_of
@@ -26,7 +26,7 @@ class ReplayBackend(FakeBackend):
         self,
         slot: Slot,
         kit: Path,
-        target: Target,
+        lab_id: str,
         names: Sequence[str],
         files: Mapping[str, bytes],
         out: Path,

@@ -15,10 +15,6 @@ AS_TESTED = """
 # The modules were tested without optimisation. These options keep that behaviour.
 {flags}
 """
-UNOPTIMISED = """\
-# Remove -O0 after fixing the warnings about undeclared functions and missing returns.
-LIBS += -no-pie
-"""
 PRECOMPILED = """
 # These modules are available only as object files.
 MODULES += $(patsubst %,build/reference/%.o,{names})
@@ -81,8 +77,6 @@ def build_files(modules: Modules, kit: dict[str, bytes]) -> dict[str, bytes]:
     if renames := _renames(modules, kit):
         text += "\n# Other files also use these names.\n" + "".join(renames)
     text += AS_TESTED.format(flags=_continued("AS_TESTED =", *modules.flags))
-    if "-O0" in modules.flags:
-        text += UNOPTIMISED
     if needs_libbsd(modules):
         text += "\n# For strlcpy and strlcat.\nLIBS += -lbsd\n"
     names = " ".join(modules.precompiled)

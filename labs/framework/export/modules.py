@@ -19,7 +19,6 @@ class Modules:
     compiled: dict[str, Path] = field(default_factory=dict)  # the host's object files
     precompiled: list[str] = field(default_factory=list)  # module names
     flags: list[str] = field(default_factory=list)  # see build-host.sh
-    missing_returns: str = ""  # one error per line
 
 
 def _add_source(work: Workspace, modules: Modules, path: Path, own: str) -> str:
@@ -73,9 +72,7 @@ def _build_host(work: Workspace, choice: Choice, out: Path) -> list[Path]:
             path = out / f"{module}.c"
             path.write_bytes(work.starter(module).read_bytes())
         inputs.append(path)
-    # A missing return is reported later, and must not stop this build.
-    earlier = " ".join(path.name for path in inputs)
-    work.run(kit / "build-host.sh", kit, out, store.lab, *inputs, EARLIER_FILES=earlier)
+    work.run(kit / "build-host.sh", kit, out, store.lab, *inputs)
     return list(map(Path, (out / "sources").read_text("utf-8").splitlines()))
 
 
@@ -94,8 +91,6 @@ def collect(work: Workspace, choice: Choice) -> Modules:
         else:
             name = _add_source(work, modules, path, "src")
             modules.compiled[name] = out / f"compiled/{path.stem}.o"
-            if (errors := out / f"compiled/{path.stem}.o.returns").exists():
-                modules.missing_returns += errors.read_text("utf-8", "replace")
     modules.flags = (out / "compiled/flags").read_text("utf-8").split()
     # The student's other work is included, although the node does not link it.
     for path in sorted(filter(Path.is_file, work.source.glob("*.c"))):

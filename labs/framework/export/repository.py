@@ -8,6 +8,7 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from labs.course.errors import UserError
+from labs.course.lab import C_STANDARD
 from labs.framework.export import build_rules, course_text, readme
 from labs.framework.export.modules import Modules
 from labs.framework.export.quorums import Quorums
@@ -34,6 +35,8 @@ def _kit(store: Store) -> dict[str, bytes]:
     }
     del paths["kit/runtime/main.c"]  # it links the programs of all labs
     paths["kit/runtime/machines.md"] = FRAMEWORK / "runtime/machines.md"
+    libc = FRAMEWORK.glob("host/compile/libc/*.h")
+    paths |= {f"kit/libc/{path.name}": path for path in libc}
     paths |= {f"kit/node/{path.name}": path for path in store.node_files}
     for path in Path("labs/include").glob("*/*"):
         if path.suffix in (".h", ".def"):
@@ -62,6 +65,7 @@ def code(store: Store, modules: Modules, card: Scorecard | None) -> dict[str, by
     kit, quorums = _kit(store), _quorums(store, card)
     values = {
         "PROGRAM": store.program,
+        "STANDARD": C_STANDARD.read_text("utf-8").strip(),
         "SYMBOL": store.symbol,
         "QUORUMS": quorums.settings if card else f"n {quorums.n}",
     }

@@ -9,7 +9,7 @@ kit_c := $(wildcard $(F)/host/*.c) $(node_c) $(lib_c)
 lab_objects = $(call objects,$(KIT)/obj,$(filter labs/$1-%,$(lab_c)))
 kit_o := $(call objects,$(KIT)/obj,$(kit_c) $(lab_c))
 kit_files := $(patsubst labs/include/%,$(KIT)/include/%,$(wildcard labs/include/*/*)) \
-    $(patsubst $(F)/host/compile/%,$(KIT)/%,$(wildcard $(F)/host/compile/*)) \
+    $(patsubst $(F)/host/compile/%,$(KIT)/%,$(wildcard $(F)/host/compile/*.* $(F)/host/compile/libc/*)) \
     $(patsubst labs/%,$(KIT)/%,$(wildcard labs/lab*/messages.h))
 
 .PHONY: kit
@@ -22,7 +22,7 @@ $(KIT)/stamp: $(call objects,$(KIT)/obj,$(kit_c) $(if $(originals),,$(lab_c))) $
 	@touch $@
 $(KIT)/declared-symbols: $(F)/host/compile/c-tokens.awk $(F)/scripts/list-symbols.awk \
     $(sort $(wildcard labs/include/dynamo/*.h labs/include/lib/*.h)) | $(B)/deps-student
-	@mkdir -p $(@D) && text=$$(gcc -std=c11 -w -E -Ilabs/include $(addprefix -include ,$(filter %.h,$^)) -x c /dev/null) && \
+	@mkdir -p $(@D) && text=$$(gcc $(c_standard) -w -E -Ilabs/include $(addprefix -include ,$(filter %.h,$^)) -x c /dev/null) && \
 	    printf '%s\n' "$$text" | LC_ALL=C awk $(addprefix -f ,$(filter %.awk,$^)) >$@.$$$$ && mv $@.$$$$ $@
 $(KIT)/include/%: labs/include/%
 	@mkdir -p $(@D) && cp $< $@

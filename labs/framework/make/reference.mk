@@ -1,6 +1,6 @@
 # Compiles the reference solution into one object per file. A class's package has these
 # objects instead of the sources, so they are stripped of paths, line numbers and variable
-# names. Like a student's code, they are C11.
+# names.
 
 # $(call reference_sources,ring.c ...) lists these reference files and their split files.
 reference_sources = $(wildcard $(foreach n,$(basename $1),$(addprefix $(solution)/,$n.c $n_*.[ch] provided/$n_*.[ch])))
@@ -17,7 +17,7 @@ reference_names := $(notdir $(patsubst %.c,%.o,$(wildcard $(solution)/*.c)))
 $(foreach d,$(REFERENCE) $(J)/reference,$(reference_names:%=$d/%)): %.o: \
     $$(call reference_sources,$$(*F).c) $(kit_files) | $(B)/deps-student $(B)/deps-step
 	@mkdir -p $(@D) && $(PY) -m labs.course.merged_source $(*F).c >$@.$$$$.c && \
-	    gcc $(filter-out -g,$(CFLAGS)) -std=c11 -O2 -DNDEBUG $(reference_flags) -fno-common -fno-ident -I$(KIT)/include \
+	    gcc $(filter-out -g,$(CFLAGS)) -O2 -DNDEBUG $(reference_flags) -fno-common -fno-ident -I$(KIT)/include \
 	    -x c -c - -o $@.$$$$ <$@.$$$$.c && rm $@.$$$$.c && \
 	    objcopy --strip-unneeded $(reference_symbols) $@.$$$$ && mv $@.$$$$ $@
 endif

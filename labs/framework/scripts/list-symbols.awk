@@ -7,7 +7,7 @@
 # named after the header, unless a comment at the end of the declaration names another
 # file, as in program.h. In lib/, which students do not implement, it is "-".
 
-function directive(text) { return "" }
+function directive(text) {}
 function can_skip() { return is_system }
 
 # Returns the file name that ends the comment on the line of token i, or "".

@@ -17,14 +17,14 @@ shift 3
 # Succeeds if all functions in surroundings.h are missing or stubs. They count as
 # implemented if the file has a handler table and sends messages, because the library
 # then defines them. The regex makes the closing delimiters of comments and strings
-# optional, to avoid quadratic time on unterminated ones.
+# optional, to avoid quadratic time on unterminated ones. Digit separators are removed first.
 is_unextended() {
     name='coordinator_(surround|rules|next|merge|drop)'
-    stub='(\(void\)[A-Za-z0-9_]*;)*(return(NULL|0|DYN_[A-Z]*)?;)?\}'
+    stub='(\(void\)[A-Za-z0-9_]*;)*(return(NULL|nullptr|0|DYN_[A-Z]*)?;)?\}'
     table='coordinator_protocol=\{' send='_send\('
     for each in "$folder/coordinator.c" "$folder"/coordinator_*.[ch]; do
         [ ! -f "$each" ] || { cat "$each" && echo; }
-    done | tr '\0' ' ' |
+    done | tr '\0' ' ' | sed -E "s/([0-9])'([0-9a-fA-F])/\1\2/g" |
         sed -zE 's#//[^\n]*|/\*([^*]|\*+[^*/])*(\*+/)?|"([^"\\\n]|\\.)*"?|'"'([^'\\\\\n]|\\\\.)*'?"'##g
             s/[[:space:]]//g; s/'"$name"'\([^(){};]*\)\{'"$stub"'//g' |
         { ! grep -aqE "$name"'\([^(){};]*\)\{'"|$table.*$send|$send.*$table"; }

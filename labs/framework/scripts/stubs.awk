@@ -4,7 +4,7 @@
 # the stub is static. The first definition of a name wins, so a backup such as ring_old.c
 # has no effect.
 
-function directive(text) { return "" }
+function directive(text) {}
 function can_skip() { return is_system && nesting == 0 }
 
 function is_stub(first, last,    i, text) {

@@ -20,7 +20,7 @@ UNCHECKED = "__attribute__((no_sanitize_address))"
 
 
 def conditional(pragma: str, macro: str) -> str:
-    """gcc 12 defines the macro when it compiles, but not when it only preprocesses."""
+    """The pragma defines the macro, but is removed before the text is compiled."""
     return (
         f"#pragma GCC push_options\n#pragma GCC {pragma}\n#ifdef {macro}\n"
         f"#define AWAY {UNCHECKED}\n#else\n#define AWAY\n#endif\n"
@@ -38,9 +38,9 @@ DISGUISES = [
     pytest.param(f"{SYSTEM}extern inline {UNCHECKED} ", id="system inline"),
     pytest.param('#include "ring_system.h"\n', id="system_header"),
     pytest.param(f'#line 1 "a\\rb\\n"\n{UNCHECKED} ', id="line breaks"),
-    pytest.param(
-        "[\n#pragma unknown\n[gnu::no_sanitize_address]] ", id="interrupted brackets"
-    ),
+    pytest.param("[[gnu\n\n::\n\nno_sanitize_address\n]] ", id="several lines"),
+    pytest.param("[[no_sanitize_address]] ", id="no prefix"),
+    pytest.param('[[clang::no_sanitize("address")]] ', id="another prefix"),
     pytest.param(
         "__attribute__((aligned(sizeof(struct {\nint a;\n})),\nno_sanitize_address\n))",
         id="long attribute",
@@ -69,15 +69,17 @@ def test_code_is_rejected_or_checked(tmp_path: Path, disguise: str) -> None:
         assert built.returncode == 2 and "'no_sanitize_address'" in built.stderr
 
 
-@pytest.mark.parametrize(
-    "request_", ['#pragma GCC optimize("O2")\n', '__attribute__((optimize("O2"))) ']
-)
-def test_optimisation_cannot_remove_an_invalid_read(
-    tmp_path: Path, request_: str
-) -> None:
+def test_optimisation_cannot_remove_an_invalid_read(tmp_path: Path) -> None:
     body = " { int unused = four[4]; (void)unused; return 0; }\n"
-    assert build(tmp_path, request_ + HEAD + body).returncode == 0
+    assert build(tmp_path, '#pragma GCC optimize("O2")\n' + HEAD + body).returncode == 0
     assert checked_loads(tmp_path) == 1
+
+
+def test_pragmas_cannot_rename_symbols(tmp_path: Path) -> None:
+    text = "#pragma redefine_extname f __asan_f\n#pragma weak __asan_g = f\nvoid f() {}"
+    assert build(tmp_path, text + "\n").returncode == 0
+    symbols = subprocess.check_output(["nm", tmp_path / "out/compiled/ring.o"])
+    assert b" T f\n" in symbols and b"__asan_g\n" not in symbols
 
 
 def test_ident_cannot_inject_assembly(tmp_path: Path) -> None:
@@ -85,32 +87,6 @@ def test_ident_cannot_inject_assembly(tmp_path: Path) -> None:
     assert build(tmp_path, '#ident "a\\"\\ninjected:\\n.ident \\"b"\n').returncode == 0
     symbols = subprocess.check_output(["nm", tmp_path / "out/compiled/ring.o"])
     assert b"injected" not in symbols
-
-
-@pytest.mark.parametrize(
-    "text",
-    [
-        pytest.param(
-            f'{SYSTEM}static inline void f(int *a) {{ __asm__("nop"); }}\n', id="forged"
-        ),
-        pytest.param(
-            "#include <emmintrin.h>\n#define f(a) _mm_stream_si32(a, 0)\n",
-            id="intrinsic",
-            marks=ON_X86,
-        ),
-        pytest.param(
-            "#include <cpuid.h>\n#define f(a) __get_cpuid_max(0, 0)\n",
-            id="assembly",
-            marks=ON_X86,
-        ),
-    ],
-)
-def test_forbidden_functions_of_system_headers_cannot_be_called(
-    tmp_path: Path, text: str
-) -> None:
-    assert build(tmp_path, text).returncode == 0
-    built = build(tmp_path, text + "void g(int *a) { f(a); }\n")
-    assert built.returncode == 1 and "use standard C instead" in built.stderr
 
 
 def test_long_lines_are_checked(tmp_path: Path) -> None:

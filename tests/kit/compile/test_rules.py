@@ -22,11 +22,10 @@ HEAD = r"""#define _GNU_SOURCE
 #include <stdio.h>
 #include <string.h>
 #define JOINED(a, b) a##b
-#define PRAGMA(words) _Pragma(#words)
 #define HAS(word) __attribute__((word))
 """
 
-ASSEMBLY, ATTRIBUTE, PRAGMA = "inline assembly", "the attribute '{}'", "'#pragma {}'"
+ASSEMBLY, ATTRIBUTE = "inline assembly", "the attribute '{}'"
 SANITIZER, INTRINSIC = "belongs to the sanitizers", "is a forbidden compiler intrinsic"
 WRITABLE = "cannot be made read-only"
 
@@ -47,8 +46,9 @@ FORBIDDEN = [
     ("[[gnu::no_sanitize_address]] int b4(void);", "no_sanitize_address"),
     ("<:<: gnu::no_sanitize_thread :>:> int b5(void);", "no_sanitize_thread"),
     ("HAS(no_address_safety_analysis) int b6(void);", "no_address_safety_analysis"),
-    ('HAS(optimize("wrapv")) int b7(void);', "may only select"),
-    ('HAS(optimize("O2", "no-trapv")) int b8(void);', "may only select"),
+    ('HAS(optimize("O2")) int b7(void);', ATTRIBUTE.format("optimize")),
+    ("[[nodiscard, __gnu__ :: __no_sanitize_undefined__]] int b8();", "_undefined'"),
+    ("HAS(copy(b1)) int b9(void);", ATTRIBUTE.format("copy")),
     # Attributes that run code automatically or affect linking.
     ("HAS(constructor(99)) void c1(void) {}", ATTRIBUTE.format("constructor")),
     ("HAS(__destructor__) void c2(void) {}", ATTRIBUTE.format("destructor")),
@@ -56,14 +56,9 @@ FORBIDDEN = [
     ('HAS(section(".text#")) const char c5[] = "x";', ATTRIBUTE.format("section")),
     ('HAS(section(".gnu.warning.x")) const char c6[] = "x";', "'section'"),
     ('void c7(void) {} HAS(alias("c7")) void c8(void);', ATTRIBUTE.format("alias")),
-    ("HAS(weak) int c9(void) { return 1; }", ATTRIBUTE.format("weak")),
     ('HAS(symver("c10@V")) int c10(void) { return 1; }', ATTRIBUTE.format("symver")),
     ("HAS(naked) void c11(void) {}", ATTRIBUTE.format("naked")),
     ('HAS(target_clones("avx2", "default")) int c12(int a) { return a; }', "clones"),
-    # Pragmas that have the same effects as the forbidden attributes.
-    ("#pragma redefine_extname d1 getenv", PRAGMA.format("redefine_extname")),
-    ("PRAGMA(weak d2 = d3)", PRAGMA.format("weak")),
-    ('%:pragma GCC optimize("wrapv")', PRAGMA.format("GCC optimize")),
     # The sanitizers' own functions.
     ("void __asan_unpoison_memory_region(const void *, size_t);", SANITIZER),
     ("void e1(void) { __builtin___asan_unpoison_stack_memory(0, 0); }", SANITIZER),
@@ -84,7 +79,9 @@ FORBIDDEN = [
     ("""const char j3 = '"'; __asm__("nop"); const char j4 = '"';""", ASSEMBLY),
     ("__attribute__((aligned(sizeof(struct { int a; })), naked)) int j5();", "'naked'"),
     ('void j6(void) __asm__("__asan_" "unpoison_memory_region");', SANITIZER),
-    ('#pragma GCC pch_preprocess "ring.gch"', PRAGMA.format("GCC pch_preprocess")),
+    ("int j7 = 1'0; __asm__(\"nop\"); double j8 = 0x1.a'bp1'0;", ASSEMBLY),
+    ("__attribute__((aligned(sizeof(int [[a::b(::>)]])), naked)) int j9();", "'naked'"),
+    ("__attribute__((aligned(sizeof(int [[a::b(<<:)]])), naked)) int k1();", "'naked'"),
     # Lines that pretend to come from a system header.
     ('# 900 "/usr/include/stdio.h" 1 3\n__asm__("syscall");', ASSEMBLY),
     ("int HAS(no_sanitize_address) h1(void);", "no_sanitize_address"),
@@ -98,7 +95,7 @@ FORBIDDEN = [
 # Violations that are detected in the object file.
 OBJECTS = [
     # Variables that cannot be write-protected.
-    ("#undef _Thread_local\n_Thread_local int g1;", WRITABLE),
+    ("#undef __thread\n__thread int g1;", WRITABLE),
     ("HAS(common) int g2;", WRITABLE),
     ('HAS(section("kept")) int g3;', WRITABLE),
     ("char g4[16 << 20];", "of 16 MB or more"),
@@ -154,12 +151,11 @@ def check(output: str, table: list[tuple[str, str]], *, numbered: bool) -> None:
 
 
 def test_source_violations_are_reported_with_their_lines(tmp_path: Path) -> None:
-    """Runs only the preprocessor, because older compilers reject some lines."""
+    """Runs only the preprocessor, because some lines do not compile."""
     source = tmp_path / "ring.c"
     source.write_text(lines_of(FORBIDDEN))
     command = (
-        f"gcc -std=c11 -w -E -Iinclude {source} |"
-        " awk -v unsupported=/dev/stderr -f c-tokens.awk -f normalize.awk |"
+        f"gcc @standard.flags -w -E -Iinclude {source} |"
         " awk -f c-tokens.awk -f source-rules.awk"
     )
     done = subprocess.run(
@@ -261,13 +257,29 @@ def test_files_in_proc_are_rejected(tmp_path: Path) -> None:
     assert built.stderr.startswith("ring.c:1: /proc/self/cmdline would be missing")
 
 
-def test_has_include_is_always_false(tmp_path: Path) -> None:
+def test_probes_for_files_are_always_false(tmp_path: Path) -> None:
     """The same code is compiled at home and in grading, whatever files exist."""
-    probe = '#if __has_include("ring.c") || __has_include(<stdio.h>)\n'
+    probe = '#if __has_include(<stdio.h>) || __has_embed("ring.c" limit(1))\n'
     probe += "#error a file was found\n#else\n#error no file was found\n#endif\n"
     built = bad_ring.compile_host(tmp_path, probe)
     assert "no file was found" in built.stderr
     assert "a file was found" not in built.stderr
+
+
+def test_one_run_lists_all_refusals(tmp_path: Path) -> None:
+    files = {
+        "a.c": '#include <stdbit.h>\n#include "x.h"\n#embed "a.c"\n__asm__("nop");\n',
+        "b.c": 'typedef int bool;\n[[gnu::constructor]] void f() {}\n#error unfinished',
+        "c.c": 'void g() { __asm__("nop"); }\n',
+        "x.h": "",
+    }
+    for name, text in files.items():
+        (tmp_path / name).write_text(text)
+    built = build_host("lab1", ["a.c", "b.c", "c.c"], "out", cwd=tmp_path)
+    assert built.returncode == 2  # the status of the first file
+    listed = set(re.findall(r"(?m)^(\w\.c:\d):", built.stderr))
+    assert listed == set("a.c:1 a.c:2 a.c:3 a.c:4 b.c:1 b.c:2 b.c:3 c.c:1".split())
+    assert (tmp_path / "out/culprits").read_text() == "a.c\nb.c\n"
 
 
 def test_the_kit_path_may_contain_a_space(tmp_path: Path) -> None:

@@ -45,7 +45,7 @@ def build_host(out: Path) -> None:
     sources = [path for folder in FOLDERS for path in ROOT.glob(f"{folder}/*.c")]
     sources = [path for path in sources if not path.name.startswith("calls")]
     includes = ("labs/include", "labs/framework", "solution/provided")
-    gcc = ["gcc", "-std=c11", "-g1", *(f"-I{ROOT / each}" for each in includes)]
+    gcc = ["gcc", "-g1", *(f"-I{ROOT / each}" for each in includes)]
     run(*gcc, "-finstrument-functions", "-c", *sources, cwd=out)
     # programs.o overrides a weak symbol, so the linker would not take it from an
     # archive.

@@ -45,7 +45,7 @@ def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
     sources += ["runtime/buffer.c", "wire/message.c", "wire/fields.c", "wire/cursor.c"]
     sources += ["runtime/frame.c", "runtime/cluster_file.c", "runtime/secret.c"]
     sources += ["runtime/address.c", "base/programs.c"]
-    command = ["gcc", "-std=c11", "-o", str(folder / "program"), f"-I{folder}"]
+    command = ["gcc", "-o", str(folder / "program"), f"-I{folder}"]
     command += ["-Ilabs/include", "-Ilabs/framework", "-Ilabs", str(folder / "main.c")]
     command += [f"labs/framework/{source}" for source in sources]
     subprocess.run([*command, "-luv", "-lcrypto", "-lmsgpuck"], cwd=ROOT, check=True)

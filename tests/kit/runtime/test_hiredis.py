@@ -50,7 +50,7 @@ def test_both_versions_compile(tmp_path: Path) -> None:
     ]
     for include in ([f"-I{tmp_path}"], []):
         for compiler in (
-            ["gcc", "-std=c11", "-Wpedantic", *USERS],
+            ["gcc", "-std=c23", "-Wpedantic", *USERS],
             [
                 "g++",
                 "-std=c++23",

@@ -52,7 +52,7 @@ def build_alternative(program: Path) -> Path:
         for folder in ("runtime", "store", "base", "wire", "env")
         for file in (ROOT / "labs/framework" / folder).glob("*.c")
     ]
-    flags = "-std=c11 -fsigned-char -D_DEFAULT_SOURCE= -w -Ilabs/include".split()
+    flags = ["@labs/framework/host/compile/standard.flags", "-w", "-Ilabs/include"]
     flags.append("-Ilabs/framework")
     libraries = "build/plain/library.a -luv -llmdb -lcrypto -lmsgpuck -lm".split()
     subprocess.check_call(

@@ -14,8 +14,10 @@ from pathlib import Path
 
 import pytest
 
+from labs.course.lab import C_STANDARD
 from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
+from tests.builds import KIT
 from tests.support import PYTHON, ROOT, run, write_files
 from tests.verdicts import workbench
 
@@ -31,22 +33,16 @@ RENAMED = {
     "decode_table": "read",
 }
 HELPERS = r"""
+#pragma GCC optimize("O3,unroll-loops", "fast-math")
 #include <assert.h>
 #include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <strings.h>
 #include <tgmath.h>
-#ifdef __x86_64__
-#include <immintrin.h> /* contains inline assembly */
-#define EIGHTFOLD(n) _mm_cvtsi128_si32(_mm_slli_epi32(_mm_set1_epi32(n), 3))
-#else
-#define EIGHTFOLD(n) ((n) * 8)
-#endif
 
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wunused-function"
-#pragma GCC optimize("O3,unroll-loops", "fast-math")
 #define JOIN(a, b) a##b
 #define LARGER(a, b)                                                           \
     __extension__({                                                            \
@@ -110,7 +106,7 @@ static bool works(int n)
     memset(room, 'x', (size_t)n);
     room[n] = '\0';
     assert(main() == 7 && malloc_usable_size() + host_fail() == lockdown());
-    return say(text, "%s", room) == n && EIGHTFOLD(n) == 8 * n &&
+    return say(text, "%s", room) == n &&
            strcasecmp(text, "XXXXX") == 0 && cos(0.0) == 1.0 &&
            LARGER(n, kind) == n && kind == 2 &&
            orders[0].compare(words[0], "asm") == 0 &&
@@ -237,8 +233,6 @@ LIBRARY = r"""
 #include <setjmp.h>
 #include <string.h>
 
-size_t strlcpy(char *, const char *, size_t), strlcat(char *, const char *, size_t);
-
 static void call_library(void)
 {
     char text[32] = "a b", *rest = text, *copy = NULL;
@@ -314,7 +308,8 @@ def test_the_pure_standard_headers_are_allowed_in_full(tmp_path: Path) -> None:
     """Locale objects, wide strings and reserved names are out of scope."""
     headers = ("string", "strings", "ctype", "inttypes", "math", "complex")
     subprocess.run(
-        "gcc -std=c11 -D_DEFAULT_SOURCE -fsyntax-only -aux-info list -x c -".split(),
+        ["gcc", f"@{C_STANDARD}", f"-isystem{KIT}/libc"]
+        + "-fsyntax-only -aux-info list -x c -".split(),
         input="".join(f"#include <{name}.h>\n" for name in headers).encode(),
         cwd=tmp_path,
         check=True,
@@ -327,7 +322,8 @@ def test_the_pure_standard_headers_are_allowed_in_full(tmp_path: Path) -> None:
         .splitlines()
     )
     allowed = "|".join([*lines, r"_\w+|\w+_l|wcsto\w+"])
-    # Debian 12 lacks these C23 functions, so code that calls them would not link there.
-    newer = {"memset_explicit", "sinpi", "atan2pif", "exp2m1", "logp1", "log10p1l"}
-    assert not any(re.fullmatch(allowed, name) for name in newer)
-    assert {n for n in names - newer if not re.fullmatch(allowed, n)} == {"strtok"}
+    # same-view.h makes memset_explicit unavailable. The others round to a narrower type,
+    # convert to an integer, or inspect a NaN.
+    rare = r"memset_explicit|[fd](add|sub|mul|div|fma|sqrt)l?|u?fromfpx?[fl]?"
+    rare += r"|(canonicalize|[gs]etpayload(sig)?|totalorder(mag)?)[fl]?"
+    assert {n for n in names if not re.fullmatch(f"{allowed}|{rare}", n)} == {"strtok"}

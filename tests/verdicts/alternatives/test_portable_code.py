@@ -1,7 +1,7 @@
-"""The same file gets the same verdict from every supported version of gcc.
+"""Standard C23 builds, and a file gets the same verdict with every supported glibc.
 
-These tests use the gcc in PATH. `make test-install SUITE=...` runs them on other Debian
-releases. They also follow the advice in each message, and check that the result builds.
+These tests use the gcc in PATH, so `make test-install` runs them with other versions of
+glibc. They also follow the advice in each message, and check that the result builds.
 """
 
 from __future__ import annotations
@@ -17,94 +17,9 @@ from labs.course.merged_source import whole
 from tests.verdicts import workbench
 
 LAB = lab_of("lab1")
-STARTER = (ROOT / "starter/ring.c").read_text("utf-8")
+STARTER = "#include <assert.h>\n#include <stdlib.h>\n"
+STARTER += (ROOT / "starter/ring.c").read_text("utf-8")
 FIRST_LINE = STARTER.count("\n") + 1  # of the code that build() appends
-
-# Each construct is an error for gcc 10 or gcc 14, or needs optimisation to link.
-ACCEPTED = r"""
-#include <pthread.h>
-#include <stdio.h>
-#pragma GCC diagnostic error "-Wall"
-#if defined(__has_feature) && __has_feature(thread_sanitizer)
-#error
-#endif
-
-struct pair { int first, second; unsigned : 4; size_t : 2; };
-
-inline size_t smaller(size_t a, size_t b) { return a < b ? a : b; }
-inline int declared_too(void) { return 1; }
-extern inline int declared_too(void);
-inline int abs(int a) { return a < 0 ? -a : a; }
-
-static int by_first(const struct pair *a, const struct pair *b)
-{
-    return a->first - b->first;
-}
-static implicit_type(a) { return a; }
-static void returns_a_value(void) { return 1; }
-static int unnamed(int, const char *, size_t, struct pair, int (*)(int), int[2], int a)
-{
-    return a;
-}
-
-[[nodiscard]] [[gnu::noinline, clang::unknown(1)]] static int labels(int n)
-{
-    [[maybe_unused]] int sum = {};
-again:
-    int step = 1;
-    switch (n) {
-    case 1 ? 2 : 3:
-        int ten = 10;
-        sum += ten;
-        [[fallthrough]];
-    case 1:
-    case 4:
-        size_t one = 1;
-        sum += one;
-        break;
-    default:
-    }
-    if (n > 100)
-    never:
-        sum = -1;
-    if ((n -= step) > 0)
-        goto again;
-    for (;;) {
-        goto end;
-    end:
-        if (sum) break; else { goto last; last: }
-    }
-    return _Generic(sum, char: 0, default: sum);
-}
-
-__attribute__((malloc, malloc(free, 1), access(none, 1))) void *allocates(void *p);
-__attribute__((unavailable)) static int three(void) { return 3; }
-struct [[gnu::packed]] tight { char a; int b; };
-
-/* Newer C libraries declare strlcat and memmem, and older ones do not. */
-static int strlcat(int a) { return a; }
-
-static bool works(void)
-{
-    const char text[] = "abc";
-    if (memmem(text, 3, "bc", 2) != text + 1 || strlcat(8) != 8)
-        return false;
-    struct pair pairs[] = {{2, 0}, {1, 0}}, zero = {};
-    int unused;
-    long address = pairs;
-
-    qsort(pairs, 2, sizeof *pairs, by_first);
-    returns_a_value();
-#pragma GCC novector
-    while (address == 0)
-        ;
-    return pairs[0].first == 1 && smaller(4, 3) == 3 && declared_too() == abs(-1) &&
-           implicit_type(5) == 5 && defined_later() == 6 &&
-           unnamed(0, 0, 0, zero, 0, 0, 7) == 7 && labels(3) == 12 && three() == 3 &&
-           sizeof(struct tight) == 5;
-}
-int defined_later(void) { return 6; }
-"""
 
 
 def build(folder: Path, text: str, base: str = STARTER) -> tuple[int, str]:
@@ -113,99 +28,94 @@ def build(folder: Path, text: str, base: str = STARTER) -> tuple[int, str]:
     return workbench.build(LAB, folder, folder / "out")
 
 
-def test_code_that_only_some_compilers_accept_has_all_points(tmp_path: Path) -> None:
+def test_standard_c23_has_all_points(tmp_path: Path) -> None:
     text, count = re.subn(
         r"(?m)^(int ring_open\([^)]*\)\n\{\n)",
-        r"static bool works(void);\n\1    if (!works())\n        abort();\n",
+        r"static void check_c23(void);\n\1    check_c23();\n",
         whole("ring.c"),
     )
     assert count == 1
-    code, said = build(tmp_path, ACCEPTED, text)
-    assert code == 0 and " error: " not in said, said
+    code, said = build(tmp_path, Path(__file__).with_name("c23.c").read_text(), text)
+    assert code == 0, said
+    warnings = set(re.findall(r"(?m)warning: .*\[-W(.*)\]$", said))
+    assert warnings == {"attributes", "unused-result"}, said
     results = workbench.judge(LAB, tmp_path / "out", None, shrink_s=0)
     assert {result.verdict for result in results.values()} == {"passed"}
 
 
-# Code that is rejected, a phrase from its message, and the code after following the
-# advice.
-ADVICE = [
-    ("enum a : unsigned char { A };", "remove the colon and the type", "enum a { A };"),
-    ("int b(...);", "add a named parameter", "int b(int first, ...);"),
-    (
-        "const int *c(void) { return (static const int[]){1}; }",
-        "declare a variable",
-        "const int *c(void) { static const int one[] = {1}; return one; }",
-    ),
-    ("typedef _BitInt(7) d;", "use a standard type", "typedef uint64_t d;"),
-    (
-        "int e(unsigned x) { return __builtin_popcountg(x); }",
-        "in standard C",
-        "int e(unsigned x) { return x ? (int)(x & 1) + e(x >> 1) : 0; }",
-    ),
-]
-RULES = [
-    ('void f(void) { __asm__(""); }', "use standard C", "void f(void) {}"),
-    (
-        "__attribute__((weak)) void g(void) {}",
-        "attributes such as unused, format and noreturn are allowed",
-        "__attribute__((unused, noreturn, format(printf, 1, 2)))\n"
-        "void g(const char *, ...);",
-    ),
-    (
-        '__attribute__((optimize("O2", "wrapv"))) void h(void) {}',
-        "remove the other options",
-        '__attribute__((optimize("O2"))) void h(void) {}',
-    ),
-    ("#pragma weak i", "remove it", ""),
-]
+SORTS = "int by(const {0} *, const {0} *); void h(int *a) {{ qsort(a, 1, 4, by); }}"
+NEWER = "newer than C23"
+# Each row has a line that is rejected, a phrase from its message, and the line after
+# following the advice. The rows of a table are built together.
+ADVICE = {
+    "habits from older C": [
+        ("typedef int bool;", "delete your own", ""),
+        ("enum { false, true };", "delete your own", ""),
+        ("int a(); int b() { return a(1); }", "list the parameters", "int a(int);"),
+        ("void c() { d(); }", "add a prototype", "void d(); void c() { d(); }"),
+        ("void e(int nullptr);", "rename that", "void e(int none);"),
+        ("void unreachable(int why);", "rename your function", "void die(int why);"),
+        ("const f = 1;", "write it out", "const int f = 1;"),
+        (SORTS.format("int"), "as const void", SORTS.format("void")),
+        ('void i(int a) { assert(a, "a"); }', "one condition", ""),
+    ],
+    # This would change the layout of the structs in any header that follows.
+    "a macro for bool": [("#define bool int", "delete your own", "")],
+    "a missing return": [("int g(int a) { if (a) return a; }", "call abort", "")],
+    "the next standard": [
+        ("void a(int x) { if (int y = x; y) {} }", NEWER, ""),
+        ("void b(int x) { switch (x) { case 1 ... 3: } }", NEWER, ""),
+        ("int c = _Generic(int, int: 1);", NEWER, ""),
+    ],
+    "the next standard, with mere warnings": [
+        ("int a = 0o17;", NEWER, "int a = 017;"),
+        ("int b = _Maxof(int);", NEWER, ""),
+        (r"int c = '\x{41}';", NEWER, r"int c = '\x41';"),
+    ],
+    "coding rules": [
+        ('void f(void) { __asm__(""); }', "use standard C", "void f(void) {}"),
+        (
+            '[[gnu::optimize("O2")]] void g(void) {}',
+            "standard attributes, and those such as packed and format, are allowed",
+            "[[noreturn, gnu::format(printf, 1, 2)]] void g(const char *, ...);",
+        ),
+    ],
+    "stdbit.h": [
+        ("#include <stdbit.h>", "__builtin_popcountg", "int a=__builtin_popcountg(7u);")
+    ],
+    "embed": [('#embed "missing.bin"', "as an array", "const char b[] = {1};")],
+}
 
 
-@pytest.mark.parametrize("table", [ADVICE, RULES], ids=["newer C", "coding rules"])
+@pytest.mark.parametrize("table", ADVICE.values(), ids=ADVICE)
 def test_following_the_advice_fixes_the_build(
     tmp_path: Path, table: list[tuple[str, str, str]]
 ) -> None:
     code, said = build(tmp_path, "".join(f"{row[0]}\n" for row in table))
-    assert code == 2, said
+    assert code in (1, 2), said
+    screen = "\n".join(said.splitlines()[-20:])
     for line, (_, advice, _) in enumerate(table, FIRST_LINE):
-        assert re.search(rf"(?m)^ring\.c:{line}: .*; .*{advice}", said), said
+        assert re.search(rf"(?m)^ring\.c:{line}: .*{advice}", screen), said
     code, said = build(tmp_path, "".join(f"{row[2]}\n" for row in table))
     assert code == 0, said
 
 
+def test_a_plain_inline_function_gets_advice(tmp_path: Path) -> None:
+    """In C, such a function has no definition that unoptimised code could call."""
+    calls = STARTER.replace("return DYN_ETODO;", "return one();", 1)
+    code, said = build(tmp_path, calls, "inline int one() { return 1; }\n")
+    assert code == 2 and "an inline function must also be static" in said
+    assert build(tmp_path, calls, "static inline int one() { return 1; }\n")[0] == 0
+
+
 @pytest.mark.parametrize(
-    "text",
-    [
-        "int f(int n) { int a[n] = {}; return a[0]; }",
-        "#include <stdckdint.h>",
-        "#include <stdbit.h>",
-    ],
+    "call",
+    ["memset_explicit(p, 0, 1)", "free_sized(p, 1)", "arc4random()", "fmaximum(1, 2)"],
 )
-def test_other_features_of_newer_compilers_never_build(
-    tmp_path: Path, text: str
-) -> None:
-    code, said = build(tmp_path, text + "\n")
-    assert code in (1, 2) and f"ring.c:{FIRST_LINE}:" in said, said
-
-
-def test_a_label_keeps_its_attributes(tmp_path: Path) -> None:
-    text = """
-int f(int n)
-{
-    switch (n) {
-    case 0: n++;
-    next: __attribute__((fallthrough));
-    default: __attribute__((unused)) int spare = n;
-    }
-    if (n == 1)
-        goto next;
-one: __attribute__((unused)) __attribute__((cold)) n++;
-two: __attribute__((unused)) int seven = 7;
-three: __attribute__((unused));
-out: __attribute__((unused)) return seven;
-}
-"""
-    code, said = build(tmp_path, text)
-    assert code == 0, said
+def test_functions_of_newer_c_libraries_never_build(tmp_path: Path, call: str) -> None:
+    headers = "#include <math.h>\n#include <string.h>\n"
+    code, said = build(tmp_path, f"{headers}void f(void *p) {{ {call}; }}\n")
+    assert code == 1 and f"ring.c:{FIRST_LINE + 2}:" in said, said
 
 
 def test_diagnostics_refer_to_the_original_text(tmp_path: Path) -> None:

@@ -160,7 +160,7 @@ def kit_with(text: str, lab: str, kit: Path) -> None:
     programs = " ".join(f"LAYERED({name})" for name in PROGRAMS[lab])
     for source, to in ((wrapper, "programs"), (text, "layer")):
         subprocess.run(
-            ["gcc", "-std=c11", "-g", "-O1", "-Wall", "-Wextra", "-Wpedantic"]
+            ["gcc", "-std=c23", "-g", "-O1", "-Wall", "-Wextra", "-Wpedantic"]
             + ["-Werror", "-fsanitize=address,undefined", f"-I{kit}/include"]
             + [f"-I{SOURCES}", f"-DLAYER_PROGRAMS={programs}", "-x", "c", "-c", "-"]
             + ["-o", f"{kit}/obj/{lab_of(lab).slug}/{to}.o"],

@@ -35,6 +35,7 @@ ACCEPTED = [
     "for (;;) if (a) return 1;",
     "while (true) { int b[2] = {a}; switch (b[0]) { default: return 1; } } a++;",
     SWITCH + " abort();",
+    SWITCH + " unreachable();",
 ]
 REJECTED = [
     SWITCH,
@@ -42,9 +43,8 @@ REJECTED = [
     "for (int i = 0; i < 5; i++) if (i == a) return i;",
     "if (!a) return; return 1;",
     '\n#pragma GCC diagnostic ignored "-Wreturn-type"\nif (a) return 1;',
+    'if (a) return 1;\n# 1 "/usr/include/stdio.h" 3',
 ]
-MISSING = "int f(int a) { if (a > 5) return 1; }\n"
-CALLS_F = "static bool works(void) { volatile int kept = f(1); return kept || 1; }\n"
 MAIN = """#include "dynamo/ring.h"
 int main(void) { struct ring *r; ring_open(&r, &(struct ring_config){0}); }
 """
@@ -89,33 +89,10 @@ def test_functions_that_cannot_reach_their_end_are_accepted(tmp_path: Path) -> N
     assert failure(tmp_path) == ""
 
 
-def test_a_missing_return_is_an_error_that_names_the_function(tmp_path: Path) -> None:
-    output = build(tmp_path, functions(REJECTED), status=1)
-    named = re.findall(r"(?m)^ring\.c:\d+: error: 'f(\d+)'", output)
-    assert named == [str(i) for i in range(len(REJECTED))], output
-
-
-def test_a_harmless_one_in_an_earlier_file_still_passes(tmp_path: Path) -> None:
-    text = "static int no_result(int *a) { ++*a; }\n"
-    text += functions([*REJECTED, "no_result(&a); return a - 1;"])
-    build(tmp_path, text, EARLIER_FILES="ring.c")
-    assert failure(tmp_path) == ""
-
-
-def test_a_missing_return_builds_only_in_an_earlier_labs_file(tmp_path: Path) -> None:
-    """The builds share a folder, to check that a rule change forces a rebuild."""
-    text = MISSING + CALLS_F
-    build(tmp_path, text, EARLIER_FILES="quorum.c ring.c")
-    assert "f must return a value" in failure(tmp_path)
-    build(tmp_path, text, status=1, EARLIER_FILES="quorum.c")
-    build(tmp_path, text, status=1)
-
-
-def test_a_split_file_follows_its_main_file(tmp_path: Path) -> None:
-    (tmp_path / "ring_more.c").write_text(MISSING)
-    text = "int f(int a);\n" + CALLS_F
-    assert "ring_more.c:1: error: 'f'" in build(tmp_path, text, status=1)
-    build(tmp_path, text, EARLIER_FILES="ring.c")
+@pytest.mark.parametrize("body", REJECTED)
+def test_a_missing_return_is_an_error(tmp_path: Path, body: str) -> None:
+    output = build(tmp_path, functions([body]), status=1)
+    assert re.search(r"error: .*return-(type|mismatch)\]", output), output
 
 
 def test_warnings_precede_the_verdict_on_every_run(tmp_path: Path) -> None:
@@ -147,16 +124,6 @@ def test_the_tests_catch_it(tmp_path: Path, body: str, message: str) -> None:
 
 def test_what_the_tests_tolerate_works_when_optimised(tmp_path: Path) -> None:
     build(tmp_path, TOLERATED)
-    assert failure(tmp_path) == ""
-    run_optimised(tmp_path)
-
-
-def test_an_undeclared_function_works_when_optimised(tmp_path: Path) -> None:
-    """The caller expects an int, but the optimised callee sets only the low byte."""
-    (tmp_path / "ring_more.c").write_text(
-        "_Bool is_six(int *a) { if (a[0] * a[1] == 6) return 1; return 0; }"
-    )
-    build(tmp_path, "static bool works(void) { return !is_six((int[]){32, 32}); }\n")
     assert failure(tmp_path) == ""
     run_optimised(tmp_path)
 

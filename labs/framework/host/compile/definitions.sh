@@ -11,7 +11,6 @@ print_definitions() (
     # shellcheck disable=SC3045
     ulimit -t 3
     if ! preprocess "$object.i"; then
-        rm -f "$object.d"
         grep -q ':[0-9]*: .*error: ' "$object.said" || exit # gcc exceeded a limit
         # Try again without the student's headers, one of which may be missing.
         sed -E '/^ *# *include *"/ { /"(dynamo|lib)\//!d; }' "$file" |

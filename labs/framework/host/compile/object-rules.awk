@@ -163,8 +163,8 @@ function forbid(object, name,    other, problem) {
     else if (name in owner_of && (owner_of[name] ".c") in linked)
         problem = "is not defined; " owner_of[name] ".c must define it (see " contract_of[name] ")"
     else
-        problem = "is not defined in the lab's files; check the spelling, define it, or " \
-            "include the header that provides it"
+        problem = "is not defined in the lab's files; check the spelling, include its " \
+            "header, or define it (an inline function must also be static)"
     reject(object, line_of(location_of(object, name)) "'" name "' " problem,
         is_omitted_callback(name) ? "" : name)
 }
