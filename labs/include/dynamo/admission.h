@@ -44,20 +44,21 @@ struct admission; /* defined by your implementation */
 
 /* Creates a controller, which the caller must close. Period i starts at
  * begin_us + i * period_us, and no call comes before period 0. */
-int admission_open(struct admission **admission,
-                   const struct admission_config *config);
+[[nodiscard]] int admission_open(struct admission **admission,
+                                 const struct admission_config *config);
 
 /* Frees the controller. */
 void admission_close(struct admission *admission);
 
 /* Records a client request that has just finished. `us` is the time that the
  * request spent on this node's resources. */
-int admission_note(struct admission *admission, uint64_t now_us, uint64_t us);
+[[nodiscard]] int admission_note(struct admission *admission, uint64_t now_us,
+                                 uint64_t us);
 
 /* Requests permission to start a slice of background work now. Returns DYN_OK
  * if the slice may start, and counts it against the current period.
  * DYN_ENOENT: all slices of the current period have been used. */
-int admission_take(struct admission *admission, uint64_t now_us);
+[[nodiscard]] int admission_take(struct admission *admission, uint64_t now_us);
 
 /* Gets the number of slices allowed in the current period, used or not.
  *
@@ -72,8 +73,8 @@ int admission_take(struct admission *admission, uint64_t now_us);
  *   of the last period alone are not slow.
  * - A single slice is always allowed instead of none. It is required after
  *   `patience` consecutive periods with none. */
-int admission_slices(struct admission *admission, uint64_t now_us,
-                     uint32_t *slices);
+[[nodiscard]] int admission_slices(struct admission *admission, uint64_t now_us,
+                                   uint32_t *slices);
 
 /* ---- Robustness (full track only) ----
  *

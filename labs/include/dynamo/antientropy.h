@@ -13,7 +13,6 @@
 #include "dynamo/ring.h"
 #include "dynamo/surroundings.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct antientropy; /* defined by your implementation */
@@ -84,16 +83,17 @@ struct antientropy_config {
 
 /* Creates a node's anti-entropy object for the keys that are already stored
  * (coordinator_next). The caller must close it. */
-int antientropy_open(struct antientropy **antientropy,
-                     const struct antientropy_config *config, struct env *env);
+[[nodiscard]] int antientropy_open(struct antientropy **antientropy,
+                                   const struct antientropy_config *config,
+                                   struct env *env);
 
 /* Frees the anti-entropy object. NULL is allowed. */
 void antientropy_close(struct antientropy *antientropy);
 
 /* Called just before the node stores `set` for a key, except as a hint. Returns
  * DYN_OK, even if the node does not own the key. */
-int antientropy_storing(struct antientropy *antientropy, struct slice key,
-                        struct slice set);
+[[nodiscard]] int antientropy_storing(struct antientropy *antientropy,
+                                      struct slice key, struct slice set);
 
 /* Called once per round. */
 void antientropy_look(struct antientropy *antientropy, struct env *env);

@@ -10,7 +10,6 @@
 
 #include "dynamo/slice.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -20,7 +19,7 @@ struct buffer; /* defined by your implementation */
 
 /* Creates an empty buffer, which the caller must close. It has space for `most`
  * objects (1 .. BUFFER_OBJECTS_MAX) whose latest value is not on disk yet. */
-int buffer_open(struct buffer **buffer, uint32_t most);
+[[nodiscard]] int buffer_open(struct buffer **buffer, uint32_t most);
 
 /* Frees the buffer and discards its contents, as a crash would. */
 void buffer_close(struct buffer *buffer);
@@ -32,15 +31,15 @@ void buffer_close(struct buffer *buffer);
  * index. The caller acknowledges a non-durable put immediately, and a durable
  * put when buffer_answer returns its number.
  * DYN_ERANGE: the key is not in the buffer, and the buffer is full. */
-int buffer_put(struct buffer *buffer, struct slice key, struct slice value,
-               bool durable, uint64_t *put);
+[[nodiscard]] int buffer_put(struct buffer *buffer, struct slice key,
+                             struct slice value, bool durable, uint64_t *put);
 
 /* Looks up the latest value of a key. The value stays valid until the next call
  * that modifies the buffer.
  * DYN_ENOENT: the caller should read the disk, which is up to date for this
  * key. */
-int buffer_get(const struct buffer *buffer, struct slice key,
-               struct slice *value);
+[[nodiscard]] int buffer_get(const struct buffer *buffer, struct slice key,
+                             struct slice *value);
 
 /* ---- The disk ---- */
 
@@ -54,16 +53,17 @@ int buffer_get(const struct buffer *buffer, struct slice key,
  * - A dirty object waits for at most 4 * `most` other writes to start. While it
  *   is not urgent, writes of urgent objects do not count.
  * DYN_ENOENT: a write is in progress, or no object is dirty. */
-int buffer_next(struct buffer *buffer, struct slice *key, struct slice *value);
+[[nodiscard]] int buffer_next(struct buffer *buffer, struct slice *key,
+                              struct slice *value);
 
 /* Reports that the write in progress has reached the disk. */
-int buffer_written(struct buffer *buffer);
+[[nodiscard]] int buffer_written(struct buffer *buffer);
 
 /* Selects any durable put that is ready to be acknowledged. A put is ready when
  * its value, or a later value of the same key, is on disk. Each put is returned
  * only once.
  * DYN_ENOENT: no durable put is ready. */
-int buffer_answer(struct buffer *buffer, uint64_t *put);
+[[nodiscard]] int buffer_answer(struct buffer *buffer, uint64_t *put);
 
 /* Returns the number of objects for which a crash now would lose an
  * acknowledged put, because neither that put nor a later one is on disk. */

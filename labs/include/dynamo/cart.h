@@ -22,17 +22,18 @@ struct cart; /* defined in your file, or in a provided header */
 enum { CART_ITEM_MAX = 64 }; /* in bytes */
 
 /* Creates an empty cart. */
-int cart_open(struct cart **cart);
+[[nodiscard]] int cart_open(struct cart **cart);
 
 /* Frees the cart. NULL is allowed. */
 void cart_close(struct cart *cart);
 
 /* Adds `count` units of an item to the cart. `count` is at least 1. */
-int cart_add(struct cart *cart, struct slice item, uint32_t count);
+[[nodiscard]] int cart_add(struct cart *cart, struct slice item,
+                           uint32_t count);
 
 /* Removes all units of an item from the cart.
  * DYN_ENOENT (optional): the item is not in the cart. */
-int cart_remove(struct cart *cart, struct slice item);
+[[nodiscard]] int cart_remove(struct cart *cart, struct slice item);
 
 /* Returns the number of distinct items. */
 size_t cart_count(const struct cart *cart);
@@ -40,19 +41,19 @@ size_t cart_count(const struct cart *cart);
 /* Finds the name and count of the item at `index`, counting from 0. The order
  * is up to you. *item is borrowed until the cart is modified.
  * DYN_ENOENT: `index` is not less than the number of items. */
-int cart_at(const struct cart *cart, size_t index, struct slice *item,
-            uint32_t *count);
+[[nodiscard]] int cart_at(const struct cart *cart, size_t index,
+                          struct slice *item, uint32_t *count);
 
 /* ---- Reconciliation ---- */
 
 /* Merges another cart into this cart. The result contains the items of both
  * carts, and an item that is in both gets the larger count. */
-int cart_merge(struct cart *into, const struct cart *from);
+[[nodiscard]] int cart_merge(struct cart *into, const struct cart *from);
 
 /* Creates a cart by merging the encoded carts that a get has returned. With no
  * values, the result is an empty cart. */
-int cart_reconcile(struct cart **cart, const struct slice *values,
-                   size_t count);
+[[nodiscard]] int cart_reconcile(struct cart **cart, const struct slice *values,
+                                 size_t count);
 
 /* ---- Encoding ----
  *
@@ -62,11 +63,12 @@ int cart_reconcile(struct cart **cart, const struct slice *values,
  * first. An empty cart is encoded as zero bytes, whose pointer may be NULL. */
 
 /* Serialises the cart, with the same conventions as vclock_encode. */
-int cart_encode(const struct cart *cart, uint8_t *bytes, size_t capacity,
-                size_t *length);
+[[nodiscard]] int cart_encode(const struct cart *cart, uint8_t *bytes,
+                              size_t capacity, size_t *length);
 
 /* Creates a cart from the output of cart_encode. */
-int cart_decode(struct cart **cart, const uint8_t *bytes, size_t length);
+[[nodiscard]] int cart_decode(struct cart **cart, const uint8_t *bytes,
+                              size_t length);
 
 /* ---- Resurfacing items ---- */
 
@@ -98,7 +100,7 @@ struct cart_history {
  * of a descendant.) No version is lost: a client that reads afterwards gets the
  * carts of all writes that have no descendant, and merges them. The merged cart
  * must contain the removed item. */
-int cart_resurfacing(struct cart_history *history);
+[[nodiscard]] int cart_resurfacing(struct cart_history *history);
 
 /* ---- Robustness (full track only) ----
  *

@@ -11,7 +11,6 @@
 
 #include "dynamo/node.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -38,7 +37,8 @@ struct client_config {
 struct client; /* defined by your implementation */
 
 /* Creates a client with no view, which the caller must close. */
-int client_open(struct client **client, const struct client_config *config);
+[[nodiscard]] int client_open(struct client **client,
+                              const struct client_config *config);
 
 /* Frees the client, including any gets in progress. */
 void client_close(struct client *client);
@@ -64,7 +64,8 @@ struct client_view {
 
 /* Reports a view received from a node, which answers the last poll. The client
  * keeps the newest view that it has received. */
-int client_learn(struct client *client, const struct client_view *view);
+[[nodiscard]] int client_learn(struct client *client,
+                               const struct client_view *view);
 
 /* Marks a member as missing, because it is unreachable or does not hold the
  * requested key. The node stays missing until it replies to a get in progress.
@@ -72,7 +73,7 @@ int client_learn(struct client *client, const struct client_view *view);
  *
  * If the node is not a member or is already missing, the call has no effect,
  * and may return DYN_ENOENT or DYN_EEXIST. */
-int client_missing(struct client *client, node_id node);
+[[nodiscard]] int client_missing(struct client *client, node_id node);
 
 /* ---- Polling (provided on the core track) ---- */
 
@@ -87,12 +88,12 @@ int client_missing(struct client *client, node_id node);
  * missing. While polls go unanswered, eventually try every member that is not
  * missing, or every seed if there is no view. You may use `random` for this.
  * DYN_ENOENT: no poll is due. */
-int client_ask(struct client *client, uint64_t now_us, uint64_t random,
-               node_id *node);
+[[nodiscard]] int client_ask(struct client *client, uint64_t now_us,
+                             uint64_t random, node_id *node);
 
 /* Finds when client_ask will next return a node, if nothing else happens. A
  * time in the past, such as 0, means immediately. */
-int client_next(const struct client *client, uint64_t *at_us);
+[[nodiscard]] int client_next(const struct client *client, uint64_t *at_us);
 
 /* ---- Requests ---- */
 
@@ -101,8 +102,8 @@ int client_next(const struct client *client, uint64_t *at_us);
  * The caller queries them all. Stores a number in *get that this client has
  * never used before.
  * DYN_EUNAVAILABLE: the client has no view. */
-int client_get(struct client *client, uint32_t partition, uint64_t *get,
-               node_id *nodes, size_t *count);
+[[nodiscard]] int client_get(struct client *client, uint32_t partition,
+                             uint64_t *get, node_id *nodes, size_t *count);
 
 /* Records a replica's reply, and sets *over to whether it completes the get. A
  * get completes when R different nodes that it queried have replied, even if
@@ -110,11 +111,11 @@ int client_get(struct client *client, uint32_t partition, uint64_t *get,
  *
  * A duplicate, late or unsolicited reply does not count, and may return
  * DYN_ENOENT. */
-int client_answered(struct client *client, uint64_t get, node_id node,
-                    bool *over);
+[[nodiscard]] int client_answered(struct client *client, uint64_t get,
+                                  node_id node, bool *over);
 
 /* Abandons a get. May return DYN_ENOENT if the get has already ended. */
-int client_give_up(struct client *client, uint64_t get);
+[[nodiscard]] int client_give_up(struct client *client, uint64_t get);
 
 /* Chooses a replica of the given partition to coordinate a put. It must not be
  * missing, unless all replicas are.
@@ -124,8 +125,8 @@ int client_give_up(struct client *client, uint64_t get);
  * This is optional if gets of the partition overlap, or if the view has changed
  * or a node has become missing since the get started.
  * DYN_EUNAVAILABLE: the client has no view. */
-int client_coordinator(const struct client *client, uint32_t partition,
-                       node_id *node);
+[[nodiscard]] int client_coordinator(const struct client *client,
+                                     uint32_t partition, node_id *node);
 
 /* ---- Robustness (full track only) ----
  *

@@ -147,8 +147,9 @@ struct version_rules {
 
 /* Returns DYN_ETODO and logs the name of `file` if merge or read is not
  * implemented yet. */
-static inline int version_rules_written(const struct version_rules *rules,
-                                        struct env *env, const char *file)
+[[nodiscard]] static inline int
+version_rules_written(const struct version_rules *rules, struct env *env,
+                      const char *file)
 {
     const struct slice none = {NULL, 0};
     struct slice merged = none, *values = NULL;
@@ -173,8 +174,9 @@ static inline int version_rules_written(const struct version_rules *rules,
 /* Opens a node that uses the given rules. The rules are borrowed until the node
  * is closed. This function and the functions below implement the callbacks of
  * program.h. */
-int coordinator_open(struct node **node, const struct config *config,
-                     struct env *env, const struct version_rules *rules);
+[[nodiscard]] int coordinator_open(struct node **node,
+                                   const struct config *config, struct env *env,
+                                   const struct version_rules *rules);
 /* Starts handling a client request. */
 void coordinator_on_request(struct node *node, struct env *env,
                             request_id request, const struct request *asked);

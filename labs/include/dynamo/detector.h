@@ -8,7 +8,6 @@
 
 #include "dynamo/node.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -30,18 +29,20 @@ enum {
 };
 
 /* Creates a detector with no suspected nodes. The caller must close it. */
-int detector_open(struct detector **detector,
-                  const struct detector_config *config);
+[[nodiscard]] int detector_open(struct detector **detector,
+                                const struct detector_config *config);
 
 /* Frees the detector. NULL is allowed. */
 void detector_close(struct detector *detector);
 
 /* Records that a node is being sent a request that requires a reply. */
-int detector_asked(struct detector *detector, node_id node, uint64_t now_ms);
+[[nodiscard]] int detector_asked(struct detector *detector, node_id node,
+                                 uint64_t now_ms);
 
 /* Records that a message arrived from a node, whether or not it is a reply.
  * Afterwards, no request to that node is outstanding. */
-int detector_heard(struct detector *detector, node_id node, uint64_t now_ms);
+[[nodiscard]] int detector_heard(struct detector *detector, node_id node,
+                                 uint64_t now_ms);
 
 /* Returns whether a node is suspected, which is the case once its oldest
  * outstanding request has timed out. The timeout may be anything from
@@ -66,13 +67,14 @@ bool detector_suspects(const struct detector *detector, node_id node,
 
 /* Stores the nodes that are due for a probe in nodes[0 .. *count - 1], and
  * treats them as probed at `now_ms`. Nodes that do not fit remain due. */
-int detector_due(struct detector *detector, uint64_t now_ms, node_id *nodes,
-                 size_t capacity, size_t *count);
+[[nodiscard]] int detector_due(struct detector *detector, uint64_t now_ms,
+                               node_id *nodes, size_t capacity, size_t *count);
 
 /* Stores in *at_ms the time at which detector_due should be called next, even
  * if no node is suspected yet. The time is in the future unless a probe is due.
  * DYN_ENOENT: no request is outstanding. */
-int detector_next(const struct detector *detector, uint64_t *at_ms);
+[[nodiscard]] int detector_next(const struct detector *detector,
+                                uint64_t *at_ms);
 
 /* ---- Robustness (full track only) ----
  *

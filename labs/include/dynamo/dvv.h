@@ -32,7 +32,7 @@ struct dot {
 };
 
 /* Creates an empty set with an empty clock. */
-int dvv_open(struct dvv **set);
+[[nodiscard]] int dvv_open(struct dvv **set);
 
 /* Frees the set and all its versions. NULL is allowed. */
 void dvv_close(struct dvv *set);
@@ -41,13 +41,13 @@ void dvv_close(struct dvv *set);
  * exactly the versions that the context covers, and the context is merged into
  * the set's clock. The new version's dot is the node's next counter in that
  * clock, with the timestamp `time_ms`. The context may be any clock. */
-int dvv_put(struct dvv *set, const struct vclock *context, node_id node,
-            uint64_t time_ms, struct slice value);
+[[nodiscard]] int dvv_put(struct dvv *set, const struct vclock *context,
+                          node_id node, uint64_t time_ms, struct slice value);
 
 /* Merges another replica's set into this set. The result has every version that
  * neither set has superseded, and the merge of the two clocks. A dot always
  * identifies the same value. */
-int dvv_merge(struct dvv *into, const struct dvv *from);
+[[nodiscard]] int dvv_merge(struct dvv *into, const struct dvv *from);
 
 /* Returns the number of versions. */
 size_t dvv_count(const struct dvv *set);
@@ -56,12 +56,12 @@ size_t dvv_count(const struct dvv *set);
  * must stay the same until the set is modified. *value is borrowed until the
  * set is modified.
  * DYN_ENOENT: `index` is not less than the number of versions. */
-int dvv_at(const struct dvv *set, size_t index, struct dot *dot,
-           struct slice *value);
+[[nodiscard]] int dvv_at(const struct dvv *set, size_t index, struct dot *dot,
+                         struct slice *value);
 
 /* Creates the context that a get returns, which is a copy of the set's
  * clock. */
-int dvv_context(const struct dvv *set, struct vclock **context);
+[[nodiscard]] int dvv_context(const struct dvv *set, struct vclock **context);
 
 /* ---- Encoding ----
  *
@@ -72,11 +72,12 @@ int dvv_context(const struct dvv *set, struct vclock **context);
  * of its value (4) and the value. */
 
 /* Serialises the set, with the same conventions as vclock_encode. */
-int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
-               size_t *length);
+[[nodiscard]] int dvv_encode(const struct dvv *set, uint8_t *bytes,
+                             size_t capacity, size_t *length);
 
 /* Creates a set from the output of dvv_encode. */
-int dvv_decode(struct dvv **set, const uint8_t *bytes, size_t length);
+[[nodiscard]] int dvv_decode(struct dvv **set, const uint8_t *bytes,
+                             size_t length);
 
 /* ---- Robustness (full track only) ----
  *

@@ -61,24 +61,26 @@ enum { STORE_KEY_MAX = 511, STORE_VALUE_MAX = 4 << 20 }; /* in bytes */
 /* Looks up the value of `key`. The value is borrowed until the handler returns
  * or modifies this key.
  * DYN_ENOENT: the key does not exist; *value is left unchanged. */
-int env_get(struct env *env, struct slice key, struct slice *value);
+[[nodiscard]] int env_get(struct env *env, struct slice key,
+                          struct slice *value);
 
 /* Stores a value under a key, replacing any previous value.
  * DYN_EINVAL: the size of the key or the value is out of range.
  * After any other error (DYN_EIO, DYN_ENOMEM, DYN_ERANGE), the node terminates
  * when this handler returns. */
-int env_put(struct env *env, struct slice key, struct slice value);
+[[nodiscard]] int env_put(struct env *env, struct slice key,
+                          struct slice value);
 
 /* Deletes a key. Returns DYN_OK even if the key does not exist.
  * DYN_EINVAL: as for env_put. */
-int env_delete(struct env *env, struct slice key);
+[[nodiscard]] int env_delete(struct env *env, struct slice key);
 
 /* Finds the first key greater than `after`, and its value. If `after` is empty,
  * finds the first key in the store. The key and value are borrowed until the
  * handler returns or modifies the store.
  * DYN_ENOENT: there is no such key; the outputs are left unchanged. */
-int env_next(struct env *env, struct slice after, struct slice *key,
-             struct slice *value);
+[[nodiscard]] int env_next(struct env *env, struct slice after,
+                           struct slice *key, struct slice *value);
 
 /* Writes a printf-style log line to the trace, truncated to 500 bytes. At most
  * 100 lines per handler are kept. Notes never affect a test's result. */

@@ -17,19 +17,20 @@ enum { FANOUT_CALLS_MAX = 1000000 };
 /* Computes the fraction (0 .. 1) of pages that take longer than `us`, with a
  * relative error of at most 0.1 %. Use histogram_over for the number of calls
  * that take longer than `us`. */
-int fanout_over(const struct histogram *call, uint32_t calls, uint64_t us,
-                double *share);
+[[nodiscard]] int fanout_over(const struct histogram *call, uint32_t calls,
+                              uint64_t us, double *share);
 
 /* Estimates a percentile of the page latency to within 1 %. You may round the
  * corresponding fraction of calls to millionths. */
-int fanout_percentile(const struct histogram *call, uint32_t calls,
-                      uint32_t per_million, uint64_t *us);
+[[nodiscard]] int fanout_percentile(const struct histogram *call,
+                                    uint32_t calls, uint32_t per_million,
+                                    uint64_t *us);
 
 /* Computes how many calls per million may be slow if `per_million` pages may be
  * slow. A page is slow if any of its calls is. The result may be off by 0.1 %,
  * and may be rounded either way. */
-int fanout_budget(uint32_t calls, uint32_t per_million,
-                  uint32_t *calls_per_million);
+[[nodiscard]] int fanout_budget(uint32_t calls, uint32_t per_million,
+                                uint32_t *calls_per_million);
 
 /* ---- Robustness (full track only) ----
  *

@@ -9,7 +9,6 @@
 #include "dynamo/message.h"
 #include "dynamo/view.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -33,8 +32,9 @@ enum { GOSSIP_VIEW_KEY = 0xf3 };
 /* Creates a node's gossip object and loads the view from the local store. If no
  * view is stored, the initial view consists of one join for each seed, in
  * order, with weight 1 and with `by` set to that seed. */
-int gossip_open(struct gossip **gossip, const struct gossip_config *config,
-                struct env *env);
+[[nodiscard]] int gossip_open(struct gossip **gossip,
+                              const struct gossip_config *config,
+                              struct env *env);
 
 /* Frees the gossip object. NULL is allowed. */
 void gossip_close(struct gossip *gossip);
@@ -44,9 +44,10 @@ const struct view *gossip_view(const struct gossip *gossip);
 
 /* Applies a join or leave of `node` that an administrator has submitted to this
  * node. Returns any error from view_join or view_leave. */
-int gossip_join(struct gossip *gossip, struct env *env, node_id node,
-                uint32_t weight);
-int gossip_leave(struct gossip *gossip, struct env *env, node_id node);
+[[nodiscard]] int gossip_join(struct gossip *gossip, struct env *env,
+                              node_id node, uint32_t weight);
+[[nodiscard]] int gossip_leave(struct gossip *gossip, struct env *env,
+                               node_id node);
 
 /* ---- Exchanging views ----
  *

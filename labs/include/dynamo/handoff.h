@@ -10,7 +10,6 @@
 #include "dynamo/detector.h"
 #include "dynamo/message.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -29,8 +28,9 @@ struct handoff_config {
 };
 
 /* Creates a node's handoff object. Hints stored before a restart are kept. */
-int handoff_open(struct handoff **handoff, const struct handoff_config *config,
-                 struct env *env);
+[[nodiscard]] int handoff_open(struct handoff **handoff,
+                               const struct handoff_config *config,
+                               struct env *env);
 
 /* Frees the handoff object. The hints remain in the store. NULL is allowed. */
 void handoff_close(struct handoff *handoff);
@@ -47,14 +47,16 @@ enum { HINT_PREFIX = 0xf1 };
 
 /* Merges a set into the hint for the given owner and key. Returns DYN_OK only
  * if the result is stored. */
-int handoff_keep(struct handoff *handoff, struct env *env, node_id owner,
-                 struct slice key, struct slice set);
+[[nodiscard]] int handoff_keep(struct handoff *handoff, struct env *env,
+                               node_id owner, struct slice key,
+                               struct slice set);
 
 /* Merges the hints kept for a key and the given owners, and stores the result
  * in *set. The caller must free set->data. The set is empty if there are no
  * such hints. */
-int handoff_held(struct handoff *handoff, struct env *env, struct slice key,
-                 const node_id *owners, size_t count, struct slice *set);
+[[nodiscard]] int handoff_held(struct handoff *handoff, struct env *env,
+                               struct slice key, const node_id *owners,
+                               size_t count, struct slice *set);
 
 /* Returns whether the store contains any hints. Called after every event. */
 bool handoff_any(struct env *env);

@@ -41,7 +41,8 @@ enum {
 struct hedge; /* defined by your implementation */
 
 /* Creates a hedge object, which the caller must close. */
-int hedge_open(struct hedge **hedge, const struct hedge_config *config);
+[[nodiscard]] int hedge_open(struct hedge **hedge,
+                             const struct hedge_config *config);
 
 /* Frees the hedge object, including any reads in progress. */
 void hedge_close(struct hedge *hedge);
@@ -51,41 +52,44 @@ void hedge_close(struct hedge *hedge);
 /* Starts a read from 1 .. HEDGE_REPLICAS_MAX distinct replicas. The caller
  * immediately queries replicas[0]. Stores the read's number in *read. Reads are
  * numbered consecutively from 0, because callers use the number as an index. */
-int hedge_begin(struct hedge *hedge, uint64_t now_us, const uint32_t *replicas,
-                size_t count, uint64_t *read);
+[[nodiscard]] int hedge_begin(struct hedge *hedge, uint64_t now_us,
+                              const uint32_t *replicas, size_t count,
+                              uint64_t *read);
 
 /* Selects a read to hedge now, and any of its other replicas, which the caller
  * then queries. You may choose any read that has no reply, has not been hedged,
  * and has been running for at least its delay. A read that cannot be hedged for
  * lack of credit may be hedged later or never.
  * DYN_ENOENT: there is no such read, or not enough credit. */
-int hedge_due(struct hedge *hedge, uint64_t now_us, uint64_t *read,
-              uint32_t *replica);
+[[nodiscard]] int hedge_due(struct hedge *hedge, uint64_t now_us,
+                            uint64_t *read, uint32_t *replica);
 
 /* Finds when hedge_due will next return a replica, if nothing else happens. A
  * time in the past means immediately.
  * DYN_ENOENT: no read is waiting to be hedged, or there is not enough
  * credit. */
-int hedge_next(const struct hedge *hedge, uint64_t *at_us);
+[[nodiscard]] int hedge_next(const struct hedge *hedge, uint64_t *at_us);
 
 /* Records a replica's reply to a read. The read uses the first reply, but stays
  * in progress until every queried replica has replied. A duplicate or
  * unsolicited reply, or a reply to an abandoned read, has no effect and may
  * return DYN_ENOENT. */
-int hedge_answered(struct hedge *hedge, uint64_t read, uint32_t replica,
-                   uint64_t now_us);
+[[nodiscard]] int hedge_answered(struct hedge *hedge, uint64_t read,
+                                 uint32_t replica, uint64_t now_us);
 
 /* Abandons a read in progress. Each histogram that has no sample for the read
  * yet records the time elapsed so far, so that timeouts show up in the tail.
  * DYN_ENOENT: the read has already ended. */
-int hedge_give_up(struct hedge *hedge, uint64_t read, uint64_t now_us);
+[[nodiscard]] int hedge_give_up(struct hedge *hedge, uint64_t read,
+                                uint64_t now_us);
 
 /* ---- Statistics ---- */
 
 /* Finds the replica that should coordinate the write after a read (section 5).
  * The caller calls this function right after reporting a read's first reply,
  * and the result is the replica that sent that reply. */
-int hedge_coordinator(const struct hedge *hedge, uint32_t *replica);
+[[nodiscard]] int hedge_coordinator(const struct hedge *hedge,
+                                    uint32_t *replica);
 
 /* The following histograms are owned by the hedge object and stay valid until
  * the next call that modifies it. */

@@ -28,22 +28,23 @@ enum {
 size_t histogram_bucket(uint64_t us);
 
 /* Finds the smallest and the largest latency that belong to a bucket. */
-int histogram_bounds(size_t bucket, uint64_t *least_us, uint64_t *most_us);
+[[nodiscard]] int histogram_bounds(size_t bucket, uint64_t *least_us,
+                                   uint64_t *most_us);
 
 /* ---- Recording and queries ---- */
 
 struct histogram; /* defined in your file, or in a provided header */
 
 /* Creates an empty histogram, which the caller must close. */
-int histogram_open(struct histogram **histogram);
+[[nodiscard]] int histogram_open(struct histogram **histogram);
 
 /* Frees the histogram. */
 void histogram_close(struct histogram *histogram);
 
 /* Records the latency `us` for one or more requests. The running time must not
  * depend on `requests`. */
-int histogram_record(struct histogram *histogram, uint64_t us,
-                     uint64_t requests);
+[[nodiscard]] int histogram_record(struct histogram *histogram, uint64_t us,
+                                   uint64_t requests);
 
 /* Returns the number of recorded requests. */
 uint64_t histogram_count(const struct histogram *histogram);
@@ -57,19 +58,20 @@ uint64_t histogram_over(const struct histogram *histogram, uint64_t us);
  * all requests completed. The fractions 0 and 1,000,000 give exactly the
  * minimum and the maximum.
  * DYN_ENOENT: the histogram is empty. */
-int histogram_percentile(const struct histogram *histogram,
-                         uint32_t per_million, uint64_t *us);
+[[nodiscard]] int histogram_percentile(const struct histogram *histogram,
+                                       uint32_t per_million, uint64_t *us);
 
 /* Estimates the mean latency to within 1 % of the exact mean.
  * DYN_ENOENT: the histogram is empty. */
-int histogram_mean(const struct histogram *histogram, double *us);
+[[nodiscard]] int histogram_mean(const struct histogram *histogram, double *us);
 
 /* ---- Merging and encoding ----
  *
  * Percentiles cannot be averaged, so nodes exchange whole histograms. */
 
 /* Adds everything recorded in `from` to a different histogram, `into`. */
-int histogram_merge(struct histogram *into, const struct histogram *from);
+[[nodiscard]] int histogram_merge(struct histogram *into,
+                                  const struct histogram *from);
 
 /* Serialises a histogram. All numbers are big-endian:
  *     8 bytes   the minimum latency, or 0 if the histogram is empty
@@ -80,13 +82,14 @@ int histogram_merge(struct histogram *into, const struct histogram *from);
  *     8         the number of requests in the bucket
  * Always sets *length, so a caller can query it with NULL and a capacity of 0.
  * DYN_ERANGE: the length exceeds `capacity`; nothing is written to bytes[]. */
-int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
-                     size_t capacity, size_t *length);
+[[nodiscard]] int histogram_encode(const struct histogram *histogram,
+                                   uint8_t *bytes, size_t capacity,
+                                   size_t *length);
 
 /* Creates a histogram from the output of histogram_encode. The caller must
  * close it. */
-int histogram_decode(struct histogram **histogram, const uint8_t *bytes,
-                     size_t length);
+[[nodiscard]] int histogram_decode(struct histogram **histogram,
+                                   const uint8_t *bytes, size_t length);
 
 /* ---- Robustness (full track only) ----
  *

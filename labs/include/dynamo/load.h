@@ -31,7 +31,8 @@ struct load; /* defined by your implementation */
 
 /* Creates a load generator, which the caller must close. Request i is due at
  * begin_us + i * interval_us. */
-int load_open(struct load **load, const struct load_config *config);
+[[nodiscard]] int load_open(struct load **load,
+                            const struct load_config *config);
 
 /* Frees the generator. */
 void load_close(struct load *load);
@@ -40,16 +41,17 @@ void load_close(struct load *load);
  * requests are still sent, never skipped. A connection carries one request at a
  * time. The caller sends the request immediately.
  * DYN_ENOENT: no request is due, or no connection is free. */
-int load_due(struct load *load, uint64_t now_us, uint64_t *request,
-             uint32_t *connection);
+[[nodiscard]] int load_due(struct load *load, uint64_t now_us,
+                           uint64_t *request, uint32_t *connection);
 
 /* Finds when load_due will next have a request to send. A time in the past
  * means immediately.
  * DYN_ENOENT: no connection is free, or all requests have been sent. */
-int load_next(const struct load *load, uint64_t *at_us);
+[[nodiscard]] int load_next(const struct load *load, uint64_t *at_us);
 
 /* Records the reply to the request that is in flight on a connection. */
-int load_answered(struct load *load, uint32_t connection, uint64_t now_us);
+[[nodiscard]] int load_answered(struct load *load, uint32_t connection,
+                                uint64_t now_us);
 
 /* Returns the number of unsent requests that are due at or before `now_us`. The
  * running time must not depend on the result. */

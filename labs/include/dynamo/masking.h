@@ -25,18 +25,18 @@
  * replied with exactly that pair. Finds a vouched-for pair with the highest
  * version, and stores the index of any reply that contains it in *chosen.
  * DYN_EUNAVAILABLE: no pair is vouched for. */
-int masking_choose(const struct register_reply *replies, size_t count,
-                   uint32_t f, size_t *chosen);
+[[nodiscard]] int masking_choose(const struct register_reply *replies,
+                                 size_t count, uint32_t f, size_t *chosen);
 
 /* Finds the highest counter that at least f + 1 distinct nodes have reached. A
  * node has reached a counter if it replied with that counter or a higher one.
  * DYN_EUNAVAILABLE: fewer than f + 1 distinct nodes replied. */
-int masking_counter(const struct register_reply *replies, size_t count,
-                    uint32_t f, uint64_t *counter);
+[[nodiscard]] int masking_counter(const struct register_reply *replies,
+                                  size_t count, uint32_t f, uint64_t *counter);
 
 /* Finds the smallest quorum size R = W that is both safe and live (quorum.h).
  * DYN_EINVAL: no such size exists, because n < 4f + 1. */
-int masking_size(uint32_t n, uint32_t f, uint32_t *size);
+[[nodiscard]] int masking_size(uint32_t n, uint32_t f, uint32_t *size);
 
 /* ---- The program ----
  *

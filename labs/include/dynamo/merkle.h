@@ -18,16 +18,17 @@
 struct merkle; /* defined in your file, or in a provided header */
 
 /* Creates an empty tree and stores it in *tree. The caller must close it. */
-int merkle_open(struct merkle **tree);
+[[nodiscard]] int merkle_open(struct merkle **tree);
 
 /* Frees the tree. NULL is allowed. */
 void merkle_close(struct merkle *tree);
 
 /* Records the value stored under a key, replacing any earlier value. */
-int merkle_put(struct merkle *tree, struct slice key, struct slice stored);
+[[nodiscard]] int merkle_put(struct merkle *tree, struct slice key,
+                             struct slice stored);
 
 /* Removes a key. If the key is absent, returns DYN_ENOENT or DYN_OK. */
-int merkle_remove(struct merkle *tree, struct slice key);
+[[nodiscard]] int merkle_remove(struct merkle *tree, struct slice key);
 
 /* Returns the number of keys in the tree. */
 size_t merkle_count(const struct merkle *tree);
@@ -63,8 +64,9 @@ struct merkle_node {
  * that follows it, may call md5 (hash.h) at most MERKLE_MD5_MAX times in total,
  * regardless of the number of keys. This limit applies if the hash of the whole
  * tree was requested just before the update. */
-int merkle_hash(struct merkle *tree, const struct merkle_node *node,
-                struct digest *hash);
+[[nodiscard]] int merkle_hash(struct merkle *tree,
+                              const struct merkle_node *node,
+                              struct digest *hash);
 
 /* ---- Comparing ---- */
 
@@ -76,8 +78,10 @@ int merkle_hash(struct merkle *tree, const struct merkle_node *node,
  *     'N'   For more keys: the hashes of the 16 subtrees that are one hex
  *           digit deeper.
  * Numbers are big-endian. Sets *length to the length of the description. */
-int merkle_describe(struct merkle *tree, const struct merkle_node *node,
-                    uint8_t *bytes, size_t capacity, size_t *length);
+[[nodiscard]] int merkle_describe(struct merkle *tree,
+                                  const struct merkle_node *node,
+                                  uint8_t *bytes, size_t capacity,
+                                  size_t *length);
 
 /* The maximum length of a description, in bytes. */
 enum { MERKLE_DESCRIPTION_MAX = 3 + MERKLE_LEAF_MAX * (2 + 256 + 16) };
@@ -99,9 +103,10 @@ struct merkle_difference {
  * that exist on only one side or have different values on the two sides, and
  * `nodes` is empty. Otherwise, `nodes` receives the subtrees one hex digit
  * deeper whose hashes differ, and `keys` is empty. Nothing is listed twice. */
-int merkle_compare(struct merkle *tree, const struct merkle_node *node,
-                   const uint8_t *bytes, size_t length,
-                   struct merkle_difference *difference);
+[[nodiscard]] int merkle_compare(struct merkle *tree,
+                                 const struct merkle_node *node,
+                                 const uint8_t *bytes, size_t length,
+                                 struct merkle_difference *difference);
 
 /* ---- Robustness (full track only) ----
  *

@@ -34,7 +34,6 @@
 
 #include "dynamo/node.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -70,7 +69,7 @@ struct outage_request {
 struct outage; /* defined by your implementation */
 
 /* Creates a policy and stores it in *outage. The caller must close it. */
-int outage_open(struct outage **outage);
+[[nodiscard]] int outage_open(struct outage **outage);
 
 /* Frees the policy. */
 void outage_close(struct outage *outage);
@@ -79,20 +78,20 @@ void outage_close(struct outage *outage);
  * nodes[0 .. *count - 1], and always sets *count, which may be 0. The array has
  * OUTAGE_NODES entries. You may send a request to the same node repeatedly, but
  * the node counts only once toward the quorum. */
-int outage_send(struct outage *outage, uint64_t now_ms,
-                const struct outage_request *request, node_id *nodes,
-                size_t *count);
+[[nodiscard]] int outage_send(struct outage *outage, uint64_t now_ms,
+                              const struct outage_request *request,
+                              node_id *nodes, size_t *count);
 
 /* Chooses the nodes to probe now, and stores them as outage_send does. Nodes
  * reply to a probe as they would to any other message, but the reply does not
  * count toward any quorum. */
-int outage_probe(struct outage *outage, uint64_t now_ms, node_id *nodes,
-                 size_t *count);
+[[nodiscard]] int outage_probe(struct outage *outage, uint64_t now_ms,
+                               node_id *nodes, size_t *count);
 
 /* Records a node's reply to a request or probe that was sent at `sent_ms`.
  * Every reply is reported, even if its request is no longer in progress.
  * Replies may arrive out of order. */
-int outage_heard(struct outage *outage, uint64_t now_ms, node_id node,
-                 uint64_t sent_ms);
+[[nodiscard]] int outage_heard(struct outage *outage, uint64_t now_ms,
+                               node_id node, uint64_t sent_ms);
 
 #endif

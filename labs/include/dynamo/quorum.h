@@ -7,7 +7,6 @@
 
 #include "dynamo/node.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -27,8 +26,8 @@ enum {
 /* Creates a quorum with no votes and stores it in *quorum. The caller must
  * close it. `voters` is an array of `count` distinct nodes and is copied.
  * `needed` is in 1 .. count. */
-int quorum_open(struct quorum **quorum, const node_id *voters, size_t count,
-                size_t needed);
+[[nodiscard]] int quorum_open(struct quorum **quorum, const node_id *voters,
+                              size_t count, size_t needed);
 
 /* Frees the quorum. Like free(), it does nothing if `quorum` is NULL. */
 void quorum_close(struct quorum *quorum);
@@ -36,7 +35,7 @@ void quorum_close(struct quorum *quorum);
 /* Records a node's vote, whether or not the quorum is already decided.
  * Returns an error if the node is not a voter (such as DYN_ENOENT) or has
  * already voted (such as DYN_EEXIST). */
-int quorum_vote(struct quorum *quorum, node_id voter, bool yes);
+[[nodiscard]] int quorum_vote(struct quorum *quorum, node_id voter, bool yes);
 
 /* Returns QUORUM_PENDING, QUORUM_REACHED or QUORUM_IMPOSSIBLE. */
 int quorum_decision(const struct quorum *quorum);
@@ -79,7 +78,8 @@ struct quorum_facts {
 };
 
 /* Computes the guarantees that follow from the quorum sizes. */
-int quorum_facts(const struct quorum_sizes *sizes, struct quorum_facts *facts);
+[[nodiscard]] int quorum_facts(const struct quorum_sizes *sizes,
+                               struct quorum_facts *facts);
 
 /* ---- Robustness (full track only) ----
  *

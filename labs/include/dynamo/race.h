@@ -32,7 +32,7 @@ struct race; /* defined by your implementation */
 
 /* Creates a client and stores it in *race. The caller must close it. The store
  * has `nodes` nodes, 1 .. RACE_NODES_MAX, with IDs 0 .. nodes - 1. */
-int race_open(struct race **race, uint32_t nodes);
+[[nodiscard]] int race_open(struct race **race, uint32_t nodes);
 
 /* Frees the client, including any gets in progress. */
 void race_close(struct race *race);
@@ -41,24 +41,25 @@ void race_close(struct race *race);
  * the preference list, and `count` is 1 .. RACE_REPLICAS_MAX. Any of these
  * replicas can serve the get. Gets are numbered from 0 in the order in which
  * they start. */
-int race_begin(struct race *race, uint64_t now_us, uint64_t get,
-               const uint32_t *nodes, size_t count);
+[[nodiscard]] int race_begin(struct race *race, uint64_t now_us, uint64_t get,
+                             const uint32_t *nodes, size_t count);
 
 /* Selects a request to send now, and stores it in *get and *node. The get must
  * not have a reply yet, and the node must be one of its replicas that has not
  * been queried for it. Every get must eventually be sent.
  * DYN_ENOENT: there is nothing to send now. */
-int race_ask(struct race *race, uint64_t now_us, uint64_t *get, uint32_t *node);
+[[nodiscard]] int race_ask(struct race *race, uint64_t now_us, uint64_t *get,
+                           uint32_t *node);
 
 /* Sets *at_us to the time at which race_ask should be called if no event occurs
  * first, at most one minute from now. Up to 50,000 of these wake-ups per run
  * may send nothing.
  * DYN_ENOENT: no wake-up is needed. */
-int race_next(const struct race *race, uint64_t *at_us);
+[[nodiscard]] int race_next(const struct race *race, uint64_t *at_us);
 
 /* Records a node's reply to a get. The get uses the first reply. Every queried
  * node eventually replies exactly once. */
-int race_answered(struct race *race, uint64_t now_us, uint64_t get,
-                  uint32_t node);
+[[nodiscard]] int race_answered(struct race *race, uint64_t now_us,
+                                uint64_t get, uint32_t node);
 
 #endif

@@ -18,7 +18,6 @@
 #include "dynamo/program.h"
 #include "dynamo/slice.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -113,8 +112,9 @@ struct register_rules {
 /* Implements the callbacks of program.h for a register with the given rules.
  * The rules are borrowed for as long as the node runs. These functions are
  * provided if you use lib/register_node.h. */
-int register_open(struct node **node, const struct config *config,
-                  struct env *env, const struct register_rules *rules);
+[[nodiscard]] int register_open(struct node **node, const struct config *config,
+                                struct env *env,
+                                const struct register_rules *rules);
 void register_on_request(struct node *node, struct env *env, request_id request,
                          const struct request *asked);
 void register_on_message(struct node *node, struct env *env, node_id from,

@@ -65,7 +65,8 @@ struct ring_config {
 struct ring; /* defined by your implementation */
 
 /* Creates a ring with no members and stores it in *ring. */
-int ring_open(struct ring **ring, const struct ring_config *config);
+[[nodiscard]] int ring_open(struct ring **ring,
+                            const struct ring_config *config);
 
 /* Frees the ring and all of its contents. NULL is allowed. */
 void ring_close(struct ring *ring);
@@ -76,18 +77,18 @@ void ring_close(struct ring *ring);
  * DYN_EEXIST: the node is already a member.
  * DYN_ERANGE (strategy 3): some member's share would fall below one
  * partition. */
-int ring_join(struct ring *ring, node_id node, uint32_t weight);
+[[nodiscard]] int ring_join(struct ring *ring, node_id node, uint32_t weight);
 
 /* Adds a node with the given tokens, as when a restarted node reads them from
  * its disk (section 4.8.1). The tokens are in any order and may repeat.
  * Strategies 1 and 2 only.
  * DYN_EEXIST: the node is already a member. */
-int ring_join_at(struct ring *ring, node_id node, const struct position *tokens,
-                 size_t count);
+[[nodiscard]] int ring_join_at(struct ring *ring, node_id node,
+                               const struct position *tokens, size_t count);
 
 /* Removes a node, which may join again later.
  * DYN_ENOENT: the node is not a member. */
-int ring_leave(struct ring *ring, node_id node);
+[[nodiscard]] int ring_leave(struct ring *ring, node_id node);
 
 /* Returns the number of members, and stores the first `capacity` IDs, in
  * ascending order, in nodes[]. `nodes` may be NULL if `capacity` is 0. */
@@ -113,19 +114,22 @@ size_t ring_members(const struct ring *ring, node_id *nodes, size_t capacity);
 /* Finds the first node of the walk, which is the coordinator for a key at this
  * position.
  * DYN_ERANGE: the ring has no members. */
-int ring_lookup(const struct ring *ring, struct position position,
-                node_id *node);
+[[nodiscard]] int ring_lookup(const struct ring *ring, struct position position,
+                              node_id *node);
 
 /* Stores the first n nodes of the walk in list[0..n-1].
  * DYN_ERANGE: there are fewer than n members. */
-int ring_preference_list(const struct ring *ring, struct position position,
-                         size_t n, node_id *list);
+[[nodiscard]] int ring_preference_list(const struct ring *ring,
+                                       struct position position, size_t n,
+                                       node_id *list);
 
 /* Skips the first `skip` nodes of the walk, and stores up to `capacity` of the
  * remaining nodes in list[]. Sets *count to the number stored, which may be 0.
  * A coordinator uses these nodes in place of failed ones (section 4.6). */
-int ring_successors(const struct ring *ring, struct position position,
-                    size_t skip, size_t capacity, node_id *list, size_t *count);
+[[nodiscard]] int ring_successors(const struct ring *ring,
+                                  struct position position, size_t skip,
+                                  size_t capacity, node_id *list,
+                                  size_t *count);
 
 /* ---- Multiple data centres (section 4.6) ----
  *
@@ -140,17 +144,18 @@ int ring_successors(const struct ring *ring, struct position position,
  * choose the member whose location has the fewest nodes in the list. Break ties
  * in favour of the member that comes first in the position's walk.
  * DYN_ERANGE: there are fewer than n members. */
-int ring_list_across_places(const struct ring *ring, struct position position,
-                            size_t n, const uint32_t *places, size_t count,
-                            node_id *list);
+[[nodiscard]] int ring_list_across_places(const struct ring *ring,
+                                          struct position position, size_t n,
+                                          const uint32_t *places, size_t count,
+                                          node_id *list);
 
 /* ---- Partitions (section 6.2; strategies 2 and 3) ---- */
 
 /* Finds the partition that contains a position: floor(h * Q / 2^32), where h is
  * the top 32 bits of the position. If Q is not a power of two, you may round
  * the boundaries between partitions either way. */
-int ring_partition(const struct ring *ring, struct position position,
-                   uint32_t *partition);
+[[nodiscard]] int ring_partition(const struct ring *ring,
+                                 struct position position, uint32_t *partition);
 
 /* Finds the owner of a partition, which is the first node in the walk of its
  * positions. Under strategy 3, you choose the owners, with these guarantees:
@@ -165,7 +170,8 @@ int ring_partition(const struct ring *ring, struct position position,
  * - Agreement. The result of a join or leave depends only on its arguments and
  *   on the state that ring_encode writes.
  * DYN_ERANGE: the ring has no members. */
-int ring_owner(const struct ring *ring, uint32_t partition, node_id *node);
+[[nodiscard]] int ring_owner(const struct ring *ring, uint32_t partition,
+                             node_id *node);
 
 /* Serialises a strategy 3 ring so that other nodes can decode it. All numbers
  * are big-endian:
@@ -179,11 +185,12 @@ int ring_owner(const struct ring *ring, uint32_t partition, node_id *node);
  * Sets *length to the length of the encoding in bytes, even on DYN_ERANGE.
  * `bytes` may be NULL if `capacity` is 0.
  * DYN_ERANGE: the length exceeds `capacity`. */
-int ring_encode(const struct ring *ring, uint8_t *bytes, size_t capacity,
-                size_t *length);
+[[nodiscard]] int ring_encode(const struct ring *ring, uint8_t *bytes,
+                              size_t capacity, size_t *length);
 
 /* Creates a ring from the output of ring_encode and stores it in *ring. */
-int ring_decode(struct ring **ring, const uint8_t *bytes, size_t length);
+[[nodiscard]] int ring_decode(struct ring **ring, const uint8_t *bytes,
+                              size_t length);
 
 /* ---- Metrics (section 6.2, Figures 6 and 8) ---- */
 
@@ -191,8 +198,8 @@ int ring_decode(struct ring **ring, const uint8_t *bytes, size_t length);
  * 0.0001. Every position is stored on the first n nodes of its walk. The result
  * for the i-th member in ascending order of ID goes in shares[i], and
  * `capacity` is the length of shares[]. */
-int ring_shares(const struct ring *ring, size_t n, double *shares,
-                size_t capacity);
+[[nodiscard]] int ring_shares(const struct ring *ring, size_t n, double *shares,
+                              size_t capacity);
 
 /* Returns the number of metadata entries that every node must keep: one per
  * token under strategies 1 and 2, and one per partition under strategy 3. */
@@ -208,9 +215,10 @@ struct ring_moved {
 
 /* Counts the keys and copies that move between any two rings. A key's replicas
  * are the first n nodes of its walk, in any order. */
-int ring_moved(const struct ring *before, const struct ring *after, size_t n,
-               const struct position *keys, size_t count,
-               struct ring_moved *moved);
+[[nodiscard]] int ring_moved(const struct ring *before,
+                             const struct ring *after, size_t n,
+                             const struct position *keys, size_t count,
+                             struct ring_moved *moved);
 
 /* Returns the load-balancing efficiency: the mean load divided by the maximum
  * load. */

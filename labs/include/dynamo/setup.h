@@ -8,7 +8,6 @@
 #include "dynamo/ring.h"
 #include "dynamo/slice.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>
@@ -40,8 +39,8 @@ static inline bool setup_is_legal(const struct config *config)
 }
 
 /* Adds config->members[i] to the ring, with its weight. */
-static inline int setup_join(struct ring *ring, const struct config *config,
-                             size_t i)
+[[nodiscard]] static inline int
+setup_join(struct ring *ring, const struct config *config, size_t i)
 {
     const uint32_t weight = config->weights != NULL ? config->weights[i] : 1;
 
@@ -54,7 +53,8 @@ static inline int setup_join(struct ring *ring, const struct config *config,
  * DYN_EINVAL: no ring can be built from this configuration.
  * DYN_ENOMEM: out of memory.
  * DYN_ETODO: ring_open or ring_join is not implemented yet. */
-static inline int setup_ring(struct ring **ring, const struct config *config)
+[[nodiscard]] static inline int setup_ring(struct ring **ring,
+                                           const struct config *config)
 {
     struct ring *made = NULL;
     int rv = ring_open(&made, &config->ring);
@@ -74,7 +74,7 @@ static inline int setup_ring(struct ring **ring, const struct config *config)
  * reserved. If any data stored after the mark survives a crash, the mark
  * survives too.
  * DYN_ECORRUPT: the store belongs to another program. */
-static inline int setup_store(struct env *env, const char *name)
+[[nodiscard]] static inline int setup_store(struct env *env, const char *name)
 {
     const struct slice place = {(const uint8_t *)"f", 1};
     const struct slice mark = {(const uint8_t *)name, strlen(name)};

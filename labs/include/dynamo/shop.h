@@ -14,7 +14,6 @@
 #include "dynamo/client.h"
 #include "dynamo/env.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -61,8 +60,8 @@ struct shop; /* defined by your implementation */
 
 /* Creates an instance. `view` stays valid until shop_close, and is updated in
  * place shortly after a node joins. You may pass it to client_learn. */
-int shop_open(struct shop **shop, const struct client_view *view,
-              struct env *env);
+[[nodiscard]] int shop_open(struct shop **shop, const struct client_view *view,
+                            struct env *env);
 
 /* Frees the instance, including any requests in progress. */
 void shop_close(struct shop *shop);

@@ -25,7 +25,7 @@
 struct siblings; /* defined in your file, or in a provided header */
 
 /* Creates an empty set. */
-int siblings_open(struct siblings **set);
+[[nodiscard]] int siblings_open(struct siblings **set);
 
 /* Frees the set and all its versions. NULL is allowed. */
 void siblings_close(struct siblings *set);
@@ -33,12 +33,13 @@ void siblings_close(struct siblings *set);
 /* Adds a version and removes the versions that it supersedes.
  * DYN_EEXIST: the set already contains this version or a version that
  * supersedes it. */
-int siblings_add(struct siblings *set, const struct vclock *clock,
-                 struct slice value);
+[[nodiscard]] int siblings_add(struct siblings *set, const struct vclock *clock,
+                               struct slice value);
 
 /* Adds every version of `from`, as siblings_add does. Versions that are already
  * present or superseded are skipped without an error. */
-int siblings_merge(struct siblings *into, const struct siblings *from);
+[[nodiscard]] int siblings_merge(struct siblings *into,
+                                 const struct siblings *from);
 
 /* Returns the number of versions. */
 size_t siblings_count(const struct siblings *set);
@@ -47,14 +48,15 @@ size_t siblings_count(const struct siblings *set);
  * must stay the same until the set is modified. *clock and *value are borrowed
  * until the set is modified.
  * DYN_ENOENT: `index` is not less than the number of versions. */
-int siblings_at(const struct siblings *set, size_t index,
-                const struct vclock **clock, struct slice *value);
+[[nodiscard]] int siblings_at(const struct siblings *set, size_t index,
+                              const struct vclock **clock, struct slice *value);
 
 /* ---- Get and put ---- */
 
 /* Creates the context that a get returns, by merging the clocks of all
  * versions. */
-int siblings_context(const struct siblings *set, struct vclock **context);
+[[nodiscard]] int siblings_context(const struct siblings *set,
+                                   struct vclock **context);
 
 /* Creates the version for a put that `node` coordinates, and adds it to the
  * set. The version's clock is the context with a new entry for `node`, whose
@@ -66,9 +68,10 @@ int siblings_context(const struct siblings *set, struct vclock **context);
  * obsolete and be lost.
  * If truncation is needed and the new entry is the oldest, you may instead
  * return DYN_EEXIST and leave the set unchanged. */
-int siblings_put(struct siblings *set, const struct vclock *context,
-                 node_id node, uint64_t time_ms, struct slice value,
-                 size_t most);
+[[nodiscard]] int siblings_put(struct siblings *set,
+                               const struct vclock *context, node_id node,
+                               uint64_t time_ms, struct slice value,
+                               size_t most);
 
 /* ---- Encoding ----
  *
@@ -79,11 +82,12 @@ int siblings_put(struct siblings *set, const struct vclock *context,
  * memcmp order, with a prefix sorting first. */
 
 /* Serialises the set, with the same conventions as vclock_encode. */
-int siblings_encode(const struct siblings *set, uint8_t *bytes, size_t capacity,
-                    size_t *length);
+[[nodiscard]] int siblings_encode(const struct siblings *set, uint8_t *bytes,
+                                  size_t capacity, size_t *length);
 
 /* Creates a set from the output of siblings_encode. */
-int siblings_decode(struct siblings **set, const uint8_t *bytes, size_t length);
+[[nodiscard]] int siblings_decode(struct siblings **set, const uint8_t *bytes,
+                                  size_t length);
 
 /* ---- Robustness (full track only) ----
  *

@@ -6,7 +6,6 @@
 
 #include "dynamo/surroundings.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Chooses the nodes to contact for the n replicas of a key.
@@ -19,8 +18,9 @@
  * by a fallback node: the first non-owner that is neither suspected nor taken
  * by an earlier owner. If there is no such node, or the owner is not suspected,
  * the owner is its own target. */
-int sloppy_targets(const node_id *list, const bool *suspected, size_t count,
-                   size_t n, struct target *targets);
+[[nodiscard]] int sloppy_targets(const node_id *list, const bool *suspected,
+                                 size_t count, size_t n,
+                                 struct target *targets);
 
 /* ---- Robustness (full track only) ----
  *

@@ -48,9 +48,9 @@ struct staleness_outcome {
 
 /* Computes the outcome of one put and one get with the given delays. `delays`
  * has one entry for each of the n replicas. */
-int staleness_once(const struct quorum_sizes *sizes,
-                   const struct staleness_delays *delays,
-                   struct staleness_outcome *outcome);
+[[nodiscard]] int staleness_once(const struct quorum_sizes *sizes,
+                                 const struct staleness_delays *delays,
+                                 struct staleness_outcome *outcome);
 
 /* ---- Monte Carlo simulation ---- */
 
@@ -68,9 +68,11 @@ struct staleness_legs {
 /* Simulates `count` trials, and stores their outcomes in outcomes[]. Each of a
  * trial's 4n delays is drawn independently from the samples of its leg. The
  * draws use and advance *generator. */
-int staleness_many(const struct quorum_sizes *sizes,
-                   const struct staleness_legs *legs, struct prng *generator,
-                   struct staleness_outcome *outcomes, size_t count);
+[[nodiscard]] int staleness_many(const struct quorum_sizes *sizes,
+                                 const struct staleness_legs *legs,
+                                 struct prng *generator,
+                                 struct staleness_outcome *outcomes,
+                                 size_t count);
 
 /* Returns the fraction of outcomes in which the get is fresh if it starts t_us
  * after the put returns. The outcomes may be in any order. */
@@ -79,8 +81,8 @@ double staleness_fresh(const struct staleness_outcome *outcomes, size_t count,
 
 /* Finds the smallest time *t_us for which staleness_fresh returns at least
  * `share`, which is in 0 .. 1. */
-int staleness_wait(const struct staleness_outcome *outcomes, size_t count,
-                   double share, uint64_t *t_us);
+[[nodiscard]] int staleness_wait(const struct staleness_outcome *outcomes,
+                                 size_t count, double share, uint64_t *t_us);
 
 /* ---- Availability ---- */
 
@@ -93,8 +95,9 @@ struct staleness_availability {
 /* Computes the probabilities that enough replicas are up. Each of the n
  * replicas is up with probability `up`, independently of the others. The
  * results must be within 1e-9 of the exact values. */
-int staleness_available(const struct quorum_sizes *sizes, double up,
-                        struct staleness_availability *availability);
+[[nodiscard]] int
+staleness_available(const struct quorum_sizes *sizes, double up,
+                    struct staleness_availability *availability);
 
 /* ---- Robustness (full track only) ----
  *

@@ -101,17 +101,20 @@ const struct version_rules *coordinator_rules(const struct node *node);
  * such key. The key and set are borrowed until the handler returns or modifies
  * the store.
  * DYN_ENOENT: there is no such key. */
-int coordinator_next(struct node *node, struct env *env, struct slice after,
-                     struct slice *key, struct slice *set);
+[[nodiscard]] int coordinator_next(struct node *node, struct env *env,
+                                   struct slice after, struct slice *key,
+                                   struct slice *set);
 
 /* Merges a set into the set that this node holds as an owner, as "merge" does.
  * Stores the result in *held, which has the same lifetime as the set from
  * coordinator_next. Fails if `set` is corrupt or the result is too large. */
-int coordinator_merge(struct node *node, struct env *env, struct slice key,
-                      struct slice set, struct slice *held);
+[[nodiscard]] int coordinator_merge(struct node *node, struct env *env,
+                                    struct slice key, struct slice set,
+                                    struct slice *held);
 
 /* Removes the set that this node holds for a key as an owner, if any. */
-int coordinator_drop(struct node *node, struct env *env, struct slice key);
+[[nodiscard]] int coordinator_drop(struct node *node, struct env *env,
+                                   struct slice key);
 
 /* ---- Robustness (full track only) ----
  *

@@ -28,10 +28,10 @@ struct vclock_pair {
 };
 
 /* Creates an empty clock. */
-int vclock_open(struct vclock **clock);
+[[nodiscard]] int vclock_open(struct vclock **clock);
 
 /* Creates an independent copy of a clock. */
-int vclock_copy(struct vclock **copy, const struct vclock *clock);
+[[nodiscard]] int vclock_copy(struct vclock **copy, const struct vclock *clock);
 
 /* Frees the clock. NULL is allowed. */
 void vclock_close(struct vclock *clock);
@@ -39,11 +39,12 @@ void vclock_close(struct vclock *clock);
 /* Sets the node's counter and the entry's timestamp. The caller must pass a
  * counter that is strictly higher than the current one. An equal or lower
  * counter is an invalid argument. */
-int vclock_raise(struct vclock *clock, node_id node, uint64_t counter,
-                 uint64_t time_ms);
+[[nodiscard]] int vclock_raise(struct vclock *clock, node_id node,
+                               uint64_t counter, uint64_t time_ms);
 
 /* Increments the node's counter and sets the entry's timestamp. */
-int vclock_increment(struct vclock *clock, node_id node, uint64_t time_ms);
+[[nodiscard]] int vclock_increment(struct vclock *clock, node_id node,
+                                   uint64_t time_ms);
 
 /* Returns the node's counter, or 0 if the node has no entry. */
 uint64_t vclock_counter(const struct vclock *clock, node_id node);
@@ -73,7 +74,7 @@ int vclock_compare(const struct vclock *a, const struct vclock *b);
 /* Sets *into to the smallest clock that is >= both clocks. For each node, the
  * entry with the higher counter wins. If the counters are equal, the later
  * timestamp wins, so that replicas converge on the same encoding. */
-int vclock_merge(struct vclock *into, const struct vclock *from);
+[[nodiscard]] int vclock_merge(struct vclock *into, const struct vclock *from);
 
 /* ---- Encoding ----
  *
@@ -84,11 +85,12 @@ int vclock_merge(struct vclock *into, const struct vclock *from);
 /* Serialises the clock and sets *length to the length of the encoding.
  * DYN_ERANGE: the length exceeds `capacity`. *length is still set, so a caller
  * can pass NULL and 0 to query it. */
-int vclock_encode(const struct vclock *clock, uint8_t *bytes, size_t capacity,
-                  size_t *length);
+[[nodiscard]] int vclock_encode(const struct vclock *clock, uint8_t *bytes,
+                                size_t capacity, size_t *length);
 
 /* Creates a clock from the output of vclock_encode. */
-int vclock_decode(struct vclock **clock, const uint8_t *bytes, size_t length);
+[[nodiscard]] int vclock_decode(struct vclock **clock, const uint8_t *bytes,
+                                size_t length);
 
 /* ---- Truncation ---- */
 
@@ -96,7 +98,7 @@ enum { VCLOCK_PAIRS_MAX = 10 };
 
 /* Removes the entries with the earliest timestamps until at most `most` remain.
  * You may break ties in any way. */
-int vclock_truncate(struct vclock *clock, size_t most);
+[[nodiscard]] int vclock_truncate(struct vclock *clock, size_t most);
 
 /* The i-th write in a history, counting from 0. The tests compute its clock in
  * three steps:
@@ -126,13 +128,15 @@ struct vclock_history {
  * descends from `first`, meaning that it has read that version or one of its
  * descendants, and yet their clocks are concurrent. `most` is 1 ..
  * VCLOCK_PAIRS_MAX. */
-int vclock_false_conflict(struct vclock_history *history, size_t most);
+[[nodiscard]] int vclock_false_conflict(struct vclock_history *history,
+                                        size_t most);
 
 /* Builds a history in which truncation causes a lost write. Neither `first` nor
  * `second` descends from the other, and their untruncated clocks are
  * concurrent. With truncation, the clock of `first` precedes the clock of
  * `second`. */
-int vclock_lost_write(struct vclock_history *history, size_t most);
+[[nodiscard]] int vclock_lost_write(struct vclock_history *history,
+                                    size_t most);
 
 /* ---- Robustness (full track only) ----
  *

@@ -34,7 +34,7 @@ struct view_change {
 struct view; /* defined by your implementation */
 
 /* Creates a view with no changes. */
-int view_open(struct view **view);
+[[nodiscard]] int view_open(struct view **view);
 
 /* Frees the view. NULL is allowed. */
 void view_close(struct view *view);
@@ -44,11 +44,12 @@ void view_close(struct view *view);
  * or 1 in an empty view.
  * DYN_EEXIST: the joining node is already a member.
  * DYN_ENOENT: the leaving node is not a member. */
-int view_join(struct view *view, node_id by, node_id node, uint32_t weight);
-int view_leave(struct view *view, node_id by, node_id node);
+[[nodiscard]] int view_join(struct view *view, node_id by, node_id node,
+                            uint32_t weight);
+[[nodiscard]] int view_leave(struct view *view, node_id by, node_id node);
 
 /* Adds all changes in `from` to `into`. */
-int view_merge(struct view *into, const struct view *from);
+[[nodiscard]] int view_merge(struct view *into, const struct view *from);
 
 /* Returns the number of changes, and copies the first `capacity` of them to
  * changes[] in order. */
@@ -68,8 +69,9 @@ size_t view_members(const struct view *view, node_id *members, size_t capacity);
 /* Builds the ring that results from calling ring_join or ring_leave for every
  * change in order, even for those that are skipped when computing the members.
  * Changes that the ring rejects are ignored. */
-int view_ring(const struct view *view, const struct ring_config *config,
-              struct ring **ring);
+[[nodiscard]] int view_ring(const struct view *view,
+                            const struct ring_config *config,
+                            struct ring **ring);
 
 /* ---- Encoding ----
  *
@@ -85,14 +87,15 @@ int view_ring(const struct view *view, const struct ring_config *config,
 /* Serialises the view. Sets *length to the length of the encoding in bytes,
  * even on DYN_ERANGE.
  * DYN_ERANGE: the length exceeds `capacity`. */
-int view_encode(const struct view *view, uint8_t *bytes, size_t capacity,
-                size_t *length);
+[[nodiscard]] int view_encode(const struct view *view, uint8_t *bytes,
+                              size_t capacity, size_t *length);
 
 /* Computes the MD5 of the view's encoding. */
-int view_hash(const struct view *view, struct digest *hash);
+[[nodiscard]] int view_hash(const struct view *view, struct digest *hash);
 
 /* Creates a view from the output of view_encode. */
-int view_decode(struct view **view, const uint8_t *bytes, size_t length);
+[[nodiscard]] int view_decode(struct view **view, const uint8_t *bytes,
+                              size_t length);
 
 /* ---- Robustness (full track only) ----
  *

@@ -7,12 +7,12 @@
 #include "dynamo/vclock.h"
 
 /* Replaces *owned (slices.h) with the context for this key and clock. */
-int context_encode(struct slice key, const struct vclock *clock,
-                   struct slice *owned);
+[[nodiscard]] int context_encode(struct slice key, const struct vclock *clock,
+                                 struct slice *owned);
 
 /* Decodes a client's context, which may be empty. The caller closes *clock.
  * DYN_ECORRUPT: the context was modified, or belongs to another key. */
-int context_decode(struct slice key, struct slice context,
-                   struct vclock **clock);
+[[nodiscard]] int context_decode(struct slice key, struct slice context,
+                                 struct vclock **clock);
 
 #endif

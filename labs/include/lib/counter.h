@@ -8,9 +8,11 @@
 
 /* Reads the counter under the store key `name`, or 0 if it was never saved.
  * DYN_ECORRUPT: the key holds something other than a counter. */
-int counter_load(struct env *env, const char *name, uint64_t *value);
+[[nodiscard]] int counter_load(struct env *env, const char *name,
+                               uint64_t *value);
 
 /* Writes the counter with a single env_put, and returns that call's result. */
-int counter_save(struct env *env, const char *name, uint64_t value);
+[[nodiscard]] int counter_save(struct env *env, const char *name,
+                               uint64_t value);
 
 #endif

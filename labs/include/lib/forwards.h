@@ -23,8 +23,8 @@ enum forward_state forwards_lookup(struct forward_table *table, struct env *env,
 /* Marks a FORWARD_NEW put as running, which writes to the store. Once that
  * write is durable (env.h), the put is never FORWARD_NEW again.
  * DYN_ENOMEM: out of memory; the put is still new. */
-int forwards_begin(struct forward_table *table, struct env *env,
-                   struct forward_id id);
+[[nodiscard]] int forwards_begin(struct forward_table *table, struct env *env,
+                                 struct forward_id id);
 
 /* Records the result of a put in memory. Ignores a put that is not running. */
 void forwards_end(struct forward_table *table, struct forward_id id, int code);

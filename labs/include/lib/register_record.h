@@ -15,12 +15,14 @@ struct record {
  * version 0.0 and an empty value. The value is borrowed, as with env_get.
  * DYN_EINVAL: the key is empty or longer than KEY_SIZE_MAX.
  * DYN_ECORRUPT: the stored record is truncated. */
-int record_load(struct env *env, struct slice key, struct record *record);
+[[nodiscard]] int record_load(struct env *env, struct slice key,
+                              struct record *record);
 
 /* Replaces this node's record for a client's key, whatever its version. This is
  * a single env_put, under the store key "k" followed by `key`.
  * DYN_EINVAL: the size of the key or the value is out of range.
  * DYN_ENOMEM: out of memory. */
-int record_save(struct env *env, struct slice key, struct record record);
+[[nodiscard]] int record_save(struct env *env, struct slice key,
+                              struct record record);
 
 #endif

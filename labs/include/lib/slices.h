@@ -7,14 +7,12 @@
 
 #include "dynamo/slice.h"
 
-#include <stdbool.h>
-
 /* Returns whether two slices contain the same bytes. */
 bool slice_equal(struct slice a, struct slice b);
 
 /* Replaces *owned with a copy of `bytes`, which may point into *owned.
  * DYN_ENOMEM: out of memory; *owned is unchanged. */
-int slice_assign(struct slice *owned, struct slice bytes);
+[[nodiscard]] int slice_assign(struct slice *owned, struct slice bytes);
 
 /* Frees *owned and leaves it empty. */
 void slice_free(struct slice *owned);

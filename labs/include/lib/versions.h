@@ -16,30 +16,31 @@ struct version_store;
 
 /* Adds a new version, created by this node, to the set *owned. It supersedes
  * the versions that `context` covers. */
-int versions_put(struct version_store *store, struct env *env,
-                 struct slice *owned, const struct vclock *context,
-                 struct slice value);
+[[nodiscard]] int versions_put(struct version_store *store, struct env *env,
+                               struct slice *owned,
+                               const struct vclock *context,
+                               struct slice value);
 
 /* Merges `other` into the set *owned. */
-int versions_merge(struct version_store *store, struct slice *owned,
-                   struct slice other);
+[[nodiscard]] int versions_merge(struct version_store *store,
+                                 struct slice *owned, struct slice other);
 
 /* Extracts the values and the context clock of a set. The caller frees *values,
  * which is a single allocation, and closes *context. */
-int versions_read(struct version_store *store, struct slice set,
-                  struct slice **values, size_t *count,
-                  struct vclock **context);
+[[nodiscard]] int versions_read(struct version_store *store, struct slice set,
+                                struct slice **values, size_t *count,
+                                struct vclock **context);
 
 /* ---- In the node's store ---- */
 
 /* Replaces *owned with this node's set for the key, which may be empty. */
-int versions_load(struct version_store *store, struct env *env,
-                  struct slice key, struct slice *owned);
+[[nodiscard]] int versions_load(struct version_store *store, struct env *env,
+                                struct slice key, struct slice *owned);
 
 /* Merges `set` into this node's set for the key. The result is durable before
  * any later message or reply leaves the node (env.h).
  * DYN_ERANGE: the result would exceed STORE_VALUE_MAX bytes. */
-int versions_store(struct version_store *store, struct env *env,
-                   struct slice key, struct slice set);
+[[nodiscard]] int versions_store(struct version_store *store, struct env *env,
+                                 struct slice key, struct slice set);
 
 #endif

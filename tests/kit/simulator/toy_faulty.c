@@ -98,7 +98,7 @@ static void hasty_request(struct node *node, struct env *env,
         return;
     }
     send_reply(env, request, DYN_OK); /* the bug: replies before the write */
-    env_put(env, req->key, req->value);
+    (void)env_put(env, req->key, req->value);
 }
 
 const struct program hasty_program = {"hasty",        open_node,  hasty_request,
@@ -131,7 +131,7 @@ static void adder_message(struct node *node, struct env *env, node_id from,
         if (env_get(env, text("sum"), &value) == DYN_OK && value.size == 1)
             sum = value.data[0];
         sum++; /* the bug: duplicate messages are counted too */
-        env_put(env, text("sum"), (struct slice){&sum, 1});
+        (void)env_put(env, text("sum"), (struct slice){&sum, 1});
         send(env, from, MESSAGE_STORED, message->operation);
     }
 }
@@ -161,7 +161,7 @@ static int pair_open(struct node **node, const struct config *config,
     int rv = open_node(node, config, env);
 
     if (rv == DYN_OK && config->self == 1)
-        env_put(env, text("leads"), text("yes"));
+        (void)env_put(env, text("leads"), text("yes"));
     if (rv == DYN_OK)
         env_timer(env, PING_MS, 1, 0);
     return rv;
@@ -199,12 +199,12 @@ static void pair_timer(struct node *node, struct env *env, timer_id timer,
         return;
     if (node->self == 1 && silence_ms > STEP_DOWN_MS) {
         node->timed_out = true;
-        env_delete(env, text("leads"));
+        (void)env_delete(env, text("leads"));
     } else if (node->self == 2 && silence_ms > TAKE_OVER_MS) {
         /* The bug: node 2 assumes that node 1 has stepped down, but node 1 may
          * still be receiving pings. */
         node->timed_out = true;
-        env_put(env, text("leads"), text("yes"));
+        (void)env_put(env, text("leads"), text("yes"));
     }
 }
 

@@ -209,7 +209,7 @@ static void put(struct env *env, struct slice *in)
 {
     struct slice key = word(in);
 
-    env_put(env, key, rest(in));
+    (void)env_put(env, key, rest(in));
 }
 
 static void send_any_kind(const struct run *run, struct slice *in)
@@ -253,7 +253,7 @@ static void run_step(const struct run *run, struct slice in)
     if (is(name, "put"))
         put(run->env, &in);
     else if (is(name, "del"))
-        env_delete(run->env, word(&in));
+        (void)env_delete(run->env, word(&in));
     else if (is(name, "reply"))
         reply(run, rest(&in), rest(&in).size > 0 ? 1 : 0);
     else if (is(name, "note"))
@@ -361,7 +361,7 @@ static void reporter_message(struct node *node, struct env *env, node_id from,
         scripted_message(node, env, from, message);
         return;
     }
-    env_get(env, role_key, &role);
+    (void)env_get(env, role_key, &role);
     snprintf(text, sizeof text, "role: %.*s", (int)role.size, role.data);
     env_send(env, from,
              &(struct message){.kind = MESSAGE_STATUS,

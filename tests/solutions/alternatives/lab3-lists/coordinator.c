@@ -181,7 +181,7 @@ static struct slice load(struct env *env, struct slice key)
     struct store_key at = key_of_set(key);
     struct slice set = nothing;
 
-    env_get(env, key_view(&at), &set);
+    (void)env_get(env, key_view(&at), &set);
     return set;
 }
 
@@ -263,11 +263,11 @@ static int context_seal(struct slice key, const struct vclock *clock,
     size_t size = 0;
     uint8_t *bytes;
 
-    vclock_encode(clock, NULL, 0, &size);
+    (void)vclock_encode(clock, NULL, 0, &size);
     bytes = malloc(size + DIGEST_SIZE);
     if (bytes == NULL)
         return DYN_ENOMEM;
-    vclock_encode(clock, bytes, size, &size);
+    (void)vclock_encode(clock, bytes, size, &size);
     if (!seal_of(key, (struct slice){bytes, size}, &seal)) {
         free(bytes);
         return DYN_ENOMEM;
@@ -669,7 +669,7 @@ static void reading_count(struct node *node, struct env *env, struct task *task,
     free(adopt(answered).data);
     free(task->set.data);
     task->set = adopt(merged);
-    quorum_vote(task->votes, from, true);
+    (void)quorum_vote(task->votes, from, true);
 
     if (!task->answered && has_voted_enough(task))
         reading_answer(node, env, task);
@@ -726,7 +726,7 @@ static void reading_begin(struct node *node, struct env *env,
 static void writing_count(struct node *node, struct env *env, struct task *task,
                           node_id from)
 {
-    quorum_vote(task->votes, from, true);
+    (void)quorum_vote(task->votes, from, true);
     if (!task->answered && has_voted_enough(task))
         task_answer(node, env, task, DYN_OK);
     if (task->answered && all_have_voted(task))
@@ -1185,7 +1185,7 @@ static int bytes_of(const struct siblings *set, struct slice *bytes)
     uint8_t *block;
     int code;
 
-    siblings_encode(set, NULL, 0, &size);
+    (void)siblings_encode(set, NULL, 0, &size);
     block = malloc(size);
     if (block == NULL)
         return DYN_ENOMEM;
@@ -1210,7 +1210,7 @@ static int put_version(struct slice set, const struct vclock *context,
         code =
             siblings_put(held, context, node, time_ms, value, VCLOCK_PAIRS_MAX);
     if (code == DYN_OK) {
-        siblings_encode(held, NULL, 0, &size);
+        (void)siblings_encode(held, NULL, 0, &size);
         code = size > STORE_VALUE_MAX || siblings_count(held) > REPLY_VALUES_MAX
                    ? DYN_ERANGE
                    : bytes_of(held, made);

@@ -285,7 +285,7 @@ int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
 
     if (set == NULL || length == NULL || (bytes == NULL && capacity > 0))
         return DYN_EINVAL;
-    vclock_encode(set->clock, NULL, 0, &clock_size);
+    (void)vclock_encode(set->clock, NULL, 0, &clock_size);
     size = NUMBER_SIZE + clock_size + NUMBER_SIZE;
     for (const struct dotted *at = set->first; at != NULL; at = at->next)
         size += VERSION_SIZE + at->size;
@@ -295,7 +295,7 @@ int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
 
     bytes_write(bytes, NUMBER_SIZE, clock_size);
     bytes += NUMBER_SIZE;
-    vclock_encode(set->clock, bytes, clock_size, &clock_size);
+    (void)vclock_encode(set->clock, bytes, clock_size, &clock_size);
     bytes += clock_size;
     bytes_write(bytes, NUMBER_SIZE, set->count);
     bytes += NUMBER_SIZE;
@@ -420,11 +420,11 @@ static int bytes_of(const struct dvv *set, struct slice *bytes)
     size_t size = 0;
     uint8_t *block;
 
-    dvv_encode(set, NULL, 0, &size);
+    (void)dvv_encode(set, NULL, 0, &size);
     block = malloc(size);
     if (block == NULL)
         return DYN_ENOMEM;
-    dvv_encode(set, block, size, &size);
+    (void)dvv_encode(set, block, size, &size);
     *bytes = (struct slice){block, size};
     return DYN_OK;
 }
@@ -440,7 +440,7 @@ static int put_version(struct slice set, const struct vclock *context,
     if (code == DYN_OK)
         code = dvv_put(held, context, node, time_ms, value);
     if (code == DYN_OK) {
-        dvv_encode(held, NULL, 0, &size);
+        (void)dvv_encode(held, NULL, 0, &size);
         code = size > STORE_VALUE_MAX || held->count > REPLY_VALUES_MAX
                    ? DYN_ERANGE
                    : bytes_of(held, made);

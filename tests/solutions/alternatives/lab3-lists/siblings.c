@@ -55,7 +55,7 @@ static struct entry *entry_new(const struct vclock *clock, struct slice value)
     size_t clock_size = 0;
     struct entry *made;
 
-    vclock_encode(clock, NULL, 0, &clock_size);
+    (void)vclock_encode(clock, NULL, 0, &clock_size);
     made = malloc(sizeof *made + clock_size + value.size);
     if (made == NULL)
         return NULL;
@@ -66,7 +66,7 @@ static struct entry *entry_new(const struct vclock *clock, struct slice value)
         free(made);
         return NULL;
     }
-    vclock_encode(clock, made->bytes, clock_size, &clock_size);
+    (void)vclock_encode(clock, made->bytes, clock_size, &clock_size);
     if (value.size > 0)
         memcpy(made->bytes + clock_size, value.data, value.size);
     return made;
