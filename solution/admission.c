@@ -6,7 +6,6 @@
 #include "dynamo/err.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdlib.h>
 
 struct admission {
@@ -29,7 +28,7 @@ int admission_open(struct admission **admission,
     if (admission == NULL || config == NULL || config->begin_us > INT64_MAX ||
         config->period_us < 1 || config->period_us > ADMISSION_US_MAX ||
         config->window < 1 || config->window > ADMISSION_WINDOW_MAX ||
-        config->per_million > 1000000 ||
+        config->per_million > 1'000'000 ||
         config->threshold_us > ADMISSION_US_MAX || config->most < 1 ||
         config->most > ADMISSION_SLICES_MAX ||
         config->patience > ADMISSION_PATIENCE_MAX)

@@ -7,7 +7,6 @@
 
 #include <assert.h>
 #include <math.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 static bool is_call_count(uint32_t calls)
@@ -17,7 +16,7 @@ static bool is_call_count(uint32_t calls)
 
 static bool is_share(uint32_t per_million)
 {
-    return per_million >= 1 && per_million <= 999999;
+    return per_million >= 1 && per_million <= 999'999;
 }
 
 /* Returns the probability that at least one of `times` independent events
@@ -69,14 +68,14 @@ int fanout_percentile(const struct histogram *call, uint32_t calls,
 
         (void)histogram_bounds(bucket, &min_us, &max_us);
         (void)fanout_over(call, calls, max_us, &share);
-        if (is_at_most(share, 1000000 - per_million))
+        if (is_at_most(share, 1'000'000 - per_million))
             high = bucket;
         else
             low = bucket + 1;
     }
     (void)histogram_bounds(low, &min_us, &max_us);
     (void)histogram_percentile(call, 0, &shortest_us);
-    (void)histogram_percentile(call, 1000000, &longest_us);
+    (void)histogram_percentile(call, 1'000'000, &longest_us);
     if (min_us < shortest_us)
         min_us = shortest_us;
     if (max_us > longest_us)
