@@ -9,7 +9,6 @@
 #include "dynamo/err.h"
 
 #include <assert.h>
-#include <stdbool.h>
 
 /* The amount of credit that one hedged request consumes. */
 enum { SECOND_REQUEST_COST = 1000 };

@@ -6,7 +6,6 @@
 #include "dynamo/err.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdlib.h>
 
 /* A connection and the request that it currently carries. */

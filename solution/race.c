@@ -7,7 +7,6 @@
 #include "dynamo/err.h"
 #include "dynamo/hedge.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 
 /* Each get goes to the replica with the fewest requests in flight. If that

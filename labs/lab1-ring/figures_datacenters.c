@@ -11,7 +11,6 @@
 #include "dynamo/prng.h"
 #include "dynamo/ring.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -16,7 +16,6 @@
 #include "dynamo/detector.h"
 #include "dynamo/program.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,8 +5,6 @@
 #include "dynamo/program.h"
 #include "dynamo/ring.h"
 
-#include <stdbool.h>
-
 struct placement {
     const struct config *config;
     struct ring *ring; /* NULL until the first lab4_placement_set_ring */

@@ -13,7 +13,6 @@
 #include "dynamo/view.h"
 #include "placement.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* Other modules may read the fields, but must not modify them. */

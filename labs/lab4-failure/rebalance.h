@@ -12,7 +12,6 @@
 #include "dynamo/handoff.h"
 #include "placement.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -16,7 +16,6 @@
 #include "placement.h"
 #include "previous_rings.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct deferred_read;

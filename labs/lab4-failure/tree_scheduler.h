@@ -10,7 +10,6 @@
 
 #include "dynamo/antientropy.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -23,7 +23,6 @@
 #include "previous_rings.h"
 #include "rebalance.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct view_barrier {

@@ -42,7 +42,7 @@ static const struct figure {
 
 enum { FIGURES = sizeof all_figures / sizeof all_figures[0] };
 
-static _Noreturn void usage(void)
+[[noreturn]] static void usage(void)
 {
     (void)fprintf(stderr, "usage: figures [--pages=1000..10000000] [--seed=K] "
                           "[--only=stall]\n");

@@ -10,7 +10,6 @@
 
 #include <inttypes.h>
 #include <math.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -29,7 +28,7 @@ struct options {
  * The messages name functions rather than lab parts, since a course may omit a
  * part. */
 
-static inline _Noreturn void fail(const char *function, const char *problem)
+[[noreturn]] static inline void fail(const char *function, const char *problem)
 {
     (void)fprintf(stderr,
                   "figures: %s %s, so a figure is skipped "
@@ -40,7 +39,7 @@ static inline _Noreturn void fail(const char *function, const char *problem)
 
 /* Exits with a status that labs/experiments/program.py treats as "not
  * implemented" rather than as a failure. */
-static inline _Noreturn void stop_at_stub(const char *function)
+[[noreturn]] static inline void stop_at_stub(const char *function)
 {
     (void)fprintf(stderr,
                   "figures: %s is not implemented yet, so a figure is "

@@ -9,7 +9,6 @@
 #include "dynamo/err.h"
 #include "dynamo/histogram.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -271,7 +271,8 @@ static void reset_signals(void)
     sigprocmask(SIG_SETMASK, &none, NULL);
 }
 
-static _Noreturn void confine_and_exec(const struct settings *s, char **command)
+[[noreturn]] static void confine_and_exec(const struct settings *s,
+                                          char **command)
 {
     reset_signals();
     umask(077);

@@ -13,7 +13,6 @@
 #define _GNU_SOURCE /* every file must include this header first */
 #endif
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/types.h>
@@ -40,7 +39,7 @@ enum { CONFINE_FAILED = 125 };
 
 /* Prints "confine: " and the message, followed by strerror(error) if `error` is
  * not 0. Then exits with CONFINE_FAILED. */
-_Noreturn void fatal_error(int error, const char *format, ...)
+[[noreturn]] void fatal_error(int error, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
 /* ---- files.c ---- */

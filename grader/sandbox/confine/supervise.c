@@ -117,7 +117,7 @@ static void report(const struct watch *watch, int status, const char *stopped)
 /* Exits with the same status or signal as the command. Bubblewrap and the shell
  * report a fatal signal as 128 plus its number, so such an exit code is
  * converted back into the signal. */
-static _Noreturn void exit_like_command(int status)
+[[noreturn]] static void exit_like_command(int status)
 {
     int code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
     int number = WIFSIGNALED(status) ? WTERMSIG(status) : code - 128;
@@ -183,8 +183,8 @@ static void print_reason(const struct watch *watch, const char *stopped)
                 (unsigned long long)watch->memory_kb / 1024);
 }
 
-static _Noreturn void monitor(const struct watch *watch, pid_t command,
-                              const sigset_t *awaited)
+[[noreturn]] static void monitor(const struct watch *watch, pid_t command,
+                                 const sigset_t *awaited)
 {
     uint64_t start_ms = now_ms();
     const char *stopped = NULL;

@@ -10,7 +10,6 @@
 
 #include "dynamo/message.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* ---- Calls from the runtime ----

@@ -4,7 +4,6 @@
 #ifndef BASE_PROGRAMS_H
 #define BASE_PROGRAMS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The messages that a program exchanges. The protocol selects the monitors, the

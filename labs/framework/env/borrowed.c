@@ -2,7 +2,6 @@
 
 #include "dynamo/err.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -10,8 +10,6 @@
 #include "dynamo/env.h"
 #include "store/store.h"
 
-#include <stdbool.h>
-
 enum effect_kind {
     EFFECT_SEND = 1, /* to, bytes (an encoded message) */
     EFFECT_REPLY,    /* id (of the request), bytes (an encoded reply) */

@@ -1,6 +1,5 @@
 #include "env/find_program.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

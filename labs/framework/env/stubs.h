@@ -5,8 +5,6 @@
 
 #include "dynamo/env.h"
 
-#include <stdbool.h>
-
 /* Returns `rv`, the result of `function`. If it is DYN_ETODO, logs the name of
  * the function, and replaces DYN_ENOMEM with DYN_ETODO in the replies and
  * messages of the current event. A handler that gets NULL from pending_open

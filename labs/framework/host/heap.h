@@ -10,7 +10,6 @@
 #ifndef HOST_HEAP_H
 #define HOST_HEAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Noreturn void host_fail(const char *message)
+[[noreturn]] void host_fail(const char *message)
 {
     fprintf(stderr, "host: %s\n", message);
     _Exit(64);

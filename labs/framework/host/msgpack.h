@@ -10,7 +10,6 @@
 
 #include "dynamo/slice.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -46,6 +45,6 @@ void write_bytes(struct writer *writer, const uint8_t *data, size_t size);
 uint8_t *reserve_bytes(struct writer *writer, size_t size);
 
 /* Prints the message to stderr and exits with status 64. */
-_Noreturn void host_fail(const char *message);
+[[noreturn]] void host_fail(const char *message);
 
 #endif

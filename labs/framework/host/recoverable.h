@@ -8,8 +8,6 @@
 #ifndef HOST_RECOVERABLE_H
 #define HOST_RECOVERABLE_H
 
-#include <stdbool.h>
-
 /* Sets whether these errors are ignored. Initially, they terminate the host
  * with a report. */
 void recoverable_ignore(bool on);

@@ -5,7 +5,6 @@
 #include "dynamo/err.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -4,7 +4,6 @@
 #include "dynamo/err.h"
 #include "dynamo/siblings.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

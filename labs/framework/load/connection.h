@@ -10,7 +10,6 @@
 #include "load/server_response.h"
 #include "runtime/buffer.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <uv.h>

@@ -1,7 +1,6 @@
 #define _GNU_SOURCE
 #include "load/count_response.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 enum { NS_IN_US = 1000 };

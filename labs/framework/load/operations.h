@@ -8,7 +8,6 @@
 
 #include "load/zipf.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

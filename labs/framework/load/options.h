@@ -4,7 +4,6 @@
 
 #include "load/operations.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -5,8 +5,6 @@
 #include "load/value.h"
 #include "runtime/buffer.h"
 
-#include <stdbool.h>
-
 /* Appends the writer's next operation to `buffer` as a GET or SET command.
  * Returns false if out of memory. */
 bool request_write(struct buffer *buffer, const struct writer *writer,

@@ -8,7 +8,6 @@
 #include "load/schedule.h"
 #include "load/value.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/socket.h>

@@ -8,7 +8,6 @@
 
 #include "dynamo/prng.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Owns no resources, and can be copied. */

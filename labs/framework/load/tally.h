@@ -6,7 +6,6 @@
 #include "load/operations.h"
 #include "runtime/latency.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #include "dynamo/prng.h"
 
 #include <inttypes.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 

@@ -11,7 +11,6 @@
 #ifndef RUNTIME_BUDGET_H
 #define RUNTIME_BUDGET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

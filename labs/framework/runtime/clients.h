@@ -15,7 +15,6 @@
 #include "runtime/counts.h"
 #include "runtime/redis.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 

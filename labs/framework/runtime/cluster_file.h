@@ -5,7 +5,6 @@
 
 #include "runtime/secret.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

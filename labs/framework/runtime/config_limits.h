@@ -5,7 +5,6 @@
 
 #include "dynamo/program.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { CONFIG_WHY_SIZE = 256 };

@@ -4,7 +4,6 @@
 #ifndef RUNTIME_CONNECTION_LIMITS_H
 #define RUNTIME_CONNECTION_LIMITS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { CLIENTS_MAX = 1024 };

@@ -30,7 +30,6 @@
 #include "dynamo/slice.h"
 #include "store/wal_format.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -10,7 +10,6 @@
 #include "runtime/log.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>

@@ -3,7 +3,6 @@
 #ifndef RUNTIME_KEEPALIVE_H
 #define RUNTIME_KEEPALIVE_H
 
-#include <stdbool.h>
 #include <uv.h>
 
 enum { PEER_TIMEOUT_MS = 5000, CLIENT_TIMEOUT_MS = 120000 };

@@ -4,7 +4,6 @@
 
 #include "dynamo/node.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 

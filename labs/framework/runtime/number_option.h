@@ -13,7 +13,7 @@ uint64_t number_option(struct argp_state *state, const char *name,
 /* Reports a usage error and exits, like argp_error. If state->hook is set, the
  * option came from a file, and the hook is its location, such as "file:3". The
  * options that `format` names are then printed without their dashes. */
-_Noreturn void option_error(struct argp_state *state, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
+[[noreturn]] void option_error(struct argp_state *state, const char *format,
+                               ...) __attribute__((format(printf, 2, 3)));
 
 #endif

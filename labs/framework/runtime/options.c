@@ -10,7 +10,6 @@
 
 #include <argp.h>
 #include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -534,7 +533,7 @@ static void select_node(struct node_options *options)
         cluster_file_resolve(file, data, options->data, sizeof options->data);
 }
 
-static _Noreturn void print_password(const struct cluster_file *file)
+[[noreturn]] static void print_password(const struct cluster_file *file)
 {
     if (file->secret.size == 0)
         cluster_file_fail(

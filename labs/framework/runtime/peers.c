@@ -35,7 +35,6 @@
 #include "runtime/write_out.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

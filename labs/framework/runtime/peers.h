@@ -12,7 +12,6 @@
 #include "runtime/node_folder.h"
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <uv.h>

@@ -8,7 +8,6 @@
 #include "runtime/call.h"
 #include "runtime/redis.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <uthash.h>
 

@@ -19,7 +19,6 @@
 #include "dynamo/node.h"
 #include "runtime/cluster_file.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,8 +8,6 @@
 #include "runtime/redis_parser.h"
 #include "runtime/redis_state.h"
 
-#include <stdbool.h>
-
 /* Determines how the program's reply is formatted for the client. */
 enum response_form {
     RESPONSE_VALUE, /* GET: the value, nil, or an error if there are siblings */

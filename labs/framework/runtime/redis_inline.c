@@ -3,7 +3,6 @@
 #include "dynamo/err.h"
 
 #include <ctype.h>
-#include <stdbool.h>
 
 static uint8_t next(struct slice *line)
 {

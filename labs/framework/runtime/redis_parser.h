@@ -7,7 +7,6 @@
 #include "dynamo/slice.h"
 #include "runtime/buffer.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum {

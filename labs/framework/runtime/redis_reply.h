@@ -5,7 +5,6 @@
 #include "dynamo/slice.h"
 #include "runtime/buffer.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 void resp_bulk(struct buffer *response, struct slice bytes);

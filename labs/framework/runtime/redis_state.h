@@ -9,8 +9,6 @@
 #include "runtime/latency.h"
 #include "runtime/secret.h"
 
-#include <stdbool.h>
-
 /* Information about the node, for INFO and for capability checks. The pointers
  * are not owned. */
 struct node_info {

@@ -5,8 +5,6 @@
 #include "runtime/buffer.h"
 #include "runtime/redis_parser.h"
 
-#include <stdbool.h>
-
 /* Writes a response and returns true if the command starts, ends or is part of
  * a transaction. *in_multi is per-connection state: initially false, and true
  * from MULTI until EXEC or DISCARD. */

@@ -8,7 +8,6 @@
 
 #include "dynamo/slice.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,8 +8,6 @@
 
 #include "dynamo/slice.h"
 
-#include <stdbool.h>
-
 #define SECRET_COMMAND                                                         \
     "(umask 077; head -c 32 /dev/urandom | base64 >cluster.secret)"
 

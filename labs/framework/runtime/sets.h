@@ -11,7 +11,6 @@
 
 #include "runtime/pipeline.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <uthash.h>
 

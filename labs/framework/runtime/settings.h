@@ -4,8 +4,6 @@
 
 #include "runtime/options.h"
 
-#include <stdbool.h>
-
 enum { SETTINGS_SIZE = 950, SETTING_SIZE = 128 };
 
 enum settings_kind {

@@ -3,7 +3,6 @@
 #ifndef RUNTIME_SOCKET_OWNER_H
 #define RUNTIME_SOCKET_OWNER_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 /* Returns true if the kernel supports the lookup. `listener` must be a

@@ -4,7 +4,6 @@
 #include "dynamo/err.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <uthash.h>
 #include <utlist.h>

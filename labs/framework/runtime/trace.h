@@ -13,8 +13,6 @@
 #include "runtime/clients.h"
 #include "runtime/options.h"
 
-#include <stdbool.h>
-
 struct trace;
 
 /* Opens the trace file. Sets *trace to NULL if tracing is disabled; all other

@@ -3,8 +3,6 @@
 #ifndef STORE_ERRORS_H
 #define STORE_ERRORS_H
 
-#include <stdbool.h>
-
 /* LMDB's errors are below -30000, and errno values are positive. */
 enum {
     STORE_LOG_MISSING = -1,

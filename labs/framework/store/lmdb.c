@@ -29,7 +29,6 @@
 #include <fcntl.h>
 #include <lmdb.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>

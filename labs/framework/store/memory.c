@@ -9,7 +9,6 @@
 #include "dynamo/prng.h"
 
 #include <assert.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -14,8 +14,6 @@
 #include "dynamo/err.h"
 #include "dynamo/slice.h"
 
-#include <stdbool.h>
-
 struct store;
 
 /* All functions return DYN_OK on success and may fail with DYN_EIO. Writes may

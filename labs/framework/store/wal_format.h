@@ -33,7 +33,6 @@
 #include "dynamo/node.h"
 #include "dynamo/slice.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

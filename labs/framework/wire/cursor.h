@@ -12,7 +12,6 @@
 
 #include "dynamo/slice.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct cursor {

@@ -17,8 +17,6 @@
 #include "dynamo/err.h"
 #include "dynamo/message.h"
 
-#include <stdbool.h>
-
 /* Each encoder returns the encoded length, and writes to `buf` only if the
  * encoding fits in `capacity`. `buf` may be NULL if `capacity` is 0.
  *

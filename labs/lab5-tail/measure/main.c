@@ -26,7 +26,7 @@ static const struct experiment {
     {"hedging", measure_hedging, measure_check_hedge},
 };
 
-static _Noreturn void usage(void)
+[[noreturn]] static void usage(void)
 {
     measure_fail(EXIT_USAGE, "usage:",
                  "lab5-measure "

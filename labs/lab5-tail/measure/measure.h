@@ -12,7 +12,6 @@
 
 #include "dynamo/histogram.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -54,7 +53,8 @@ void measure_check_hedge(void);
 
 /* ---- Helpers (report.c) ---- */
 
-_Noreturn void measure_fail(int status, const char *subject, const char *text);
+[[noreturn]] void measure_fail(int status, const char *subject,
+                               const char *text);
 /* Fails unless `code`, the result of `function`, is DYN_OK. */
 void measure_need(int code, const char *function);
 /* Returns false for DYN_ENOENT, and otherwise acts like measure_need. */

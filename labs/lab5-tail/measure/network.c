@@ -41,7 +41,7 @@ struct measure_network {
     uint64_t active_us;
 };
 
-static _Noreturn void store_failed(const char *text)
+[[noreturn]] static void store_failed(const char *text)
 {
     measure_fail(EXIT_STORE, "The store", text);
 }

@@ -9,7 +9,8 @@
 #include <time.h>
 #include <unistd.h>
 
-_Noreturn void measure_fail(int status, const char *subject, const char *text)
+[[noreturn]] void measure_fail(int status, const char *subject,
+                               const char *text)
 {
     (void)fprintf(stderr, "%s %s.\n", subject, text);
     _exit(status); /* skips the leak check if a sanitizer is linked in */

@@ -33,7 +33,7 @@ enum {
 struct chunk {
     struct chunk *next;
     size_t used; /* in bytes */
-    _Alignas(16) char bytes[CHUNK_SIZE];
+    alignas(16) char bytes[CHUNK_SIZE];
 };
 
 struct direct_heap {
