@@ -179,7 +179,8 @@ def test_only_stubs_in_use_are_listed(
 def test_a_missing_return_is_an_error_in_every_folder(tmp_path: Path) -> None:
     home = class_folder(tmp_path / "labs", "lab1")
     append(home / "starter/ring.c", "int f(int a) { if (a) return 1; a++; }")
-    assert "error: 'f'" in make(home, "handin", status=2)
+    assert "add the missing return" in make(home, "handin", status=2)
 
     (home / ".self-study").touch()
-    assert "error: 'f'" in make(home, "build/hosts/starter/lab1/host", status=2)
+    output = make(home, "build/hosts/starter/lab1/host", status=2)
+    assert "add the missing return" in output

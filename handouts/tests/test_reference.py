@@ -40,7 +40,7 @@ def test_only_the_table_in_a_comment_is_preformatted() -> None:
 
 def test_the_index_has_all_functions_and_error_codes() -> None:
     code = "\n".join(header.text for header in HEADERS.values())
-    declared = re.findall(r"(?m)^(?!typedef)[a-z][^;(#{]*?(\w+)\([^;]*\);", code)
+    declared = re.findall(r"(?m)^(?!typedef)[a-z[][^;(#{]*?(\w+)\([^;]*\);", code)
     assert len(declared) > 150
     names = [*declared, "DYN_ETODO"]
     assert [name for name in names if f">{name}<" not in PAGES["index.html"]] == []

@@ -14,7 +14,8 @@ from labs.course.starter import PROVIDED, provided_files
 
 SECTION = re.compile(r"^/\* ---- (.*?)(?: \([^)]*\))? ----", re.MULTILINE)
 FUNCTION = re.compile(
-    r"^(?!typedef\b|#)[a-z][\w \n]*?[ *](?P<name>\w+)\((?!\*)[^;{}]*(?:;|\n\{)",
+    r"^(?!typedef\b|#)(?:\[\[nodiscard\]\] )?[a-z][\w \n]*?[ *\n]"
+    r"(?P<name>\w+)\((?!\*)[^;{}]*(?:;|\n\{)",
     re.MULTILINE,
 )
 # Matches the URL of a link from a handout to a header.

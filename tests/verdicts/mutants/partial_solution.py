@@ -80,7 +80,9 @@ def prototypes() -> dict[str, tuple[str, str]]:
         match[1]: (header.name, match[0])
         for header in (ROOT / "labs/include/dynamo").glob("*.h")
         for match in re.finditer(
-            r"^(?!static)[a-z][\w *]*?(\w+)\([^;{]*\)(?=;)", header.read_text(), re.M
+            r"^(?!static)[a-z][\w *\n]*?(\w+)\([^;{]*\)(?=;)",
+            header.read_text().replace("[[nodiscard]] ", ""),
+            re.M,
         )
     }
 
