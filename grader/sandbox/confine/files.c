@@ -1,8 +1,8 @@
 /* files.c: restricts file access with Landlock.
  *
  * The C library has no wrappers for the Landlock system calls. The installed
- * headers may be older than the kernel, and Debian 11's predate Landlock, so
- * the structures and flags of its ABI are defined here. */
+ * headers may be older than the kernel, and conda's predate Landlock, so the
+ * structures and flags of its ABI are defined here. */
 #include "confine.h"
 
 #include <errno.h>

@@ -114,14 +114,14 @@ def test_a_refused_bubblewrap_does_not_hide_a_working_one(home):
     assert detect(Options.confine).name == "full"
 
 
-OLD_GCC = f'case $1 in -dumpversion) echo 11 ;; *) exec {GCC} "$@" ;; esac'
+OLD_GCC = f'case $1 in -dumpversion) echo 15 ;; *) exec {GCC} "$@" ;; esac'
 
 
 def test_an_old_compiler_grades_nothing(home, course, monkeypatch):
     install(home, {"bin/gcc": OLD_GCC})
     monkeypatch.setenv("PATH", str(home / "bin"))
     course.add_submission("ada")
-    with pytest.raises(GraderError, match="put GCC 16 first in PATH"):
+    with pytest.raises(GraderError, match="need GCC 16 or later"):
         course.grade()
     assert not list(course.out.glob("results/*.json"))
 
