@@ -7,6 +7,9 @@ and its prerequisites have not been built, the report names the make target to r
 from __future__ import annotations
 
 import os
+import platform
+import shutil
+import sys
 from collections.abc import Generator, Iterable
 from pathlib import Path
 from typing import Any
@@ -28,6 +31,16 @@ MODULES = {
 PROGRAMS = {
     name: name for name in ("clang-format", "cmark-gfm", "pandoc", "redis-server")
 }
+
+CAN_PACKAGE_FOR_GRADESCOPE = (
+    shutil.which("micromamba") is not None
+    and platform.machine() == "x86_64"
+    and not os.path.isdir(f"{sys.prefix}/conda-meta")
+)
+packages_for_gradescope = pytest.mark.skipif(
+    not CAN_PACKAGE_FOR_GRADESCOPE,
+    reason="requires micromamba, on x86_64 and outside a conda environment",
+)
 
 
 def skip_reason(error: BaseException | None) -> str | None:

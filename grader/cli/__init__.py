@@ -28,6 +28,7 @@ commands        the other commands
 output          writes the gradebook and the pages, and prints warnings
 examples        assembles example submissions
 gradescope      the package-gradescope command
+gradescope_check  stops package-gradescope if its zip file would not work
 gradescope_run  the gradescope-run command
 autograder      writes the zip file of the Gradescope autograder
 installed       runs make to build what a command needs

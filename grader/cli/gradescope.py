@@ -15,6 +15,7 @@ from grader.cli import (
     arguments,
     autograder,
     class_setup,
+    gradescope_check,
     handout,
     installed,
     rules_guard,
@@ -31,7 +32,7 @@ from grader.results.score import Scheme
 from grader.results.seeds import Seeds
 from grader.results.settings import StoredOptions
 from grader.scores import class_results
-from labs.course import frozen, prebuilt_judges
+from labs.course import frozen
 from labs.course.course_file import Course
 from labs.course.lab import ROOT, Lab, total
 from labs.course.syllabus import describe_selection
@@ -109,8 +110,9 @@ def package_gradescope(args: argparse.Namespace) -> int:
     handout.warn_without_course(args)
     if args.course.is_implicit:
         setups = [_without_course(lab, args) for lab in arguments.labs(args)]
+        gradescope_check.before_building(args)
     else:
-        setups = handout.freeze(args)
+        setups = handout.freeze(args, lambda: gradescope_check.before_building(args))
     labs = [setup.lab for setup in setups]
     flags = _stored_flags(setups)
     flags += [f"--sandbox={args.sandbox}"] if args.sandbox else []
@@ -123,23 +125,18 @@ def package_gradescope(args: argparse.Namespace) -> int:
         print(lab.label + describe_selection(lab), file=sys.stderr)
     name = "-".join(lab.slug for lab in labs)
     target = Path(args.to or args.course.folder / f"gradescope-{name}.zip")
-    build, cross = installed.judges(labs), None
+    build = packaged = installed.judges(labs)
     if platform.machine() != autograder.MACHINE:
-        cross = installed.cross_judges(labs, autograder.MACHINE)
-    if not prebuilt_judges.are_portable(labs[0], cross or build):
-        print(
-            "Warning: the judges need this system's shared libraries, so they may not "
-            "start on Gradescope. Build the zip file on Debian instead.",
-            file=sys.stderr,
-        )
+        packaged = installed.cross_judges(labs, autograder.MACHINE)
+    programs = autograder.judges(labs, packaged)
+    gradescope_check.require_static(programs)
+    programs["micromamba"] = gradescope_check.micromamba()
     secrets = {setup.lab.id: _seeds(setup, build / "judge") for setup in setups}
     comment = b""
     if not args.course.is_implicit:
         built = {lab.id: _fingerprint(args.course, lab.id) for lab in labs}
         comment = json.dumps(built).encode()
-    count = autograder.package(
-        labs, target, ROOT, secrets, build, cross, flags=flags, comment=comment
-    )
+    count = autograder.package(labs, target, programs, ROOT, secrets, flags, comment)
     options = setups[0].options
     points = options.autograder_points or total(maximums)
     minutes = options.autograder_timeout or DEFAULT_TIMEOUT

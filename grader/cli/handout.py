@@ -8,6 +8,7 @@ import os
 import shlex
 import shutil
 import sys
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from hashlib import sha256
@@ -68,10 +69,14 @@ def has_current_rules(course: Course, lab_id: str) -> bool:
     return lab_id in invalid_labs() or _stored_lab(course, lab_id).has_current_rules
 
 
-def freeze(args: argparse.Namespace) -> list[Setup]:
-    """Freezes the selected labs, unless they are frozen already."""
+def freeze(
+    args: argparse.Namespace, check: Callable[[], None] = lambda: None
+) -> list[Setup]:
+    """Freezes the selected labs, unless they are frozen already. `check` runs after the
+    class's own checks, and before anything is stored."""
     setups = _setups(args)
     kit_check.before_publishing(args.course, (setup.lab for setup in setups))
+    check()
     arguments.remember(args, setups)
     for setup in setups:
         adjustments.create(args.course, setup.out)

@@ -124,6 +124,11 @@ def judges(labs: Sequence[Lab]) -> Path:
     return ROOT / "build"
 
 
+def check_static_linking(machine: str) -> None:
+    """Raises GraderError unless this system can link static judges for `machine`."""
+    _make("check-static-linking", f"MACHINE={machine}")
+
+
 def cross_judges(labs: Sequence[Lab], machine: str) -> Path:
     """Builds the labs' judges for another architecture. Returns their build folder."""
     print(f"Compiling the judges for {machine}.", file=sys.stderr)

@@ -59,12 +59,15 @@ def tools(lab: Lab) -> list[str]:
     return names
 
 
+def is_static(program: bytes) -> bool:
+    """A dynamically linked program needs the same shared libraries at the same paths.
+    It names its loader in its first page."""
+    return b"/ld-linux" not in program[:4096]
+
+
 def are_portable(lab: Lab, build: Path) -> bool:
-    """Returns whether the lab's judge in `build` is statically linked. A dynamically
-    linked judge needs the same shared libraries at the same paths."""
-    programs = read(judges(lab, ["public"]), build, "").values()
-    # A dynamically linked program names its loader in its first page.
-    return not any(b"/ld-linux" in program[:4096] for program in programs)
+    """Returns whether the lab's judge in `build` is statically linked."""
+    return all(map(is_static, read(judges(lab, ["public"]), build, "").values()))
 
 
 def read(names: Iterable[str], build: Path, machine: str) -> dict[str, bytes]:

@@ -125,12 +125,11 @@ check_conda() {
         enter pivot su student -c 'cd ~/dynamo-labs && sh tests/kit/conda.sh mixed'
 }
 
-# Gradescope's containers have no namespaces, so this uses a chroot. Its default image is too
-# old to compile the judges, so setup.sh must not install their build dependencies.
+# Gradescope's containers have no namespaces, so this uses a chroot. Packaging needs
+# micromamba.
 check_gradescope() {
     /usr/bin/python3 -B -m tests.kit.gradescope prepare "$1" "$folder" &&
-        enter chroot sh -c 'cd /autograder && sh source/setup.sh >setup.log && ! command -v g++ &&
-            sh source/run_autograder' &&
+        enter chroot sh -c 'cd /autograder && sh source/setup.sh >setup.log && sh source/run_autograder' &&
         /usr/bin/python3 -B -m tests.kit.gradescope compare "$1" "$folder"
 }
 

@@ -20,6 +20,7 @@ from grader.tests.support.course import HIDDEN, call, grade
 from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.support.sample_results import graded
 from labs.course.merged_source import whole
+from tests.prerequisites import packages_for_gradescope
 from tests.support import write_files
 
 
@@ -146,6 +147,7 @@ def test_the_score_fits_the_assignment(course, available, words, score):
     assert not table or sum(test["score"] for test in table["tests"]) == score
 
 
+@packages_for_gradescope
 def test_the_suggested_command_packages_for_the_assignment(
     tmp_path, capsys, monkeypatch
 ):

@@ -343,7 +343,6 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
         "grader/tests/x.py",
         "solution/ring.c",
         "solution/quorum.c",
-        "build/confine",
         "build/judge/lab1-public",
         "build/judge/lab1-hidden",
     ):
@@ -351,7 +350,8 @@ def test_gradescope_package(course: Course, tmp_path: Path) -> None:
         (root / name).write_text(name)
     target = tmp_path / "a.zip"
     seeds = Seeds("0x0000000000000007", "key")
-    autograder.package([course.lab], target, root, {"lab1": seeds})
+    programs = autograder.judges([course.lab], root / "build")
+    autograder.package([course.lab], target, programs, root, {"lab1": seeds})
     with zipfile.ZipFile(target) as file:
         names = file.namelist()
         output = file.read("run_autograder").decode()

@@ -27,6 +27,7 @@ from tests.kit.journeys.clone import (
     install_broken_cross_compiler,
 )
 from tests.kit.journeys.same_cases import IS_PORTABLE, OTHER_MACHINE, check_same_cases
+from tests.prerequisites import CAN_PACKAGE_FOR_GRADESCOPE
 from tests.support import ROOT, git, make, run
 from tests.thorough import is_thorough
 
@@ -181,8 +182,7 @@ def handle_appeal(instructor):
 
 
 def check_gradescope_seeds(instructor):
-    output = instructor("dynamo-labs package-gradescope --lab lab2")
-    assert ("shared libraries" not in output) == IS_PORTABLE
+    instructor("dynamo-labs package-gradescope --lab lab2")
     with zipfile.ZipFile(instructor.folder / "gradescope-lab2-quorum.zip") as bundle:
         packaged = bundle.read("labs/lab2-quorum/.seeds.json")
         assert bundle.getinfo("run_autograder").external_attr >> 16 & 0o111
@@ -285,7 +285,8 @@ def test_a_class(tmp_path):
         "quinn": [pytest.approx((result["score"] + 5) / 2, abs=0.006)],
         "icole": [50],
     }
-    check_gradescope_seeds(instructor)
+    if CAN_PACKAGE_FOR_GRADESCOPE:
+        check_gradescope_seeds(instructor)
     check_upcoming_deadline(instructor)
     if CROSS_COMPILES:
         if is_thorough():

@@ -14,6 +14,7 @@ from labs.course.lab import ROOT
 from labs.course.lab_loader import lab_of
 from tests.kit.browser import headless_chromium
 from tests.kit.step.driver import Page, serving
+from tests.prerequisites import CAN_PACKAGE_FOR_GRADESCOPE
 from tests.support import PYTHON, run
 from tests.thorough import sampled
 
@@ -106,7 +107,8 @@ def test_answers_earn_points_only_if_the_course_says_so(tmp_path):
     shutil.copy(home / "build/handin-lab2.tar.gz", download / "ada.tar.gz")
     grader("grade", download, "--course", course)
     assert grade() == (4, 106)
-    assert score_on_gradescope(course, home / "starter", tmp_path / "autograder") == 4
+    if CAN_PACKAGE_FOR_GRADESCOPE:
+        assert score_on_gradescope(course, home / "starter", tmp_path / "box") == 4
 
 
 def score_on_gradescope(course, submission, folder):
@@ -117,11 +119,9 @@ def score_on_gradescope(course, submission, folder):
     # This replaces setup.sh, which installs packages.
     for name in ("kit", "reference"):
         shutil.copytree(ROOT / "build" / name, source / "build" / name)
-    (confine,) = source.glob("labs/judges/*/confine")
-    for program in confine.parent.iterdir():
+    shutil.copy(ROOT / "build/confine", source / "build")
+    for program in (source / "build/judge").iterdir():
         program.chmod(0o755)
-    confine.rename(source / "build/confine")
-    confine.parent.rename(source / "build/judge")
     shutil.copytree(submission, folder / "submission")
     grader("gradescope-run", "--lab=lab2", "--folder", folder, kit=source)
     return json.loads((folder / "results/results.json").read_text())["score"]
