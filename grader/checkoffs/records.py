@@ -124,7 +124,7 @@ def outdated_warnings(course_results: Sequence[LabResults]) -> list[str]:
             and submission_of(row.entries[index].result) not in drawn[row.student.file]
         ]
         if names:
-            version = f" of version {other_rules.LAST_VERSION}"
+            version = f" of {other_rules.release(lab_results.lab)}"
             version = "" if lab_results.lab.has_current_rules else version
             warnings.append(
                 f"the check-off keys for {lab_results.lab.id} are not based on the "

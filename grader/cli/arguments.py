@@ -204,13 +204,15 @@ def remember(
     if args.new_teams and (given is None or len(setups) > 1):
         raise GraderError("--new-teams requires --roster, and one lab named with --lab")
     _update_settings(args, setups, export)
+    grades = args.command in ("grade", "regrade", "sync")
     for setup in setups:
+        if grades and not setup.lab.has_current_rules:
+            continue  # another release must still be able to grade a skipped lab
         migrations.convert_records(setup.out)
         migrations.record_checkoff_column(
             args.course, setup.out, written_cells.last_grades
         )
         # Record the grades and marks before anything that they depend on changes.
-        grades = args.command in ("grade", "regrade", "sync")
         if setup.notices or grades or args.add or args.new_teams:
             grade_changes.ensure_snapshot(
                 args.course, setup.stored_lab, setup.out, platforms

@@ -18,6 +18,7 @@ from pathlib import Path
 from grader import migrations
 from grader.cli import rules_guard, stored_options
 from grader.cli.constants import POINTS, QUESTIONS, RULES
+from grader.common import other_rules
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
 from grader.common.text import format_names, number
@@ -29,7 +30,7 @@ from grader.scores import class_results
 from labs.course import frozen, puzzles, questions, site_files, syllabus
 from labs.course.course_file import Course
 from labs.course.frozen import Frozen
-from labs.course.lab import ROOT, Lab
+from labs.course.lab import EDITION, ROOT, Lab
 from labs.course.syllabus import Syllabus
 
 
@@ -58,6 +59,10 @@ class Setup:
     @property
     def is_read_only(self) -> bool:
         return self.out.exists() and not os.access(self.out, os.W_OK)
+
+    @property
+    def switches_rules(self) -> bool:
+        return self.lab.edition != self.stored_lab.edition
 
     def save(self) -> None:
         if self.is_read_only and not self.notices:
@@ -165,6 +170,13 @@ def _load(
             raise GraderError(
                 f"{other} was graded with the {theirs.syllabus}, but {out} with the "
                 f"{record.syllabus}; regrade one of them with --track and --parts"
+            )
+        if record.edition != theirs.edition:
+            older = out if record.edition < theirs.edition else other
+            regrade = "regrade", "--update", RULES
+            raise GraderError(
+                f"{other} and {out} have different build and scoring rules; first run: "
+                + class_results.command(course, kit, older, *regrade)
             )
         notices += [
             f"{test} is {waiver} for everybody in {other}, but not here."
@@ -284,13 +296,21 @@ def resolve(kit: Lab, out: Path, args: argparse.Namespace) -> Setup:
     old, stored = _load(kit, out, args, notices)
     selection = _selection(kit, out, old, args)
     old = old or _handed_out(kit, selection, args.course)
+    if not (old or kit.has_current_rules):
+        raise GraderError(other_rules.refusal_of_file(kit))
     record = old or frozen.freeze(kit, selection)
     before = migrations.class_lab(kit, record, stored)
-    if not before.has_current_rules and {POINTS, RULES}.intersection(args.update):
+    updates = args.update
+    if before.edition < EDITION and {POINTS, RULES}.intersection(updates):
         record, stored = migrations.with_current_rules(record, stored)
-        notices.append("the class now has the current build and scoring rules.")
+        notices.append(
+            "the class now has the current build and scoring rules. Students need a "
+            "package from this kit, and any autograder must be replaced."
+        )
+    elif not before.has_current_rules:
+        updates = []  # the command refuses or skips this lab
     if old and old.has_selection(selection, kit):
-        record = _updated(kit, record, args.update)
+        record = _updated(kit, record, updates)
         notices += _unapplied_changes(kit, record, out, args)
     elif old:
         # Changing the track or parts switches the class to the kit's current points,

@@ -18,6 +18,7 @@ from grader.cli import (
     one_student,
     output,
     rules_guard,
+    rules_switch,
     stored_options,
 )
 from grader.cli.class_setup import Setup
@@ -81,8 +82,10 @@ def grade(args: argparse.Namespace) -> int:
     ]
     setups = [setup for setup in setups if setup.lab.has_current_rules]
     targets = [(setup.lab, setup.out) for setup in setups]
-    for lab, path in targets if not is_example else ():
-        kit_check.before_grading(args.course, lab, path, args.again)
+    if not is_example:
+        for lab, path in targets:
+            kit_check.before_grading(args.course, lab, path, args.again)
+        rules_switch.check(args, setups, found.sources, _inputs(found.sources, args))
     stored = (result for _, path in targets for result in results_in(path))
     found = replace(found, sources=with_known_authors(found.sources, stored))
     if share is not None and args.resume_shards:

@@ -75,7 +75,7 @@ def _seeds(setup: Setup, judges: Path) -> Seeds:
 
 
 def _fingerprint(course: Course, lab_id: str) -> str:
-    """Returns a hash of the points and stored settings that an autograder contains."""
+    """Returns a hash of the points, rules and stored settings of an autograder."""
     out = course.results(lab_id)
     record, stored = frozen.load(out), settings.load(out)
     options = stored.options or StoredOptions()
@@ -84,6 +84,8 @@ def _fingerprint(course: Course, lab_id: str) -> str:
         stored_options.flags(options, ("seed", *PACKAGED_OPTIONS)),
         waivers.flags(stored.waivers),
     ]
+    if record and record.edition > frozen.UNSTATED_EDITION:
+        packaged.append([str(record.edition)])
     return sha256(json.dumps(packaged).encode()).hexdigest()[:16]
 
 
@@ -97,8 +99,11 @@ def warnings(course: Course) -> list[str]:
         except (OSError, ValueError, zipfile.BadZipFile):
             continue  # not packaged for a course, or by an earlier release
         if any(_fingerprint(course, lab) != old for lab, old in built.items()):
-            can_run = all(handout.has_current_rules(course, lab) for lab in built)
-            version = "" if can_run else f" with version {other_rules.LAST_VERSION}"
+            old = [lab for lab in built if not handout.has_current_rules(course, lab)]
+            version = ""
+            if old:
+                lab = handout.stored_lab(course, old[0])
+                version = f" with {other_rules.release(lab)}"
             found.append(
                 f"{path.name} has outdated points or options; run package-gradescope "
                 f"--lab {','.join(built)} again{version}, and upload the new file"

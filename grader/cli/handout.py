@@ -15,7 +15,14 @@ from hashlib import sha256
 from pathlib import Path
 
 from grader import migrations
-from grader.cli import arguments, class_setup, installed, kit_check, rules_guard
+from grader.cli import (
+    arguments,
+    class_setup,
+    installed,
+    kit_check,
+    rules_guard,
+    rules_switch,
+)
 from grader.cli.class_setup import Setup
 from grader.cli.constants import POINTS
 from grader.common import privacy
@@ -61,12 +68,12 @@ def _setups(args: argparse.Namespace) -> list[Setup]:
     return setups
 
 
-def _stored_lab(course: Course, lab_id: str) -> Lab:
+def stored_lab(course: Course, lab_id: str) -> Lab:
     return migrations.stored_lab(lab_of(lab_id), course.results(lab_id))
 
 
 def has_current_rules(course: Course, lab_id: str) -> bool:
-    return lab_id in invalid_labs() or _stored_lab(course, lab_id).has_current_rules
+    return lab_id in invalid_labs() or stored_lab(course, lab_id).has_current_rules
 
 
 def freeze(
@@ -89,7 +96,7 @@ def _fingerprint(course: Course, lab_id: str) -> str:
     shown: list[object] = [course.title, course.policy, due and due_text(due)]
     if record is not None:
         shown += [record.syllabus.track, record.parts, record.checksum, record.puzzles]
-        shown += [question.text for question in record.questions or ()]
+        shown += [record.edition, *(each.text for each in record.questions or ())]
     if lab_id in course.checkoff_points:
         shown.append(course.checkoff_points[lab_id])
     if (agents := course.agents_file()) is not None:
@@ -203,7 +210,7 @@ def _stale(ids: set[str], course: Course, draft: Draft) -> list[Lab]:
     the same sources and settings."""
     built, outdated, labs = _built(draft.site), _outdated(course, draft.site), []
     for lab_id in sorted(ids):
-        lab = _stored_lab(course, lab_id)
+        lab = stored_lab(course, lab_id)
         if not lab.has_current_rules:
             continue
         if lab_id in outdated:
@@ -278,6 +285,7 @@ def _release(args: argparse.Namespace, draft: Draft) -> None:
     _withdraw(course.labs.keys() - {*released, *selected, *invalid_labs()}, draft)
     labs += _stale(set(released) - selected, course, draft)
     kit_check.before_publishing(course, labs)
+    rules_switch.check(args, setups)
     planned = _planned_course(course, setups, draft.folder / "course")
     installed.packages(labs, draft, f"COURSE={planned.folder}")
     draft.check()
@@ -295,6 +303,7 @@ def _release_without_course(args: argparse.Namespace, draft: Draft) -> None:
     setups, grades = _setups(args), draft.folder / "grades"
     labs = [setup.lab for setup in setups]
     kit_check.before_publishing(args.course, labs)
+    rules_switch.check(args, setups)
     _write_records(setups, grades)
     installed.packages(labs, draft, f"FROZEN={grades}")
     draft.publish(then=lambda: _freeze_all_or_none(args))
@@ -313,6 +322,6 @@ def handout(args: argparse.Namespace) -> int:
         else:
             _release(args, draft)
     for lab_id in (kit.id for kit in all_labs() if course.assigns(kit.id)):
-        if not (lab := _stored_lab(course, lab_id)).has_current_rules:
+        if not (lab := stored_lab(course, lab_id)).has_current_rules:
             rules_guard.report_skipped(course, lab, course.results(lab_id))
     return 0

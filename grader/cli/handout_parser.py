@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from grader.cli.shared_parser import Commands, add_command, add_course, add_update
+from grader.common.options import declare
 
 
 def add_commands(commands: Commands) -> None:
@@ -20,3 +21,4 @@ def add_commands(commands: Commands) -> None:
     )
     add_course(sub)
     add_update(sub)
+    declare(sub.add_argument, "sandbox")  # switching the rules compiles student code

@@ -100,6 +100,12 @@ def build(
         _make(target, *_puzzle_tools(labs), _lab_variable(labs))
 
 
+def update_kit(labs: Sequence[Lab], options: Options) -> None:
+    """Like build(), but always runs make, for checks that a stale kit would pass."""
+    if options.judges == Options.judges:
+        _make("grading", _lab_variable(labs))
+
+
 def trace_tool(options: Options) -> Path:
     """Builds the program that draws traces, and returns its path."""
     if options.judges == Options.judges:

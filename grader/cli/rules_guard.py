@@ -26,7 +26,7 @@ def check(course: Course, lab: Lab, out: Path) -> None:
 
 
 def report_skipped(course: Course, lab: Lab, out: Path) -> None:
-    choices = other_rules.choices(class_results.regrade_command(course, lab, out))
+    choices = other_rules.choices(lab, class_results.regrade_command(course, lab, out))
     print(f"{other_rules.problem(lab)}, so it is skipped. {choices}", file=sys.stderr)
 
 

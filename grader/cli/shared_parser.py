@@ -81,6 +81,12 @@ def add_update(sub: argparse.ArgumentParser, is_regrade: bool = False) -> None:
         "Updating the points also applies the current tests and scoring rules"
         + (more if is_regrade else ""),
     )
+    sub.add_argument(
+        "--confirm-rules",
+        action="store_true",
+        help="let --update switch an older class to the current rules, even if some "
+        "students' files would no longer build",
+    )
 
 
 def add_class_options(sub: argparse.ArgumentParser) -> None:

@@ -8,7 +8,16 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader import migrations
-from grader.cli import arguments, class_setup, installed, kit_check, output, rules_guard
+from grader.cli import (
+    arguments,
+    class_setup,
+    installed,
+    kit_check,
+    output,
+    rules_guard,
+    rules_switch,
+)
+from grader.cli.class_setup import Setup
 from grader.cli.constants import FAILED, RULES, TESTS
 from grader.cli.grade import run
 from grader.cli.rerun_output import RerunPrinter
@@ -56,8 +65,12 @@ def regrade(args: argparse.Namespace) -> int:
     rules_guard.check_all(args.course, targets, named=bool(args.lab))
     for lab, path in targets if TESTS not in args.update else ():
         kit_check.keep_corrections(lab, results_in(path), DISCARD)
-    is_graded = any((path / "results").is_dir() for _, path in targets)
-    if RULES in args.update and _switch_ungraded_labs(args) and not is_graded:
+    graded = [setup for setup in setups if (setup.out / "results").is_dir()]
+    ungraded = _ungraded_labs_to_switch(args) if RULES in args.update else []
+    rules_switch.check(args, graded + ungraded)
+    for setup in ungraded:
+        setup.save()
+    if ungraded and not graded:
         return 0
     out, course_results = arguments.stored(args)
     runnable = [each for each in course_results if each.lab.has_current_rules]
@@ -70,18 +83,14 @@ def regrade(args: argparse.Namespace) -> int:
     return 0 if all(complete) else FAILED
 
 
-def _switch_ungraded_labs(args: argparse.Namespace) -> bool:
-    """Applies --update rules to the labs that were handed out but have no results.
-    Returns whether there were any."""
+def _ungraded_labs_to_switch(args: argparse.Namespace) -> list[Setup]:
+    """Returns the labs that were handed out with earlier rules but have no results."""
     setups = [
         class_setup.resolve(lab, out, args)
         for lab, out in arguments.folders(arguments.labs(args), args)
         if not (out / "results").is_dir()
     ]
-    switched = [setup for setup in setups if not setup.stored_lab.has_current_rules]
-    for setup in switched:
-        setup.save()
-    return bool(switched)
+    return [setup for setup in setups if setup.switches_rules]
 
 
 def _with_unfinished_reports(old: outdated.Outdated) -> outdated.Outdated:

@@ -1,12 +1,16 @@
 """Messages for a class whose build or scoring rules this kit does not support."""
 
-from labs.course.lab import Lab
+from labs.course.lab import EDITION, Lab
 
-LAST_VERSION = "2.7.0"  # the last release that supports all earlier rules
-REGRADE_NOTE = (
-    "That switches the class to the current build and scoring rules. To keep its own "
-    f"rules, regrade it with version {LAST_VERSION} instead."
-)
+# The release to offer for each edition. 2.7.0 also supports all earlier editions.
+_RELEASES = {7: "2.7.0 (commit fb369724)", 8: "3.0.0 (commit 62fb66c2)"}
+CURRENT = "the current rules, which compile student code as C23 instead of C11"
+
+
+def release(lab: Lab) -> str:
+    """Names the release that can grade a lab by its own rules."""
+    found = (name for edition, name in _RELEASES.items() if lab.edition <= edition)
+    return next((f"version {name}" for name in found), "a later version")
 
 
 def problem(lab: Lab) -> str:
@@ -16,22 +20,28 @@ def problem(lab: Lab) -> str:
     )
 
 
-def choices(regrade: str) -> str:
+def choices(lab: Lab, regrade: str) -> str:
     """`regrade` is the command that switches the class to the current rules."""
+    keep = f"You can still export its grades. To keep its rules, use {release(lab)}."
+    if lab.edition > EDITION:
+        return keep
+    return f"{keep} To keep its points but switch to {CURRENT}, run: {regrade}"
+
+
+def regrade_note(lab: Lab) -> str:
     return (
-        "You can still export its grades. To keep its rules, use version "
-        f"{LAST_VERSION}. To keep its points but switch to the current rules, run: "
-        + regrade
+        f"That switches the class to {CURRENT}. To keep its own rules, regrade it with "
+        f"{release(lab)} instead."
     )
 
 
 def refusal(lab: Lab, regrade: str) -> str:
-    return f"{problem(lab)}, so nothing was changed. {choices(regrade)}"
+    return f"{problem(lab)}, so nothing was changed. {choices(lab, regrade)}"
 
 
 def refusal_of_file(lab: Lab) -> str:
     """Like refusal(), for the lab.toml of a package."""
     return (
-        f"{problem(lab)}, so nothing was run. Use version {LAST_VERSION}, or the kit's "
-        f"own lab.toml instead of {lab.path}"
+        f"{problem(lab)}, so nothing was run. Use {release(lab)}, or the kit's own "
+        f"lab.toml instead of {lab.path}"
     )

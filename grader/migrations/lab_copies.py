@@ -12,7 +12,7 @@ from labs.course.errors import UserError
 from labs.course.lab import ROOT, Lab
 from labs.course.toml_reader import read_toml
 
-_REMOVED_KEYS = "edition origin renamed whole_track store_files stop ungraded".split()
+_REMOVED_KEYS = "origin renamed whole_track store_files stop ungraded".split()
 _REMOVED_LIMITS = """handin_kb code_kb attachment_kb attachments_kb
     attachments_max""".split()
 _REMOVED_FROM_LISTS = {
@@ -27,9 +27,15 @@ def load_lab(path: Path) -> Lab:
         return lab_loader.load_lab(path)
     table = read_toml(path)
     lab = lab_loader.parse_lab(path, _without_removed_keys(table))
-    # The lab.toml of a package or an autograder used to state the class's edition.
-    is_current = table.get("edition", frozen.EDITION) == frozen.EDITION
-    return replace(_completed(lab), has_current_rules=is_current)
+    if "edition" not in table and _is_generated(table):
+        lab = replace(lab, edition=frozen.UNSTATED_EDITION)
+    return _completed(lab)
+
+
+def _is_generated(table: dict[str, Any]) -> bool:
+    """Returns whether a lab.toml is from a package or an autograder. Unlike a copy of
+    the kit's file, it belongs to a class that already has its rules."""
+    return "track" in table or "hidden_points" in table["part"][0]
 
 
 def _without(table: Any, keys: Collection[str]) -> Any:

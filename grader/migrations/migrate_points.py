@@ -21,13 +21,13 @@ from grader.results.statuses import Status
 from labs.course import frozen
 from labs.course.errors import UserError
 from labs.course.frozen import Frozen
-from labs.course.lab import TRACKS, Lab, Test
+from labs.course.lab import EDITION, TRACKS, Lab, Test
 from labs.course.syllabus import Syllabus, chosen
 from labs.course.toml_reader import read_toml
 
-# The edition that each release handed out, keyed by version prefix.
+# The edition that each earlier release handed out. The first matching prefix applies.
 _EDITIONS = {"1.0": SECOND, "2.0.": 3, "2.1.": 4, "2.2.": 5, "2.3.": 6, "2.4.": 7}
-_LATER_EDITION = 8  # since version 2.5.0
+_EDITIONS |= {"2.": 8, "3.": 8}
 
 
 def recover(lab: Lab, out: Path, stored: Settings) -> tuple[Frozen | None, Settings]:
@@ -57,7 +57,7 @@ def _edition_of(result: Result) -> int:
     if not result.stored:  # the releases that had edition 1 did not store the files
         return FIRST
     found = (n for start, n in _EDITIONS.items() if result.grader.startswith(start))
-    return next(found, _LATER_EDITION)
+    return next(found, EDITION)
 
 
 def _parts_of(tests: frozenset[Test]) -> tuple[str, ...]:

@@ -13,7 +13,7 @@ from grader.results.result import Result
 from grader.results.settings import Settings
 from labs.course import frozen
 from labs.course.frozen import Frozen
-from labs.course.lab import Lab
+from labs.course.lab import EDITION, Lab
 
 # Results without the field "untouched" identify the starter by this remark. Never
 # reword it: it must match the text that earlier releases stored.
@@ -39,7 +39,7 @@ def class_lab(kit: Lab, record: Frozen, stored: Settings) -> Lab:
         lab,
         hidden_order=tuple(map(lab.current_name, stored.hidden_order)),
         # This option also selected the build rules of the first edition.
-        has_current_rules=lab.has_current_rules and not stored.earlier_packages,
+        edition=old_scoring.FIRST if stored.earlier_packages else lab.edition,
     )
 
 
@@ -51,7 +51,7 @@ def stored_lab(kit: Lab, out: Path) -> Lab:
 
 def with_current_rules(record: Frozen, stored: Settings) -> tuple[Frozen, Settings]:
     """Switches a class to the current build and scoring rules, keeping its points."""
-    record = replace(record, edition=frozen.EDITION)
+    record = replace(record, edition=EDITION)
     return record, replace(stored, earlier_packages=None)
 
 

@@ -148,7 +148,7 @@ def _regrade_command(lab_results: LabResults) -> str:
 
 
 def _rules_note(lab: Lab) -> str:
-    return "" if lab.has_current_rules else f"\n{other_rules.REGRADE_NOTE}"
+    return "" if lab.has_current_rules else f"\n{other_rules.regrade_note(lab)}"
 
 
 def note(old: Outdated, command: str) -> str | None:

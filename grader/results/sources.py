@@ -37,6 +37,7 @@ _NOT_HASHED = (
     "run/progress.py",
     "run/scheduler.py",
     "run/sharding.py",
+    "run/trial_builds.py",
     "run/written_work.py",
     "scores/",
     "similarity/",

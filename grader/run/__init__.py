@@ -27,6 +27,7 @@ backend          machine-dependent operations, which tests replace
 build            compiles a submission and classifies build failures
 known_good       checks the tools and the sandbox with files that must work
 builder          runs the builds of one submission within a time limit
+trial_builds     builds a class's submissions without grading them
 selection        the versions of the files that a host is built from
 fallbacks        replaces files that do not build, and chooses each grading's files
 lost_helpers     recognizes files that only lack a helper of a replaced file

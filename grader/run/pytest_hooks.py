@@ -135,10 +135,10 @@ def _require_current_rules(lab: Lab, result: Path | None) -> None:
     scoring rules that this kit does not support."""
     if result is not None and result.parent.name == "results":
         out = result.parent.parent
-        if not migrations.stored_lab(lab, out).has_current_rules:
+        if not (stored := migrations.stored_lab(lab, out)).has_current_rules:
             words = "regrade", "--lab", str(lab.path), "--out", str(out)
             command = shlex.join([*COMMAND, *words, "--update", "rules"])
-            pytest.exit(other_rules.refusal(lab, command), EXIT_OTHER_RULES)
+            pytest.exit(other_rules.refusal(stored, command), EXIT_OTHER_RULES)
     if not lab.has_current_rules:
         pytest.exit(other_rules.refusal_of_file(lab), EXIT_OTHER_RULES)
 

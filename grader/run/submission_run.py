@@ -131,7 +131,8 @@ class SubmissionRun:
             self.built.ms = int((time.monotonic() - started) * 1000)
         return self.built
 
-    def _build(self) -> Build:
+    def prepare(self) -> None:
+        """Creates the sandbox slot, `builder` and `gradings`."""
         slot = self.slot = self.backend.slot(self.job.slot_config).__enter__()
         shutil.rmtree(self.private, ignore_errors=True)
         self.private.mkdir(parents=True, mode=0o700)
@@ -144,6 +145,10 @@ class SubmissionRun:
         self.builder = Builder(bench)
         submitted = Selection.of(self.lab, self.job.submission)
         self.gradings = Gradings(submitted, self.builder.build)
+
+    def _build(self) -> Build:
+        self.prepare()
+        budget, bench = self.budget, self.builder.bench
         with budget.paused():
             if self.job.replayed:
                 files = self.gradings.as_graded(self.job.replayed.needs)

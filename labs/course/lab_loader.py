@@ -17,6 +17,7 @@ from typing import Any
 from labs.course.errors import UserError
 from labs.course.lab import (
     DEFAULT_HARM_SHARE,
+    EDITION,
     ROOT,
     SUITES,
     TRACKS,
@@ -38,7 +39,7 @@ _TOP_KEYS = """id slug title handout files needs store harm_share limits proof m
 _PART_KEYS = "id name title anchor points files standalone core after optional".split()
 _TEST_KEYS = "name part suite weight points hint core robustness real".split()
 # Additional keys in the files that the kit generates for packages and the autograder.
-_GENERATED_TOP_KEYS = "track given self_study side_trips step".split()
+_GENERATED_TOP_KEYS = "track given edition self_study side_trips step".split()
 _GENERATED_PART_KEYS = ("hidden_points",)
 _GENERATED_TEST_KEYS = ("retired", "step")
 
@@ -152,6 +153,7 @@ def parse_lab(path: Path, table: dict[str, Any]) -> Lab:
         given=top.names("given", needs),
         store=_word(top, "store") if top.text("store", "") else "",
         harm_share=top.fraction("harm_share", DEFAULT_HARM_SHARE),
+        edition=top.count("edition", EDITION),
         self_study=top.flag("self_study", False),
         programs=_programs(top),
         measures=_measures(Reader(path, "[measures]", table.get("measures", {}))),

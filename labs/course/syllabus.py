@@ -140,7 +140,7 @@ def toml_table(table: Mapping[str, Any]) -> list[str]:
 
 def lab_toml(lab: Lab) -> str:
     """Returns the text of a lab.toml that describes a class's version of a lab."""
-    names = "id slug title handout files needs given track harm_share".split()
+    names = "id slug title handout files needs given track edition harm_share".split()
     lines = ["# Generated for the selected track and parts of the lab.", ""]
     lines += toml_table({name: getattr(lab, name) for name in names})
     lines += ["", "[limits]"]

@@ -32,7 +32,7 @@ OTHER_OPTIONS = {
         login""",
     "selects what the command works on": """lab course out submissions only share
         resume-shards again keep-scores folder""",
-    "overrides a check": "force mixed-versions",
+    "overrides a check": "force mixed-versions confirm-rules",
     "describes the machine": "jobs park-after sandbox confine",
     "part of each result's version": "kit judges reference",
     "affects only the output": """help to no-report preview codes strict mutants attacks

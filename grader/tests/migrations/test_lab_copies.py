@@ -9,12 +9,15 @@ import re
 import pytest
 
 from grader import migrations
+from grader.cli.parser import main
 from grader.tests.support import real_commands
 from grader.tests.support.course_folder import frozen_in
 from grader.tests.support.golden import unpack
+from handouts.tools.package import public_lab_toml
 from labs.course.errors import UserError
 from labs.course.lab_loader import lab_of
 from labs.course.merged_source import whole
+from labs.course.syllabus import lab_toml
 from tests.support import write_files
 
 KIT = lab_of("lab5")
@@ -50,6 +53,15 @@ def test_a_copy_gets_the_files_of_its_parts(tmp_path):
     text = text.replace("standalone = true\n", "")
     lab = migrations.load_lab(copy_of(text, tmp_path))
     assert lab.parts[1].files == ("load.c",) and lab.given == ("race.c",)
+
+
+@pytest.mark.parametrize("generate", [lab_toml, lambda k: public_lab_toml(k).decode()])
+def test_a_generated_file_keeps_its_edition(tmp_path, capsys, generate):
+    text = generate(lab_of("lab1"))
+    assert migrations.load_lab(copy_of(text, tmp_path)).has_current_rules
+    copy = copy_of(re.sub(r"edition = \d+", "", text), tmp_path)  # as in version 3.0.0
+    assert main(["report", f"--lab={copy}", f"--out={tmp_path / 'out'}"]) == 2
+    assert "version 3.0.0" in capsys.readouterr().err
 
 
 def test_other_mistakes_in_a_copy_are_reported(tmp_path):

@@ -71,7 +71,8 @@ def test_a_mixed_class_shows_who_gained_points(run):
         assert "26.75 points added" in overview
     # This archive lacks the submitted files, so the verdicts are kept.
     switch = "--lab=lab3", "--out=grades/lab3", "--update=rules"
-    assert "Lowered in lab3: bo" in run("regrade", *switch, status=1)
+    assert "bo: not checked" in run("regrade", *switch, status=2)
+    assert "Lowered in lab3: bo" in run("regrade", *switch, "--confirm-rules", status=1)
 
 
 def test_a_folder_without_frozen_points_keeps_its_selection(tmp_path):

@@ -20,16 +20,19 @@ from grader.scores import class_results
 from grader.tests.support.course import call, grade
 from grader.tests.support.course_folder import (
     OUT,
+    contents,
     decide,
     download,
     edit,
     frozen_in,
     result,
+    set_edition,
     work,
 )
 from grader.tests.support.fake_backend import FakeBackend
 from grader.tests.support.golden import unpack
 from labs.course import course_file, frozen
+from labs.course.lab import EDITION
 from labs.course.lab_loader import lab_of
 from tests.support import write_files
 
@@ -44,18 +47,9 @@ def fall(run, monkeypatch):
     return Path.cwd()
 
 
-def contents(folder):
-    paths = folder.rglob("*")
-    return {path: path.is_file() and path.read_bytes() for path in paths}
-
-
 def offered(output):
     """Returns the arguments of the last regrade command in the output."""
     return shlex.split(re.findall(r"(regrade --lab .*--update rules)", output)[-1])
-
-
-def set_edition(out, edition):
-    edit(out / frozen.NAME, f"edition = {frozen.EDITION}", f"edition = {edition}")
 
 
 @pytest.mark.parametrize(
@@ -85,13 +79,13 @@ def test_commands_that_run_code_write_nothing_and_offer_a_way_out(run, fall, com
     switch = offered(output)
     assert "now has the current build and scoring rules" in run(*switch)
     out = switch[4] if "--out" in switch else f"grades/{switch[2]}"
-    assert frozen_in(out).edition == frozen.EDITION
+    assert frozen_in(out).edition == EDITION
 
 
 def test_the_switch_keeps_the_points_and_questions(run, fall):
     before = frozen_in(OUT)
     run("regrade", "--lab=lab1", "--update=rules")
-    assert frozen_in(OUT) == replace(before, edition=frozen.EDITION)
+    assert frozen_in(OUT) == replace(before, edition=EDITION)
     (backup,) = OUT.glob("frozen-*.toml.bak")
     assert "edition = 3" in backup.read_text()
     run("grade", "../first")
@@ -113,7 +107,7 @@ def test_the_switch_lists_the_grades_that_it_lowers(course, capsys):
 
 def test_updating_the_points_switches_the_rules_too(run, fall):
     run("handout", "--lab=lab2", "--update=points")
-    assert frozen_in(Path("grades/lab2")).edition == frozen.EDITION
+    assert frozen_in(Path("grades/lab2")).edition == EDITION
     assert frozen_in(OUT).edition == 3
 
 
@@ -188,6 +182,46 @@ def test_grading_all_labs_without_a_course_skips_the_lab(run):
     assert contents(Path("out/lab1/results")) == kept
     assert "Lab 1" in Path("out/gradebook.csv").read_text()
     assert len(result("ada", Path("out/lab2"))["history"]) == 1
+
+
+def test_a_skipped_lab_is_not_converted(run, fall):
+    run("grade", download("../next", work("lab3", "full")), "--lab=lab3", "--force")
+    names = frozen.NAME, "settings.json", "written.json", ".students.json"
+    before = [(OUT / name).read_bytes() for name in names]
+    assert re.search(SKIPPED, run("regrade", "--update=questions", "--total-s=99"))
+    assert [(OUT / name).read_bytes() for name in names] == before
+
+
+@pytest.mark.parametrize(
+    "line, offer",
+    [("", "version 3.0.0"), (f"edition = {EDITION + 1}", "a later version")],
+)
+def test_an_unstated_or_later_edition_is_refused(course, capsys, line, offer):
+    course.add_submission("ada")
+    grade(course)
+    edit(course.out / frozen.NAME, f"edition = {EDITION}", line)
+    assert call(course, "regrade") == 2 and offer in capsys.readouterr().err
+    assert call(course, "regrade", "--update=points") == (2 if line else 0)
+
+
+@pytest.mark.parametrize("release", ["2.7.0", "3.0.0"])
+def test_results_without_frozen_points_keep_their_edition(course, capsys, release):
+    course.add_submission("ada")
+    grade(course)
+    (course.out / frozen.NAME).unlink()
+    assert stored_lab(course.lab, course.out).has_current_rules
+    edit(course.out / "results/ada.json", '"grader": "', f'"grader": "{release}+')
+    assert call(course, "regrade") == 2 and "version 3.0.0" in capsys.readouterr().err
+
+
+def test_results_with_different_rules_are_not_merged(run):
+    files = download("in", work("lab1", "full"))
+    for out in ("ours", "theirs"):
+        run("grade", files, "--lab=lab1", f"--out={out}")
+    set_edition(Path("theirs"), 8)
+    merge = "collect", "--lab=lab1", "--out=ours", "--add=theirs"
+    run(*offered(run(*merge, status=2)))
+    run(*merge)
 
 
 def test_another_selection_does_not_bypass_the_guard(course):

@@ -29,7 +29,8 @@ def test_a_regrade_ignores_a_new_test(tmp_path, monkeypatch, capsys, folder):
     kit = kit.with_tests([*kit.tests, new]).with_divided_points()
     monkeypatch.setattr(migrations, "load_lab", lambda _: kit)
     before = grades(out)
-    assert main(["regrade", "--lab=lab1", f"--out={out}", "--no-report"]) == 0
+    regrade = ["regrade", "--lab=lab1", f"--out={out}", "--no-report"]
+    assert main([*regrade, "--update=rules"]) == 0
     assert "frozen without Ring.IsNew." in capsys.readouterr().err
     assert all(result.history for result in results_in(out))
     assert grades(out) == before

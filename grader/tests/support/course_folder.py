@@ -10,10 +10,12 @@ from pathlib import Path
 from unittest import mock
 
 from grader.common.errors import GraderError
+from grader.results import file_store
 from grader.run.scheduler import Grading
 from grader.tests.support.imports import after_import, table
 from grader.tests.support.packing import zip_of
 from labs.course import frozen, starter, syllabus
+from labs.course.lab import EDITION
 from labs.course.lab_loader import lab_of
 from tests.support import write_files
 
@@ -93,6 +95,21 @@ def frozen_in(out=OUT):
     record = frozen.load(Path(out))
     assert record is not None
     return record
+
+
+def set_edition(out, edition):
+    edit(out / frozen.NAME, f"edition = {EDITION}", f"edition = {edition}")
+
+
+def contents(folder):
+    paths = folder.rglob("*")
+    return {path: path.is_file() and path.read_bytes() for path in paths}
+
+
+def replace_stored_file(data, name="canvas-11", out=OUT, file="ring.c"):
+    """Changes a stored file without changing the outcome that its result records."""
+    old = result(name, out)["stored"][file]
+    edit(Path(out, f"results/{name}.json"), old, file_store.save_one(Path(out), data))
 
 
 @contextmanager
