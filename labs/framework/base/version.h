@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define KIT_VERSION "3.0.0"
+#define KIT_VERSION "4.0.0"
 
 /* Prints the version and exits if --version appears before any "--". */
 static inline void handle_version_option(int argc, char **argv)
