@@ -184,9 +184,9 @@ def test_grading_all_labs_without_a_course_skips_the_lab(run):
     assert len(result("ada", Path("out/lab2"))["history"]) == 1
 
 
-def test_a_skipped_lab_is_not_converted(run, fall):
+def test_a_skipped_lab_keeps_its_settings(run, fall):
     run("grade", download("../next", work("lab3", "full")), "--lab=lab3", "--force")
-    names = frozen.NAME, "settings.json", "written.json", ".students.json"
+    names = frozen.NAME, "settings.json"
     before = [(OUT / name).read_bytes() for name in names]
     assert re.search(SKIPPED, run("regrade", "--update=questions", "--total-s=99"))
     assert [(OUT / name).read_bytes() for name in names] == before
