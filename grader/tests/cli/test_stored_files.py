@@ -88,7 +88,7 @@ def test_without_stored_files_the_download_is_verified(
     shutil.rmtree(course.submissions / "eve")
     change_the_tests(course)
     capsys.readouterr()
-    assert call(course, "regrade", "--update=rules") == 1
+    assert call(course, "regrade", "--update=rules", "--confirm-rules") == 1
     output = capsys.readouterr().out
     assert "no longer contains the files that were graded: bob." in output
     assert "their files cannot be found: eve." in output

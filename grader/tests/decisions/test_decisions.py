@@ -295,7 +295,8 @@ def test_deleting_a_test_from_lab_toml_keeps_the_numbers(
         as_earlier_release(course)
     table = rf'\[\[test\]\]\nname = "{HIDDEN[0]}"\n(.+\n)+'
     course.lab.path.write_text(re.sub(table, "", course.lab.path.read_text()))
-    assert call(course, "regrade", "--update=points") == call(course, "report") == 0
+    assert call(course, "regrade", "--update=points", "--confirm-rules") == 0
+    assert call(course, "report") == 0
     assert re.findall(r"Hidden test \d", page(course, "ada")) == ["Hidden test 2"]
     assert call(course, "diff") == 0
     assert f"{HIDDEN[0]}: 20 -> -" in capsys.readouterr().out
