@@ -105,8 +105,9 @@ def warnings(course: Course) -> list[str]:
                 lab = handout.stored_lab(course, old[0])
                 version = f" with {other_rules.release(lab)}"
             found.append(
-                f"{path.name} has outdated points or options; run package-gradescope "
-                f"--lab {','.join(built)} again{version}, and upload the new file"
+                f"{path.name} has outdated points, rules or options; run "
+                f"package-gradescope --lab {','.join(built)} again{version}, and "
+                "upload the new file"
             )
     return found
 

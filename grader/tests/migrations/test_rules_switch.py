@@ -1,11 +1,12 @@
 """Tests that a switch to the current rules first names the students whom it affects."""
 
 import json
+import zipfile
 from pathlib import Path
 
 import pytest
 
-from grader.cli import installed
+from grader.cli import gradescope, installed
 from grader.tests.support.course_folder import (
     BROKEN,
     GOOD,
@@ -23,6 +24,7 @@ from grader.tests.support.course_folder import (
     roster,
     set_edition,
 )
+from labs.course import course_file
 from labs.course.lab import EDITION
 from tests.support import write_files
 
@@ -68,6 +70,15 @@ def test_every_switch_waits_for_a_confirmation(run, fall, graded, monkeypatch, c
 def test_files_that_never_built_need_no_confirmation(run, graded):
     assert not affected(run(*SWITCH))
     assert frozen_in().edition == EDITION
+
+
+def test_the_switch_makes_an_autograder_outdated(run, fall, graded):
+    course = course_file.load(fall / course_file.NAME)
+    with zipfile.ZipFile("gradescope-lab1-ring.zip", "w") as zip_file:
+        built = {"lab1": gradescope._fingerprint(course, "lab1")}
+        zip_file.comment = json.dumps(built).encode()
+    assert not gradescope.warnings(course)
+    assert "run package-gradescope --lab lab1 again," in run(*SWITCH)
 
 
 def test_all_members_of_a_team_are_named(run, fall):
