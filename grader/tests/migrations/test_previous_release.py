@@ -16,9 +16,8 @@ import pytest
 
 from grader import migrations
 from grader.cli.parser import main
-from grader.results import file_store
 from grader.results.reader import results_in
-from grader.tests.support.course_folder import OUT, contents, replace_stored_file
+from grader.tests.support.course_folder import OUT, contents
 from grader.tests.support.golden import unpack
 from labs.course.lab_loader import lab_of
 from tests.thorough import sampled
@@ -63,16 +62,7 @@ def test_a_class_of_version_3_keeps_its_grades_and_rules(fall, capsys):
         assert (OUT / name).read_bytes() == before[fall / OUT / name]
 
 
-def use_a_keyword_of_every_standard(fall):
-    for out in fall.glob("grades/lab*"):
-        for result in list(results_in(out)):
-            for name, data in file_store.files_of(out, result).items():
-                data = data.replace(b"nullptr", b"while")
-                replace_stored_file(data, result.student.file, out, name)
-
-
 def test_the_switch_names_the_files_that_are_not_c23(fall, capsys):
-    use_a_keyword_of_every_standard(fall)
     before = contents(fall)
     assert main(["regrade", "--update=rules"]) == 2 and contents(fall) == before
     lines = [line for line in capsys.readouterr().err.splitlines() if "error:" in line]
