@@ -9,19 +9,22 @@ import shutil
 import subprocess
 import sys
 import zipfile
+from functools import partial
 from pathlib import Path
 
 import pytest
 
 from handouts.tests.course_packages import (
+    CORE_LABS,
     append,
+    archive_of,
     class_folder,
     self_study_folder,
     solve,
 )
 from labs.course.lab import ATTACHMENT_KB, ATTACHMENTS_MAX, CODE_KB, Limits
 from tests.builds import cached_make, copy_objects
-from tests.support import ROOT, make, run, write_files
+from tests.support import ROOT, make, minimal_environment, run, write_files
 
 STUB = "int f(int x) { (void)x; return DYN_ETODO; }\n"
 
@@ -44,6 +47,21 @@ def test_changes_to_the_kit_are_not_available_to_the_archive(tmp_path: Path) -> 
     shutil.rmtree(home / "build/original")
     assert "could not be checked" in make(home, "handin", status=2)
     assert (home / "build/handin-lab1.tar.gz").exists()
+
+
+def test_an_old_compiler_does_not_block_a_submission(tmp_path: Path) -> None:
+    home = class_folder(tmp_path / "labs", "lab1")
+    solve(home, "lab1")
+    write_files(tmp_path, {"bin/gcc": b'#!/bin/sh\n[ "$1" = -dumpversion ] && echo 12'})
+    (tmp_path / "bin/gcc").chmod(0o755)
+    environment = minimal_environment(PATH=f"{tmp_path}/bin:{os.environ['PATH']}")
+    old_make = partial(run, "make", cwd=home, env=environment)
+
+    output = old_make("add-lab", f"PACKAGE={archive_of(CORE_LABS['lab2'])}")
+    assert output.count("need GCC 16") == 1 and "The package was added" in output
+    output = old_make("handin", "LAB=lab1", status=2)
+    assert output.count("need GCC 16") == 1 and "could not be checked" in output
+    assert "/* mine */" in run("tar", "xOf", home / "build/handin-lab1.tar.gz")
 
 
 def attach(home: Path, files: dict[str, bytes], *links: str) -> None:

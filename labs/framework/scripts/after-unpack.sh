@@ -2,16 +2,19 @@
 # after-unpack.sh: sets up a newly unpacked package, which may have overwritten an older
 # version or the packages of other labs.
 #
-#     sh labs/framework/scripts/after-unpack.sh BUILD [--quiet]
+#     sh labs/framework/scripts/after-unpack.sh BUILD [--quiet|--automatic]
 #
 # A package ships its starter files in labs/starter so that unpacking never overwrites
 # the student's work in starter/. This script copies only the files that starter/ lacks.
 # With --quiet, it does not list them. It does nothing in the full repository.
 #
+# Without an option, it also warns about an old gcc. `make add-lab` calls it that way, even
+# in the folder of an earlier release, whose own scripts do not know this requirement.
+#
 # Every step can be repeated, and BUILD/packed is written only after the package has been
 # set up, so the next run completes one that failed or was killed.
 set -u
-build=$1 quiet=${2:-} scripts=${0%/*}
+build=$1 option=${2:-} scripts=${0%/*}
 [ -f labs/packed ] || exit 0
 # shellcheck source=labs/framework/scripts/student-files.sh
 . "$scripts/student-files.sh"
@@ -58,7 +61,7 @@ installed() {
 create() {
     if [ ! -e "$2" ] && [ ! -L "$2" ]; then
         mkdir -p starter && write_file "$2" cat "$1" || exit
-        if [ -n "$quiet" ]; then
+        if [ "$option" = --quiet ]; then
             return
         elif [ -n "$unpacked" ]; then
             echo "$2 is new. Write your $3 there."
@@ -132,3 +135,5 @@ fi
 # The build does not need this file, so a failure is ignored.
 update_editor_index 2>/dev/null
 [ -z "$unpacked" ] || print_advice
+[ -n "$option" ] || sh "$scripts/require-gcc.sh" ||
+    echo 'Until then, you cannot run the tests, and make handin writes your archive without checking it.' >&2

@@ -7,7 +7,7 @@
 # HOST is the folder in which make builds the lab's host.
 #
 # The archive is replaced atomically. Files that do not build can still earn points, so they
-# are archived too.
+# are archived too, and so are files that this machine cannot check.
 set -u
 lab=$1 folder=$2 files=$3 earlier=$4 host=$5
 scripts=${0%/*}
@@ -16,6 +16,7 @@ scripts=${0%/*}
 archive=build/handin-$lab.tar.gz
 stage=build/handin
 answers=$(answers_file "$folder" "$lab")
+unchecked='could not be checked (see above). You can submit it, but its files may not build in grading.'
 
 # Copies the file $1 to the path $2 in the archive.
 add_as() {
@@ -107,7 +108,7 @@ builds() {
     make -s handin-host LAB="$lab" SRC="$folder" || return
     warn_about_stubs
     if ! sh "$scripts/original-kit.sh" "$lab" "$stage/kit"; then
-        reject 'could not be checked.'
+        reject "$unchecked"
     elif [ -d "$stage/kit" ]; then
         cp -R "$stage/$lab" "$stage/kit/starter" && make -s -C "$stage/kit" handin-host SRC=starter >/dev/null
         return
@@ -154,7 +155,7 @@ finish() {
     rm -rf "$stage"
 }
 
-is_explained='' is_written=''
+is_checked='' is_explained='' is_written=''
 lock build/.handin-lock || { sh "$scripts/full-disk.sh"; exit 1; }
 trap finish EXIT
 trap 'exit 130' HUP INT TERM
@@ -165,11 +166,15 @@ add_puzzles
 set -- "labs/$lab"-*/answers.md.in
 [ ! -f "$1" ] || add_answers
 sh "$scripts/handin-limits.sh" "$lab" "$stage/$lab" || exit
-builds || reject 'its files do not build. Fix the errors above, and run make handin again.'
+if make -s handin-tools LAB="$lab" SRC="$folder"; then
+    builds || reject 'its files do not build. Fix the errors above, and run make handin again.'
+    is_checked=yes
+fi
 # The compiler allows NUL bytes in comments, but the grader treats such a file as binary.
 if binary=$(cd "$stage/$lab" && LC_ALL=C grep -laP '\x00' -- *.[ch]); then
     reject "the grader cannot read files with NUL bytes. Remove those bytes from: $binary"
 fi
+[ -n "$is_checked" ] || reject "$unchecked"
 write_archive
 [ -e .self-study ] && verb=Wrote || verb=Upload
 echo "$verb $archive. Its files build:"
