@@ -115,8 +115,7 @@ require_available() {
         apt_has "$package" || unavailable="$unavailable $package"
     done
     [ -z "$unavailable" ] ||
-        fail "This command needs Debian 12, Ubuntu 24.04 or later: apt cannot find$unavailable." \
-            "Update your system and its package lists, or $use_conda."
+        fail "apt cannot find$unavailable. Update its package lists, upgrade to Debian 14, or $use_conda."
 }
 
 sudo=sudo

@@ -50,7 +50,7 @@ def install_with(folder, tools):
 def test_an_old_debian_gets_one_message(tmp_path, user):
     tools = {"dpkg-query": "", "id": f"echo {user}", "apt-get": '[ "$1" = update ]'}
     message = install_with(tmp_path, tools | {"apt-cache": 'echo "$2" | grep -v toml'})
-    assert "needs Debian 12" in message and "find libtomlplusplus-dev." in message
+    assert "Debian 14" in message and "find libtomlplusplus-dev." in message
 
 
 def test_another_distribution_is_told_what_it_lacks(tmp_path):
