@@ -15,6 +15,7 @@ download_check  checks which lab and track a download is for
 kit_check       stops a command whose kit does not fit the stored grades
 rules_guard     stops a command that would run the code of a class with other rules
 rules_switch    names the students whose files would not build with the current rules
+binary_guard    stops a release that lacks the binaries that some students need
 unsandboxed     words the command that disables the sandbox
 survey          infers which lab and track one submission is for
 grade           the grade command

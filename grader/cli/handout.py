@@ -17,6 +17,7 @@ from pathlib import Path
 from grader import migrations
 from grader.cli import (
     arguments,
+    binary_guard,
     class_setup,
     installed,
     kit_check,
@@ -28,7 +29,7 @@ from grader.cli.constants import POINTS
 from grader.common import privacy
 from grader.common.errors import GraderError
 from grader.common.paths import COMMAND
-from grader.decisions import adjustments
+from grader.decisions import adjustments, confirmations
 from grader.results import settings
 from grader.results.folders import work_folder
 from grader.results.result import read_json, write_shared
@@ -273,6 +274,22 @@ def _valid_released_labs(course: Course, draft: Draft) -> list[str]:
     return [each for each in released if each not in invalid]
 
 
+def _publish(
+    args: argparse.Namespace, labs: list[Lab], draft: Draft, missing_machine: str | None
+) -> None:
+    """Publishes the draft and freezes the selected labs."""
+    draft.check()
+    accepted = {}
+    if missing_machine:
+        accepted = binary_guard.check(
+            args.course, labs, missing_machine, draft, args.force
+        )
+    draft.publish(then=lambda: _freeze_all_or_none(args))
+    with privacy.private():
+        for out, added in accepted.items():
+            confirmations.update(out, added)
+
+
 def _release(args: argparse.Namespace, draft: Draft) -> None:
     """Builds and publishes the selected labs. Nothing is frozen unless that works."""
     course = args.course
@@ -287,7 +304,7 @@ def _release(args: argparse.Namespace, draft: Draft) -> None:
     kit_check.before_publishing(course, labs)
     rules_switch.check(args, setups)
     planned = _planned_course(course, setups, draft.folder / "course")
-    installed.packages(labs, draft, f"COURSE={planned.folder}")
+    missing_machine = installed.packages(labs, draft, f"COURSE={planned.folder}")
     draft.check()
     built = {HOME: _home_fingerprint(course)}
     current = selected | {lab for lab in released if has_current_rules(course, lab)}
@@ -295,7 +312,7 @@ def _release(args: argparse.Namespace, draft: Draft) -> None:
         built[lab_id] = _fingerprint(planned, lab_id)
         built[f"{lab_id}-package"] = _package_fingerprint(lab_of(lab_id), draft)
     write_shared(draft.new / FINGERPRINTS, json.dumps(built).encode())
-    draft.publish(then=lambda: _freeze_all_or_none(args))
+    _publish(args, labs, draft, missing_machine)
 
 
 def _release_without_course(args: argparse.Namespace, draft: Draft) -> None:
@@ -305,8 +322,8 @@ def _release_without_course(args: argparse.Namespace, draft: Draft) -> None:
     kit_check.before_publishing(args.course, labs)
     rules_switch.check(args, setups)
     _write_records(setups, grades)
-    installed.packages(labs, draft, f"FROZEN={grades}")
-    draft.publish(then=lambda: _freeze_all_or_none(args))
+    missing_machine = installed.packages(labs, draft, f"FROZEN={grades}")
+    _publish(args, labs, draft, missing_machine)
 
 
 def handout(args: argparse.Namespace) -> int:

@@ -19,6 +19,12 @@ def add_commands(commands: Commands) -> None:
     sub.add_argument(
         "--out", metavar="DIR", help="the output folder (default: handout)"
     )
+    sub.add_argument(
+        "--force",
+        action="store_true",
+        help="release without the binaries for the other architecture, even if "
+        "students on such machines would lose points",
+    )
     add_course(sub)
     add_update(sub)
     declare(sub.add_argument, "sandbox")  # switching the rules compiles student code

@@ -10,6 +10,7 @@ from __future__ import annotations
 import errno
 import fcntl
 import os
+import platform
 import subprocess
 import sys
 from contextlib import suppress
@@ -28,6 +29,7 @@ from labs.course.site_draft import Draft
 _INHERITED_VARIABLES = """PATH PY PYTHONPYCACHEPREFIX HOME TMPDIR LANG LC_ALL
     DYNAMO_CONTAINER DYNAMO_WORKSPACE DYNAMO_HOST_WORKSPACE""".split()
 BUILD_BYTES = 64 * disk.MB  # with less free space, a build is likely to fail
+OTHER_MACHINE = "aarch64" if platform.machine() == "x86_64" else "x86_64"
 
 
 def _forward(process: subprocess.Popen[str]) -> None:
@@ -154,10 +156,13 @@ def cross_judges(labs: Sequence[Lab], machine: str) -> Path:
     return ROOT / "build/cross" / machine
 
 
-def packages(labs: Sequence[Lab], draft: Draft, *variables: str) -> None:
-    """Builds the student packages and the pages in a draft of the website."""
+def packages(labs: Sequence[Lab], draft: Draft, *variables: str) -> str | None:
+    """Builds the student packages and the pages in a draft of the website. Returns the
+    architecture whose binaries could not be built, if any."""
     folders = f"HANDOUT={draft.site}", f"DRAFT={draft.folder}"
     _make("packages", _lab_variable(labs), *folders, *variables)
+    is_complete = (ROOT / "build/cross" / OTHER_MACHINE / "complete").exists()
+    return None if is_complete else OTHER_MACHINE
 
 
 def cluster(options: Sequence[str]) -> NoReturn:

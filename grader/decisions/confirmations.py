@@ -1,5 +1,5 @@
-"""Stores the instructor's confirmations, each of which releases a grade or a report
-that the grader has held back."""
+"""Stores the instructor's confirmations, each of which releases a grade, a report or a
+package that the grader has held back."""
 
 from __future__ import annotations
 
@@ -25,6 +25,12 @@ def of_score(result: Result) -> str:
 def of_departure(student: Student) -> str:
     """Confirms that a student has left the course."""
     return f"departure of {student.key}"
+
+
+def of_missing_binaries(machine: str, loss: str) -> str:
+    """Confirms that a lab may be handed out without the binaries for an architecture.
+    The confirmation expires when the description of the loss changes."""
+    return f"no {machine} binaries, although the lab {loss}"
 
 
 def load(out: Path) -> frozenset[str]:

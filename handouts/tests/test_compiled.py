@@ -16,7 +16,7 @@ from handouts.tools import package
 from handouts.tools.directives import HandoutError
 from labs.course.lab_loader import lab_of
 from labs.course.syllabus import chosen, parse
-from tests.support import ROOT
+from tests.support import ROOT, run
 
 MACHINE = platform.machine()
 
@@ -87,6 +87,16 @@ def test_other_architectures_compile_the_judge(tmp_path: Path) -> None:
     assert CALLED in output
 
 
+def test_a_missing_reference_object_leaves_the_archive_unchecked(
+    tmp_path: Path,
+) -> None:
+    home = unpacked("lab2", tmp_path)
+    shutil.rmtree(home / "labs/reference")
+    output = make(home, "handin")[1]
+    assert "no precompiled version" in output and "could not be checked" in output
+    assert (home / "build/handin-lab2.tar.gz").exists()
+
+
 def test_a_lab_without_a_judge_is_compiled(tmp_path: Path) -> None:
     home = unpacked("lab2", tmp_path)
     assert "g++" not in make(home, "-n", "test")[1]
@@ -126,25 +136,24 @@ def test_other_operating_systems_are_pointed_to_the_container(tmp_path: Path) ->
     assert "container" in readme and (home / ".devcontainer/Dockerfile").exists()
 
 
-def test_a_missing_cross_compiler_is_reported(tmp_path: Path) -> None:
-    """Without root or sudo, the script cannot install the compiler."""
+@pytest.mark.parametrize(
+    ("offered", "reason"),
+    [
+        ("make", "apt has no g++-16-aarch64-linux-gnu, which needs Debian 14"),
+        (".", "sudo apt-get install g++-16-aarch64-linux-gnu\n"),
+    ],
+)
+def test_a_missing_cross_compiler_is_reported(
+    tmp_path: Path, offered: str, reason: str
+) -> None:
+    """The user has neither root nor sudo, and apt offers the matching packages."""
     tools = {"dpkg-query": "exit 1", "id": "echo 1000", "sudo": "exit 1"}
-    tools["apt-cache"] = "echo available"
+    tools["apt-cache"] = f'echo "$2" | grep {offered}'
     for tool, text in tools.items():
         (tmp_path / tool).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / tool).chmod(0o755)
-    result = subprocess.run(
-        [
-            "sh",
-            ROOT / "handouts/tools/cross-compiler.sh",
-            "aarch64",
-            tmp_path / "cross",
-        ],
-        env={"PATH": f"{tmp_path}:/usr/bin:/bin"},
-        capture_output=True,
-        text=True,
-    )
-    assert result.returncode == 1
-    assert "apt-get install g++-aarch64-linux-gnu\n" in result.stderr
-    assert "Cannot cross-compile for aarch64" in result.stderr
+    command = "sh", ROOT / "handouts/tools/cross-compiler.sh", "aarch64", "cross"
+    environment = {"PATH": f"{tmp_path}:/usr/bin:/bin"}
+    output = run(*command, cwd=tmp_path, env=environment, status=1)
+    assert reason in output and "Cannot cross-compile for aarch64" in output
     assert not (tmp_path / "cross/tools").exists()

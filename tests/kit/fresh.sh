@@ -24,14 +24,15 @@
 # in a container.
 #
 # The default system is Debian 14, which has GCC 16. Its `packages` target runs
-# tests/kit/packages.sh on the student packages from `make handout`. SUITE=bookworm selects
-# Debian 12, whose compiler matches Gradescope's, and runs only `gradescope` by default.
+# tests/kit/packages.sh on the student packages from `make handout`, and `arm` tests the
+# cross-compiled binaries under QEMU, once and as root. SUITE=bookworm selects Debian 12, which
+# stands in for Gradescope's image, and runs only `gradescope` by default.
 set -eu
 suite=${SUITE:-forky}
 folder=build/fresh-$suite
 case $suite in
 bookworm) users=root targets=gradescope ;;
-*) users='student root' targets='manual packages grade test-all installs' ;;
+*) users='student root' targets='manual packages grade test-all arm installs' ;;
 esac
 folder=$(realpath -m "${1:-$folder}")
 modes=${MODES:-pivot chroot}
@@ -100,10 +101,10 @@ enter() {
 targets_for() {
     for target in $targets; do
         case $target in manual | gradescope | conda) continue ;; esac
-        [ "$target" != installs ] || [ "$2" = root ] || continue
+        case $target in arm | installs) [ "$2" = root ] || continue ;; esac
         if [ "$1" = chroot ] && [ -z "${MODES:-}" ]; then
             [ "$2" = root ] || continue
-            case $target in installs | packages) continue ;; esac
+            case $target in arm | installs | packages) continue ;; esac
         fi
         echo "$target"
     done
@@ -169,6 +170,10 @@ for mode in $modes; do
             command="make $target"
             if [ "$target" = installs ]; then
                 command='sh tests/kit/installs.sh student'
+            elif [ "$target" = arm ]; then
+                # Set up the cross compiler first, because the test is skipped without it.
+                command='make ready cross-tools && test -f build/cross/*/tools &&
+                    THOROUGH=1 python3 -m pytest tests/kit/journeys/test_other_architecture.py'
             elif [ "$target" = packages ]; then
                 mkdir -p "$folder$clone/build/handout"
                 cp build/handout/dynamo-*.tar.gz "$folder$clone/build/handout"

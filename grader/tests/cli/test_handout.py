@@ -119,6 +119,50 @@ def test_an_error_of_the_build_is_the_only_message(run, fall, monkeypatch):
     assert contents() == before
 
 
+@pytest.fixture
+def without_arm(run, monkeypatch):
+    def build(labs, draft, *_):
+        fake_packages(labs, draft)
+        return "aarch64"
+
+    monkeypatch.setattr(installed, "packages", build)
+
+
+@pytest.mark.parametrize(
+    ("tables", "loss"),
+    [
+        ('lab2 = {track="full"}', "reference for ring.c."),
+        ('lab1 = {}\nlab2 = {parts="A,B"}', "reference for masking.c, staleness.c."),
+        ('lab1 = {}\nlab2 = {track="full", puzzles=2}', "lab2 has graded puzzles"),
+        ('lab5 = {track="full"}', "reference store of lab4."),
+    ],
+)
+def test_missing_binaries_that_cost_points_stop_a_release(
+    run, fall, without_arm, tables, loss
+):
+    (fall / "course.toml").write_text(f'name = "CS1"\nterm = "Fall"\n{tables}')
+    before = contents()
+    output = run("handout", "--lab=all", status=2)
+    assert loss in output and "Macs" in output and "Debian 14" in output
+    assert contents() == before
+    assert loss in run("handout", "--lab=all", "--force")
+    assert released() == frozen() != []
+
+
+def test_each_loss_is_accepted_once(run, fall, without_arm):
+    assert "must compile the tests." in run("handout", "--lab=lab1")
+    run("handout", "--lab=lab2", "--force")
+    assert "need another machine" in run("handout")
+    edit(fall / "course.toml", "[lab2]", "[lab2]\npuzzles = 2")
+    assert "graded puzzles" in run("handout", "--update=points", status=2)
+
+
+def test_without_a_course_earlier_labs_count_as_assigned(run, without_arm):
+    assert "own working files" in run("handout", "--lab=lab2")
+    run("handout", "--lab=lab2", "--parts=B", "--force")
+    assert "reference for quorum.c." in run("handout", "--lab=lab3", status=2)
+
+
 def kill():
     os.kill(os.getpid(), signal.SIGKILL)
 

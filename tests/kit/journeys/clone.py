@@ -1,10 +1,16 @@
 """Gives an end-to-end test its own clone of the kit, and a shell to run commands in."""
 
+import os
+import platform
 import shutil
+import sys
 from pathlib import Path
 
-from tests.kit.journeys.same_cases import OTHER_MACHINE
 from tests.support import ROOT, git, minimal_environment, run
+
+OTHER_MACHINE = "aarch64" if platform.machine() == "x86_64" else "x86_64"
+# A conda environment has no static libraries.
+IS_PORTABLE = not os.path.isdir(f"{sys.prefix}/conda-meta")
 
 
 def clean_clone(folder: Path) -> Path:
@@ -24,6 +30,17 @@ def install_broken_cross_compiler(kit: Path) -> None:
     shutil.copy(kit / "handouts/tools/cross-compiler.sh", cross / "tools")
     for name in ("gcc", "g++"):
         (cross / "bin" / name).symlink_to(shutil.which("false") or "/bin/false")
+
+
+def check_programs(folder: Path, machine: str) -> None:
+    """The programs in a student's folder must run without this machine's libraries."""
+    for name in ("lab1-public", "lab2-public", "trace-tool", "dynamo-cluster"):
+        program = folder.with_name(name)  # make also runs an executable copy
+        shutil.copy(folder / "labs/judges" / machine / name, program)
+        program.chmod(0o755)
+        assert "INTERP" not in run("readelf", "-l", program)
+        emulator = [f"qemu-{machine}"] * (machine == OTHER_MACHINE)
+        assert run(*emulator, program, "--version").startswith("dynamo-labs ")
 
 
 class Shell:

@@ -1,15 +1,11 @@
 """Follows a class from `init` to `import.csv`, with the commands of the manual.
 
 Each step gets the real output of the previous one, and no part of the kit is stubbed.
-
-Cross-compiling takes minutes, so only `make test-more` does it. In that mode, the
-test requires binaries for both architectures, and checks that they generate the same
-cases. Other runs install a broken cross compiler, and allow only the resulting warning.
+To save time, the cross compiler is broken here. See test_other_architecture.py.
 """
 
 import csv
 import json
-import platform
 import re
 import shutil
 import tarfile
@@ -18,24 +14,19 @@ from functools import partial
 
 import pytest
 
-from labs.course.lab import SUITES
-from labs.course.lab_loader import all_labs, lab_of
+from labs.course.lab_loader import lab_of
 from tests.builds import ccache_variables, copy_objects
 from tests.kit.journeys.clone import (
+    IS_PORTABLE,
+    OTHER_MACHINE,
     Shell,
+    check_programs,
     clean_clone,
     install_broken_cross_compiler,
 )
-from tests.kit.journeys.same_cases import IS_PORTABLE, OTHER_MACHINE, check_same_cases
 from tests.prerequisites import CAN_PACKAGE_FOR_GRADESCOPE
-from tests.support import ROOT, git, make, run
-from tests.thorough import is_thorough
+from tests.support import ROOT, git
 
-pytestmark = pytest.mark.thorough
-
-# Gradescope runs on x86, so an Arm machine cannot do without its cross compiler.
-CROSS_COMPILES = IS_PORTABLE and (is_thorough() or OTHER_MACHINE == "x86_64")
-NO_CROSS_BINARIES = f"contain no {OTHER_MACHINE} binaries"
 EXPORT = """\
 Student,ID,SIS User ID,SIS Login ID,Section,\
 Lab 1: The ring (71),Lab 2: Quorums (72),Lab 2 check-off (73)
@@ -65,12 +56,8 @@ def commit(folder):
 
 def check_warnings(output):
     warnings = re.findall(r"Warning.*", output)
-    if CROSS_COMPILES:
-        assert warnings == []
-    elif IS_PORTABLE:
-        assert len(warnings) == 1 and NO_CROSS_BINARIES in warnings[0], warnings
-    else:
-        assert warnings
+    assert f"contain no {OTHER_MACHINE} binaries" in warnings.pop()
+    assert not (IS_PORTABLE and warnings), warnings
 
 
 def hand_out(instructor):
@@ -89,24 +76,12 @@ def hand_out(instructor):
     policy = 'policy = """You may use:\n- <the paper>\n- your notes"""'
     text = settings.read_text().replace('policy = ""', policy)
     settings.write_text(text.replace("# checkoff = 40", manual("checkoff = ")))
-    check_warnings(instructor(handout))
+    assert "would lose points" in instructor(handout, status=2)
+    check_warnings(instructor(f"{handout} --force"))
     for page in ("index.html", "lab1.html", "lab2.html"):
         assert "<br>- &lt;the paper&gt;<br>- your" in (site / page).read_text()
     assert (site / "lab2.pdf").read_bytes().startswith(b"%PDF")
     return site
-
-
-def check_programs(folder):
-    """The packaged programs must run without the libraries of this machine."""
-    machines = [platform.machine()] * IS_PORTABLE + [OTHER_MACHINE] * CROSS_COMPILES
-    for machine in machines:
-        for name in ("lab1-public", "lab2-public", "trace-tool", "dynamo-cluster"):
-            program = folder.with_name(name)  # make also runs an executable copy
-            shutil.copy(folder / "labs/judges" / machine / name, program)
-            program.chmod(0o755)
-            assert "INTERP" not in run("readelf", "-l", program)
-            emulator = [f"qemu-{machine}"] * (machine == OTHER_MACHINE)
-            assert run(*emulator, program, "--version").startswith("dynamo-labs ")
 
 
 def take_lab_1(student, repositories):
@@ -202,28 +177,8 @@ def check_upcoming_deadline(instructor):
     assert "earlier settings for upcoming labs" in instructor("dynamo-labs report")
 
 
-def compare_architectures(kit):
-    for lab in all_labs():
-        make(kit, "cross-judges", f"MACHINE={OTHER_MACHINE}", f"LAB={lab.id}")
-        for suite in SUITES:
-            check_same_cases(kit, lab, suite)
-
-
-def remove_cross_library(kit):
-    cross = kit / "build/cross" / OTHER_MACHINE
-    for path in (*cross.glob("root/**/libedit.*"), cross / "judge/dynamo-cluster"):
-        path.unlink()
-
-
-def check_native_fallback(instructor, output):
-    """Packages are written even if the build for the other architecture fails."""
-    assert NO_CROSS_BINARIES in output
-    listing = instructor("tar tf handout/dynamo-lab1.tar.gz | grep lab1-public")
-    assert platform.machine() in listing and OTHER_MACHINE not in listing
-
-
 def correct_a_test(instructor, student):
-    """Widens a tolerance that Ivy's code exceeds. Returns the output of `handout`."""
+    """Widens a tolerance that Ivy's code exceeds."""
     documented = partial(manual, page="docs/course-folder.md")
     test = "LoadImbalance.CountsNodesBeyondThreshold"
     student("sed -i 's/(double)imbalanced/1.0001 * &/' starter/ring.c")
@@ -246,14 +201,12 @@ def correct_a_test(instructor, student):
     for words in (f"test-lab1 T={test}", "test-lab2 PART=voting"):
         report = student(f"make {words}")
         assert " passed, 0 failed" in report and "modified" not in report
-    return output
 
 
 def test_a_class(tmp_path):
     kit = clean_clone(tmp_path / "kit")
     copy_objects(kit, judges=True)
-    if IS_PORTABLE and not CROSS_COMPILES:
-        install_broken_cross_compiler(kit)
+    install_broken_cross_compiler(kit)
     instructor = Shell(tmp_path, kit)
     site = hand_out(instructor)
 
@@ -267,7 +220,8 @@ def test_a_class(tmp_path):
 
     (tmp_path / "Downloads").mkdir()
     take_lab_2(student, site, tmp_path / "Downloads/submissions.zip")
-    check_programs(student.folder)
+    if IS_PORTABLE:
+        check_programs(student.folder, platform.machine())
     instructor(manual("dynamo-labs grade", FILES))
     (instructor.folder / "export.csv").write_text(EXPORT)
     assert "exclude the check-off" in instructor(manual("dynamo-labs collect", FILES))
@@ -288,11 +242,5 @@ def test_a_class(tmp_path):
     if CAN_PACKAGE_FOR_GRADESCOPE:
         check_gradescope_seeds(instructor)
     check_upcoming_deadline(instructor)
-    if CROSS_COMPILES:
-        if is_thorough():
-            compare_architectures(kit)
-        remove_cross_library(kit)
-    output = correct_a_test(instructor, student)
-    if IS_PORTABLE:
-        check_native_fallback(instructor, output)
+    correct_a_test(instructor, student)
     shutil.rmtree(kit)

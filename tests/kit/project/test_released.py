@@ -39,6 +39,7 @@ INVOCATIONS = {
     "start DIR=mine": "handouts.start folder=mine",
     "init DIR=fall COURSE=six-weeks ADOPT=old": "init fall course=six-weeks adopt=old",
     "handout COURSE=fall LAB=lab2 UPDATE=points": "course=fall lab=lab2 update=points",
+    "handout LAB=lab2 FORCE=1": "--force",
     "regrade LAB=lab2 TRACK=core PARTS=A,B": "regrade lab=lab2 track=core parts=A,B",
     "step PROGRAM=dvv NODES=4 SCENARIO=mine": "dvv scenario=mine",
     "serve PORT=8701": "port=8701",
@@ -52,7 +53,7 @@ WAIVERS = "drop-test pass-test"
 DECISIONS = f"roster same-class confirm-marks zero-refused restore-test {WAIVERS}"
 FLAGS = {
     "init": "course adopt",
-    "handout": f"{CLASS} update",
+    "handout": f"{CLASS} update force",
     "grade": f"""{CLASS} {DECISIONS} {RUN} jobs only share resume-shards
         force seed again park-after no-report""",
     "regrade": f"{CLASS} {DECISIONS} {RUN} update jobs no-report",

@@ -1,22 +1,26 @@
-"""Checks that the x86 and Arm judges generate the same cases from the same seed.
+"""Checks the binaries that `make handout` builds for the other architecture.
 
-Both judges test the same native host, and must send it the same calls.
+The x86 and Arm judges must generate the same cases from the same seed. Both test the
+same native host, and must send it the same calls.
+
+This needs Debian 14's cross compiler. On other systems, run it in a minimal Debian 14
+with `make test-install TARGETS=arm`.
 """
 
 import json
-import os
-import platform
-import sys
+import subprocess
 from pathlib import Path
 from tempfile import NamedTemporaryFile
 
-from labs.course.lab import Lab
-from tests.support import PYTHON, run
+import pytest
+
+from labs.course.lab import SUITES, Lab
+from labs.course.lab_loader import all_labs
+from tests.builds import copy_objects
+from tests.kit.journeys.clone import OTHER_MACHINE, check_programs, clean_clone
+from tests.support import PYTHON, make, run
 from tests.verdicts.workbench import HOSTS, judge_of
 
-OTHER_MACHINE = "aarch64" if platform.machine() == "x86_64" else "x86_64"
-# A conda environment has neither static libraries nor a cross compiler.
-IS_PORTABLE = not os.path.isdir(f"{sys.prefix}/conda-meta")
 RECORDER = Path(__file__).with_name("record_calls.py")
 
 
@@ -55,3 +59,23 @@ def check_same_cases(kit: Path, lab: Lab, suite: str) -> None:
         "Look for an expression with several random choices or calls to student code, "
         "and split it into separate statements."
     )
+
+
+@pytest.mark.thorough(only=True)
+def test_the_other_architecture_gets_the_same_tests(tmp_path: Path) -> None:
+    kit = clean_clone(tmp_path / "kit")
+    script = "handouts/tools/cross-compiler.sh"
+    command = ["sh", script, OTHER_MACHINE, f"build/cross/{OTHER_MACHINE}"]
+    setup = subprocess.run(command, cwd=kit, capture_output=True, text=True)
+    if setup.returncode != 0:
+        pytest.skip(setup.stderr.strip())
+    copy_objects(kit, judges=True)
+    assert "Warning" not in make(kit, "handout")
+    (student := tmp_path / "student").mkdir()
+    for package in kit.glob("build/handout/dynamo-*.tar.gz"):
+        run("tar", "xf", package, "--strip-components=1", cwd=student)
+    check_programs(student, OTHER_MACHINE)
+    for lab in all_labs():
+        make(kit, "cross-judges", f"MACHINE={OTHER_MACHINE}", f"LAB={lab.id}")
+        for suite in SUITES:
+            check_same_cases(kit, lab, suite)
