@@ -22,7 +22,7 @@ _MACHINES = {
 }
 _ADVICE = (
     "To include the binaries, run this command on Debian 14, for example in the kit's "
-    "development container."
+    "development container. If you already do, fix the errors above."
 )
 
 
