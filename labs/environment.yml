@@ -23,7 +23,7 @@ dependencies:
   - gmock
   - nlohmann_json
   - tomlplusplus
-  - lmdb
+  - lmdb <1  # version 1.0 cannot open stores that 0.9 wrote
   - libuv
   - libhiredis
   - libedit
