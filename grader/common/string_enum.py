@@ -1,31 +1,15 @@
-"""A string-valued enum that behaves the same on every supported Python version."""
+"""A string-valued enum that can preserve unknown values."""
 
-from __future__ import annotations
-
-from enum import Enum
-from typing import Any, TypeVar
-
-E = TypeVar("E", bound="StringEnum")
+from enum import StrEnum
+from typing import Any, Self
 
 
-class StringEnum(str, Enum):
-    """An enum whose members print, format and serialize as their values.
-
-    enum.StrEnum needs Python 3.11, and a plain (str, Enum) class formats differently
-    before and after that version.
-    """
-
-    def __str__(self) -> str:
-        return str.__str__(self)
-
-    def __format__(self, spec: str) -> str:
-        return str.__format__(str(self), spec)
-
+class StringEnum(StrEnum):
     def __reduce_ex__(self, protocol: object) -> tuple[Any, ...]:
         return type(self).lenient, (self.value,)
 
     @classmethod
-    def lenient(cls: type[E], value: str) -> E:
+    def lenient(cls, value: str) -> Self:
         """Returns the member with this value. An unknown value, such as one stored by
         another release, is preserved in an instance that equals no member."""
         known = cls._value2member_map_.get(value)

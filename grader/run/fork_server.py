@@ -11,9 +11,7 @@ the job's exit status.
 multiprocessing's "forkserver" start method is not used, for these reasons:
 - Its jobs survive a SIGKILL of the grader despite PR_SET_PDEATHSIG, because they keep
   their parent, the server, alive.
-- It fails if TMPDIR is long, because the path of its Unix socket exceeds the limit. In
-  early releases of Python 3.9 and 3.10, any local user can also connect to that socket
-  and send it pickles (CVE-2022-42919).
+- It fails if TMPDIR is long, because the path of its Unix socket exceeds the limit.
 - It cannot start jobs under a different interpreter than the parent's, because it
   copies the parent's sys.path into each job. Jobs must run under Debian's Python even
   if the grader does not.

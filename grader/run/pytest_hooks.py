@@ -8,7 +8,6 @@ import tempfile
 from collections.abc import Generator
 from pathlib import Path
 from typing import Any
-from weakref import WeakKeyDictionary
 
 import pytest
 
@@ -34,11 +33,11 @@ from labs.course.lab import Lab
 
 EXIT_OTHER_RULES = 2  # the same status as for the grader's commands
 
-# Another plugin may set JOB in its pytest_configure hook. If the job comes from
-# command-line options, that plugin may set BACKEND instead.
-JOB: WeakKeyDictionary[pytest.Config, Job] = WeakKeyDictionary()
-BACKEND: WeakKeyDictionary[pytest.Config, Backend] = WeakKeyDictionary()
-RECORDER: WeakKeyDictionary[pytest.Config, Recorder] = WeakKeyDictionary()
+# Keys of Config.stash. Another plugin may set JOB in its pytest_configure hook. If the
+# job comes from command-line options, that plugin may set BACKEND instead.
+JOB = pytest.StashKey[Job]()
+BACKEND = pytest.StashKey[Backend]()
+RECORDER = pytest.StashKey[Recorder]()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -84,15 +83,15 @@ def pytest_sessionstart(session: pytest.Session) -> None:
         if worker is not None:
             if "job" in worker:
                 number = int(worker["workerid"].lstrip("gw") or 0)
-                JOB[config] = unpacked(worker["job"]).for_worker(number)
-        elif config not in JOB and config.getoption("--submission"):
+                config.stash[JOB] = unpacked(worker["job"]).for_worker(number)
+        elif JOB not in config.stash and config.getoption("--submission"):
             lab = _named_lab(config)
             if lab is None:
                 return  # the error is reported during collection
             _require_current_rules(lab, config.option.result)
-            JOB[config] = _job_from_options(config, lab)
-        if config in JOB:
-            _start_run(session, JOB[config], is_worker=worker is not None)
+            config.stash[JOB] = _job_from_options(config, lab)
+        if JOB in config.stash:
+            _start_run(session, config.stash[JOB], is_worker=worker is not None)
     except GraderError as error:
         raise pytest.UsageError(str(error)) from None
 
@@ -101,14 +100,14 @@ def _start_run(session: pytest.Session, job: Job, is_worker: bool) -> None:
     config, attempt = session.config, None
     if job.result is not None:
         attempt = results.attempt(job.result, job.fresh, job.options.again)
-    run = RUN[config] = SubmissionRun(
+    run = config.stash[RUN] = SubmissionRun(
         job,
         attempt.result if attempt is not None else job.fresh,
         lambda: remaining_tests(session),
         one_by_one=is_worker,
     )
     if not is_worker:
-        recorder = RECORDER[config] = Recorder(run, attempt, session)
+        recorder = config.stash[RECORDER] = Recorder(run, attempt, session)
         recorder.start()
         config.pluginmanager.register(recorder)
 
@@ -116,7 +115,7 @@ def _start_run(session: pytest.Session, job: Job, is_worker: bool) -> None:
 @pytest.hookimpl(optionalhook=True)
 def pytest_configure_node(node: Any) -> None:
     """Passes the job from the xdist controller to a worker."""
-    job = JOB.get(node.config)
+    job = node.config.stash.get(JOB, None)
     if job is not None:
         node.workerinput["job"] = job.packed()
 
@@ -147,7 +146,7 @@ def _job_from_options(config: pytest.Config, lab: Lab) -> Job:
     """Creates the job described by pytest's command-line options."""
     args = config.option
     settings = options.parse_options(vars(args))
-    backend = BACKEND.get(config, Backend())
+    backend = config.stash.get(BACKEND, Backend())
     path = Path(args.submission)
     name = archive_stem(path.name) if path.is_file() else None
     student = person(args.student or name or path.name)
@@ -188,24 +187,11 @@ def _work_folder(config: pytest.Config) -> Path:
     return work
 
 
-if int(pytest.__version__.split(".")[0]) >= 7:
-
-    def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> Any:
-        if file_path.name != "lab.toml":
-            return None
-        # The default name includes the folder, so -k Clock would match lab3-vclock.
-        return LabFile.from_parent(parent, path=file_path, name=file_path.name)
-
-else:  # pytest 6, as shipped with Ubuntu 22.04
-
-    def pytest_collect_file(  # type: ignore[misc]
-        path: Any, parent: pytest.Collector
-    ) -> Any:
-        if path.basename != "lab.toml":
-            return None
-        file = LabFile.from_parent(parent, fspath=path)
-        file.path = Path(path)
-        return file
+def pytest_collect_file(file_path: Path, parent: pytest.Collector) -> Any:
+    if file_path.name != "lab.toml":
+        return None
+    # The default name includes the folder, so -k Clock would match lab3-vclock.
+    return LabFile.from_parent(parent, path=file_path, name=file_path.name)
 
 
 @pytest.hookimpl(hookwrapper=True)
@@ -221,6 +207,6 @@ def pytest_report_header(config: pytest.Config) -> list[str]:
 
 
 def pytest_sessionfinish(session: pytest.Session) -> None:
-    run = RUN.get(session.config)
+    run = session.config.stash.get(RUN, None)
     if run is not None:
         run.close()

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
-from weakref import WeakKeyDictionary
 
 import pytest
 
@@ -19,16 +18,14 @@ from grader.results.report_fields import Field, render
 from grader.results.statuses import Verdict
 from labs.course.lab import Test
 
-# The SubmissionRun of each pytest session. This is a dictionary because pytest 6 has no
-# Config.stash.
-RUN: WeakKeyDictionary[pytest.Config, SubmissionRun] = WeakKeyDictionary()
+RUN = pytest.StashKey[SubmissionRun]()  # a key of Config.stash
 
 
 class LabFile(pytest.File):
     """Collects the items of a lab.toml."""
 
     def collect(self) -> Iterator[pytest.Item]:
-        run = RUN.get(self.config)
+        run = self.config.stash.get(RUN, None)
         if run is None or run.lab.path.resolve() != self.path.resolve():
             raise self.CollectError(
                 "specify exactly one lab.toml, and a submission with --submission=PATH"

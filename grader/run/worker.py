@@ -24,11 +24,11 @@ class JobPlugin:
 
     def __init__(self, job: Job) -> None:
         self.job = job
-        self.config: pytest.Config | None = None
+        self.stash = pytest.Stash()
 
     def pytest_configure(self, config: pytest.Config) -> None:
-        self.config = config
-        pytest_hooks.JOB[config] = self.job
+        self.stash = config.stash
+        self.stash[pytest_hooks.JOB] = self.job
 
 
 def _pytest_arguments(job: Job) -> list[str]:
@@ -44,7 +44,7 @@ def run(process: JobProcess) -> None:
     job = unpacked(process.job)
     plugin = JobPlugin(job)
     status = int(pytest.main(_pytest_arguments(job), [plugin]))
-    recorder = pytest_hooks.RECORDER.get(plugin.config) if plugin.config else None
+    recorder = plugin.stash.get(pytest_hooks.RECORDER, None)
     if recorder is not None:
         process.report(recorder.parked, recorder.store_error)
     process.exit(status)

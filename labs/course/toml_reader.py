@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import re
-import sys
+import tomllib
 from collections.abc import Collection, Sequence
 from difflib import get_close_matches
 from functools import lru_cache
@@ -11,11 +10,6 @@ from pathlib import Path
 from typing import Any
 
 from labs.course.errors import UserError
-
-if sys.version_info >= (3, 11):
-    import tomllib
-else:  # Before Python 3.11, pytest depends on toml, so every grading machine has it.
-    import toml as tomllib
 
 MAX_TOML_DEPTH = 50
 MAX_INTEGER = 2**63 - 1  # TOML's limit, which Python's parser does not enforce
@@ -144,17 +138,11 @@ def _check_depth(table: dict[str, Any]) -> None:
 
 
 def parse_toml(text: str) -> dict[str, Any]:
-    """Parses TOML on every supported Python version. May raise ValueError."""
-    if tomllib.__name__ == "toml":
-        # In a list of inline tables, that package mistakes an apostrophe for a quote.
-        hint = r'hint = "(\\.|[^"\n])*"'
-        text = re.sub(hint, lambda found: found[0].replace("'", r"\u0027"), text)
+    """Parses TOML. May raise ValueError."""
     try:
         table: dict[str, Any] = tomllib.loads(text)
     except RecursionError:
         raise NestingError from None
-    except (LookupError, TypeError, AttributeError):  # from the toml package
-        raise ValueError("syntax error") from None
     _check_depth(table)
     return table
 

@@ -27,7 +27,7 @@ def _table(value: Any) -> dict[str, Any]:
 def _time(value: Any) -> float:
     """Returns a POSIX timestamp, or 0 if the value is not a time."""
     try:
-        return datetime.fromisoformat(str(value).replace("Z", "+00:00")).timestamp()
+        return datetime.fromisoformat(str(value)).timestamp()
     except ValueError:
         return 0
 

@@ -91,7 +91,7 @@ class FakeBackend(Backend):
 def pytest_configure(config: pytest.Config) -> None:
     from grader.run.pytest_hooks import BACKEND
 
-    BACKEND[config] = FakeBackend()
+    config.stash[BACKEND] = FakeBackend()
 
 
 if __name__ == "__main__":

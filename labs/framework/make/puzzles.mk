@@ -29,7 +29,6 @@ $(B)/puzzles/%/host: $(store_folder)/%.o $(KIT)/stamp
 
 .PHONY: puzzles puzzle-tools
 puzzle-tools: $(J)/dynamo-cluster | $(B)/deps-step
-	@$(PY) -c 'import tomllib' 2>/dev/null || sh $(F)/scripts/install-packages.sh toml
 
 listed_puzzles := $(or $(filter $(puzzle_names),$(PUZZLE)),$(call puzzles_of,$(labs)))
 answered_puzzles := $(basename $(notdir $(wildcard $(listed_puzzles:%=$(SRC)/puzzles/%.scenario))))

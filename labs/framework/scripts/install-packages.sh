@@ -68,6 +68,11 @@ exec 9<"$list"
 [ "$mode" = install ] && command -v flock >/dev/null && flock 9
 [ ! -e "${FAILURE_MARK:-}" ] || exit 1
 
+if echo "$wanted" | grep -qx python3 &&
+    [ "$("$python" -c 'import sys; print(sys.version_info < (3, 11))' 2>/dev/null)" = True ]; then
+    fail "This command needs Python 3.11 or later, but $python is older. Select another with PY=, or $use_conda."
+fi
+
 # A conda environment's compiler cannot use the system's libraries.
 compiler=$(command -v gcc)
 conda=${compiler%/bin/gcc} manager=none installed=

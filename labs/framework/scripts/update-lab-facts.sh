@@ -12,7 +12,6 @@ checksum=$(cksum labs/*/*.toml labs/course/*.py | cksum)
 [ "$checksum" != "$(cat "$folder/checksum" 2>/dev/null)" ] || exit 0
 
 python=$(sh "$scripts/find-python.sh")
-"$python" -c '' 2>/dev/null || sh "$scripts/install-packages.sh" python || exit
-"$python" -c 'import tomllib' 2>/dev/null || sh "$scripts/install-packages.sh" toml || exit
+"$python" -c 'import tomllib' 2>/dev/null || sh "$scripts/install-packages.sh" python || exit
 rm -f "$folder/checksum"
 "$python" -B -m labs.course.lab_facts "$folder" && echo "$checksum" >"$folder/checksum"

@@ -58,6 +58,14 @@ def test_another_distribution_is_told_what_it_lacks(tmp_path):
     assert "packages: liblmdb-dev." in message
 
 
+def test_an_old_python_gets_one_message(tmp_path):
+    (tmp_path / "sitecustomize.py").write_text("import sys; sys.version_info = (3, 10)")
+    script = ROOT / "labs/framework/scripts/install-packages.sh"
+    environment = {"PATH": os.environ["PATH"], "PYTHONPATH": str(tmp_path)}
+    output = run("sh", script, "--check", "practice", env=environment, status=1)
+    assert output.count("\n") == 1 and "needs Python 3.11 or later" in output
+
+
 def stand_ins(folder, tools):
     """Returns an environment in which scripts replace some of the system's tools."""
     for name, text in ({"dpkg-query": "", "id": "echo 1000"} | tools).items():

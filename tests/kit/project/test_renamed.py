@@ -17,14 +17,6 @@ def test_no_former_name_is_reused(lab):
         assert not former_names(path, read_toml(path)).keys() & lab.by_name.keys()
 
 
-@each_lab
-def test_the_parser_of_older_pythons_reads_the_same_tables(lab, monkeypatch):
-    paths = [lab.path, *lab.home.glob(HISTORY)]
-    expected = list(map(read_toml, paths))
-    monkeypatch.setattr("labs.course.toml_reader.tomllib", pytest.importorskip("toml"))
-    assert list(map(read_toml, paths)) == expected
-
-
 def dry_run(*words):
     return make(ROOT, "-n", *words, status=None)
 
