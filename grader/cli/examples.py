@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import shutil
 import subprocess
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Sequence
 
 from grader.cli.constants import EXAMPLE_MUTANTS
 from grader.common import toolchain

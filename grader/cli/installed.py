@@ -13,9 +13,10 @@ import os
 import platform
 import subprocess
 import sys
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
-from typing import NoReturn, Sequence
+from typing import NoReturn
 
 from grader.common import disk, privacy
 from grader.common.errors import GraderError

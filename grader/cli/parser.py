@@ -9,8 +9,9 @@ import os
 import pkgutil
 import signal
 import sys
+from collections.abc import Sequence
 from pathlib import Path
-from typing import Any, Sequence
+from typing import Any
 
 from grader.cli import (
     checkoffs_parser,

@@ -97,7 +97,7 @@ class Source:
     # If several students share one folder, the files that belong to this submission.
     uploads: tuple[Upload, ...] = ()
     # Other submissions under the same name. Their contents must be identical.
-    same_name_sources: tuple["Source", ...] = ()
+    same_name_sources: tuple[Source, ...] = ()
     receipt: Receipt = Receipt()
     # For a regrade, the content hash of each file. `path` is then the results folder.
     stored: Mapping[str, str] = field(default_factory=dict, hash=False)

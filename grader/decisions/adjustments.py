@@ -4,7 +4,7 @@ adjustments.toml once and never modifies it."""
 from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
-from datetime import datetime, timezone, tzinfo
+from datetime import UTC, datetime, tzinfo
 from difflib import get_close_matches
 from pathlib import Path
 from typing import Any
@@ -142,7 +142,7 @@ class Adjustments:
         dates = [each for each in (own.due, self.due) if each]
         if not dates or (flagged and own.due is None):
             return flagged
-        zone = self.zone or dates[0].tzinfo or timezone.utc
+        zone = self.zone or dates[0].tzinfo or UTC
         due = max(in_zone(each, zone) for each in dates)
         try:
             time = in_zone(datetime.fromisoformat(submitted), zone)

@@ -15,7 +15,7 @@ from __future__ import annotations
 
 import csv
 import io
-from typing import Sequence
+from collections.abc import Sequence
 
 from grader.common.text import cell, number
 from grader.results import settings

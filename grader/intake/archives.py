@@ -16,7 +16,7 @@ import tempfile
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any
 
 from grader.common import toolchain
 from grader.intake import unpack_main
@@ -128,7 +128,7 @@ def unpack_all(
 # ---- Running the unpacker ----
 
 # The unpacker's records, and a refusal if it stopped early.
-Output = tuple[bytes, Optional[Refusal]]
+Output = tuple[bytes, Refusal | None]
 
 
 def _run_sandboxed(

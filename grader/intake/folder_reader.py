@@ -11,10 +11,10 @@ import errno
 import os
 import re
 import stat
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Callable, Iterator
 
 from grader.common.text import one_line
 from grader.intake import unpack_main

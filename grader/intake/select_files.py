@@ -140,7 +140,7 @@ class Choice:
             found.is_starter for found in self.files.values()
         )
 
-    def add(self, older: "Choice") -> None:
+    def add(self, older: Choice) -> None:
         """Fills in files from an older upload if they are missing from this upload or
         are still the unmodified starter."""
         for own, theirs in ((self.files, older.files), (self.needs, older.needs)):

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from typing import Iterator, Optional
 
 from grader.common.text import number, one_line
 from grader.results.result import Result
@@ -35,7 +35,7 @@ def _of_result(entry: Entry, result: Result | None) -> Grade:
 
 
 # (old, new) grades, keyed by the student's unique file name and display name.
-Pairs = dict[tuple[str, str], tuple[Optional[Grade], Optional[Grade]]]
+Pairs = dict[tuple[str, str], tuple[Grade | None, Grade | None]]
 
 
 def between(old: LabResults, new: LabResults) -> Pairs:

@@ -10,7 +10,7 @@ Copying only ever makes timestamps newer, so older ones always mean an old downl
 from __future__ import annotations
 
 from dataclasses import replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from hashlib import sha256
 from pathlib import Path
 
@@ -25,7 +25,7 @@ def order(receipt: Receipt) -> float:
     if not receipt.time:
         return int(receipt.upload or 0)
     time = datetime.fromisoformat(receipt.time)
-    return time.replace(tzinfo=time.tzinfo or timezone.utc).timestamp()
+    return time.replace(tzinfo=time.tzinfo or UTC).timestamp()
 
 
 def fingerprint(submission: Submission) -> str:

@@ -16,7 +16,7 @@ import uuid
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, field, replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from functools import partial
 from hashlib import sha256
 from pathlib import Path
@@ -321,7 +321,7 @@ class Result:
             self.status, self.note = Status.GRADED, ""
         else:
             self.status, self.note = Status.PENDING, note
-        self.graded_at = datetime.now(timezone.utc).isoformat(timespec="seconds")
+        self.graded_at = datetime.now(UTC).isoformat(timespec="seconds")
 
     def summary(self) -> dict[str, Any]:
         deduction = {"deduction": asdict(self.deduction)} if self.deduction else {}

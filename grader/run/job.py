@@ -8,10 +8,10 @@ from pathlib import Path
 
 from grader.common.options import Options
 from grader.common.submission import Submission
-from grader.run.backend import Backend
-from grader.run.kit_watch import KitWatch
 from grader.results.result import Result
 from grader.results.seeds import Seeds
+from grader.run.backend import Backend
+from grader.run.kit_watch import KitWatch
 from grader.sandbox.slot import SlotConfig
 from labs.course.lab import Lab
 
@@ -50,7 +50,7 @@ class Job:
         """True if the user reads pytest's output, which shows every failure in full."""
         return self.result is None or bool(self.pytest_args)
 
-    def for_worker(self, number: int) -> "Job":
+    def for_worker(self, number: int) -> Job:
         """Returns a copy of the job for an xdist worker, with a separate slot."""
         slot = self.slot_config.slot + self.slots * (1 + number)
         return replace(

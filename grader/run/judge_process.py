@@ -13,17 +13,18 @@ import signal
 import subprocess
 import tempfile
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass, fields
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Sequence
+from typing import TYPE_CHECKING, Any
 
 from grader.common import disk, toolchain
-from grader.run import machine_faults
-from grader.run.time_budget import cpu_time_s
 from grader.results import traces
 from grader.results.report_fields import Field, parse_fields
 from grader.results.result import Measure, TestResult
 from grader.results.statuses import Fault, Kind, Verdict
+from grader.run import machine_faults
+from grader.run.time_budget import cpu_time_s
 from grader.sandbox.process import NO_ENVIRONMENT
 from labs.course.lab import Limits, Test
 

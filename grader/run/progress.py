@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from dataclasses import dataclass, field
 from statistics import median
-from typing import Iterator
 
 from grader.common.text import format_names, number, one_line
 from grader.results.result import Result

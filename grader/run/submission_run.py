@@ -8,10 +8,12 @@ from __future__ import annotations
 
 import shutil
 import time
+from collections.abc import Callable, Sequence
 from dataclasses import replace
-from typing import Callable, Sequence
 
 from grader.common.errors import GraderError
+from grader.results.result import STARTER, Build, Result
+from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
 from grader.run import puzzle_run
 from grader.run.builder import Builder
 from grader.run.fallbacks import Gradings
@@ -23,8 +25,6 @@ from grader.run.reference_check import ReferenceCheck
 from grader.run.reruns import Hosts, Reruns
 from grader.run.selection import Selection, judged_tests
 from grader.run.time_budget import Budget
-from grader.results.result import STARTER, Build, Result
-from grader.results.statuses import BuildStatus, Fault, Kind, Status, Verdict
 from grader.sandbox.slot import Slot
 from labs.course.lab import Test
 

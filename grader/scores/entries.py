@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from enum import Enum, auto
 from functools import cached_property
 from pathlib import Path
-from typing import Any, Optional
+from typing import Any
 
 from grader.common.paths import IMPLICIT_COURSE
 from grader.common.students import Student, describe
@@ -25,7 +25,7 @@ from labs.course.course_file import Course
 from labs.course.lab import Lab, total
 
 # A student's result, paired with any newer attempt that has no grade.
-Pair = tuple[Result, Optional[Result]]
+Pair = tuple[Result, Result | None]
 # Identifies an entry by the student's roster rows and the result's name.
 EntryKey = tuple[tuple[int, ...], str]
 

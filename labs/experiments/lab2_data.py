@@ -88,7 +88,7 @@ class Quorums:
         codes = [
             bool(row[operation])
             for row in self.raw["availability"]
-            if bin(row["down"]).count("1") == down
+            if row["down"].bit_count() == down
         ]
         return sum(codes) / len(codes)
 
@@ -96,7 +96,7 @@ class Quorums:
         """Returns the success rate if each node is up with probability `up`."""
         total = 0.0
         for row in self.raw["availability"]:
-            down = bin(row["down"]).count("1")
+            down = row["down"].bit_count()
             total += float(row[operation] * up ** (self.n - down) * (1 - up) ** down)
         return total
 

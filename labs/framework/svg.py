@@ -9,10 +9,9 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 from html import escape
-from typing import Union
 
 Point = tuple[float, float]
-Value = Union[str, float, None]
+Value = str | float | None
 
 BLACK, DARK_GREY, GREY, WHITE = "#222", "#555", "#777", "#fff"
 BLUE, GREEN, ORANGE, RED = "#0060a8", "#00805a", "#b04a00", "#b00020"

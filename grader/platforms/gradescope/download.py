@@ -8,7 +8,7 @@ import re
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import IO, Any
 
@@ -76,7 +76,7 @@ def _time(value: Any) -> str:
     value = _get(value, "utc") or value
     if not isinstance(value, datetime):
         return ""
-    aware = value.replace(tzinfo=value.tzinfo or timezone.utc)
+    aware = value.replace(tzinfo=value.tzinfo or UTC)
     return aware.isoformat(timespec="seconds")
 
 

@@ -5,8 +5,8 @@ depend on the grading seed and the judge. After a partial regrade, submissions w
 different inputs are ranked in a separate table.
 """
 
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import Iterator, Sequence
 
 from grader.common.text import number, one_line
 from grader.platforms import registry

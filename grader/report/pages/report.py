@@ -11,10 +11,10 @@ from __future__ import annotations
 
 import gc
 import sys
+from collections.abc import Collection, Sequence
 from concurrent.futures import ProcessPoolExecutor
 from multiprocessing import get_context
 from pathlib import Path
-from typing import Collection, Sequence
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.text import counted

@@ -1,6 +1,6 @@
 """Tests what students receive before and after their deadlines."""
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 from grader.tests.sync.class_room import DAY, REPORT
 
@@ -82,7 +82,7 @@ def test_every_kind_of_extension_delays_the_grade(lab, site):
     lab.override("bo", tomorrow)
     lab.override("di", tomorrow)
     lab.decide(
-        f'["cy"]\ndue = {datetime.fromtimestamp(tomorrow, timezone.utc):%Y-%m-%d}\n'
+        f'["cy"]\ndue = {datetime.fromtimestamp(tomorrow, UTC):%Y-%m-%d}\n'
     )
     for login in ("ada", "bo", "cy"):
         lab.hand_in(login, note="later")

@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import os
 import sys
+from collections.abc import Sequence
 from pathlib import Path
-from typing import NoReturn, Sequence
+from typing import NoReturn
 
 ROOT = Path(__file__).resolve().parents[3]
 LAUNCHER = ROOT / "build/judge/dynamo-cluster"

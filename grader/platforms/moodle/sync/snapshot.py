@@ -6,14 +6,14 @@ import math
 import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 from typing import TypeVar
 
 from grader.common.text import Reason
 from grader.decisions.adjustments import Adjustment, Adjustments
+from grader.platforms.moodle.ledger import Ledger
 from grader.platforms.moodle.progress import digest
 from grader.platforms.moodle.sync.assignment import Assignment, Member
-from grader.platforms.moodle.ledger import Ledger
 from grader.platforms.moodle.sync.site import SiteError
 from labs.course.course_file import in_zone
 
@@ -41,7 +41,7 @@ class Snapshot:
         self, assignment: Assignment, ledger: Ledger, typed: Adjustments
     ) -> None:
         self.assignment, self.ledger, self.class_due = assignment, ledger, typed.due
-        self.zone = typed.zone or timezone.utc
+        self.zone = typed.zone or UTC
         # The time is taken first, so the snapshot has all work submitted before it.
         self.time = assignment.site.time
         self.failures: dict[int, Reason] = {}  # by user ID
