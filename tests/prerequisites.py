@@ -21,7 +21,7 @@ from tests.support import ROOT, TRUSTED_CODE
 # Maps each optional Python module and program to the Debian package that provides it.
 # `make test` does not need any of them.
 MODULES = {
-    "clang": "python3-clang",
+    "clang": "python3-clang-22",
     "lmdb": "python3-lmdb",
     "matplotlib": "python3-matplotlib",
     "redis": "python3-redis",
@@ -29,7 +29,7 @@ MODULES = {
     "weasyprint": "weasyprint",
 }
 PROGRAMS = {
-    name: name for name in ("clang-format", "cmark-gfm", "pandoc", "redis-server")
+    name: name for name in ("clang-format-22", "cmark-gfm", "pandoc", "redis-server")
 }
 
 CAN_PACKAGE_FOR_GRADESCOPE = (

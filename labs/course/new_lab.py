@@ -116,9 +116,9 @@ def create_lab(name: str, kind: str) -> None:
     for path, text in texts.items():
         (ROOT / path).parent.mkdir(parents=True, exist_ok=True)
         (ROOT / path).write_text(text, "utf-8")
-    if shutil.which("clang-format"):  # line breaks depend on the length of the name
+    if shutil.which("clang-format-22"):  # line breaks depend on the name's length
         sources = [path for path in texts if path.suffix in (".c", ".h", ".cc")]
-        subprocess.run(["clang-format", "-i", *sources], cwd=ROOT, check=True)
+        subprocess.run(["clang-format-22", "-i", *sources], cwd=ROOT, check=True)
     print(f"Created lab {number} in {len(texts)} new files:")
     print("".join(f"  {path}\n" for path in sorted(texts)), end="")
     print(f"Next: run make test-lab{number}, and then follow labs/authoring.md.")

@@ -119,6 +119,8 @@ require_available() {
     for package in $(installable $missing); do
         apt_has "$package" || unavailable="$unavailable $package"
     done
+    [ "$unavailable" != ' ruff' ] ||
+        fail 'apt has no ruff before Debian 14. Install micromamba, which make then uses to install ruff.'
     [ -z "$unavailable" ] ||
         fail "apt cannot find$unavailable. Update its package lists, upgrade to Debian 14, or $use_conda."
 }

@@ -15,12 +15,13 @@ has_sanitizers() {
 probe() {
     case $1 in
     gcc) has_sanitizers ;;
-    g++ | make | gdb | pandoc | weasyprint | redis-server | shellcheck) command -v "$1" ;;
+    g++ | make | gdb | pandoc | weasyprint | redis-server | ruff | shellcheck) command -v "$1" ;;
     binutils) command -v objcopy ;;
     bubblewrap) command -v bwrap ;;
     redis-tools) command -v redis-cli ;;
     python3) "$python" -c '' ;;
     python3-libarchive-c) has_module libarchive ;;
+    python3-clang-*) return 2 ;; # every version has the same module name
     python3-*) has_module "${1##*-}" ;;
     tzdata) "$python" -c 'import zoneinfo; zoneinfo.ZoneInfo("Europe/Paris")' ;;
     libc6-dev) has_header gcc gnu/libc-version.h ;;

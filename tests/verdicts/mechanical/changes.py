@@ -85,7 +85,7 @@ class Source:
     """A C file parsed by clang, with positions given as character offsets."""
 
     def __init__(self, path: Path, include: Path) -> None:
-        flags = ["-std=c11", "-D_DEFAULT_SOURCE=", f"-I{include}"]
+        flags = ["-std=c23", "-D_DEFAULT_SOURCE=", f"-I{include}"]
         self.text = path.read_text(encoding="utf-8")
         self.bytes = self.text.encode()
         self.unit: TranslationUnit = Index.create().parse(str(path), flags)

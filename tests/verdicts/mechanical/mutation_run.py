@@ -42,7 +42,7 @@ __all__ = ["MutationRun", "lab_of", "workbench"]
 
 WORK = ROOT / "build" / "mechanical"
 # NDEBUG keeps the line numbers in assertions out of the object code.
-OPTIMISED = "gcc -std=c11 -D_DEFAULT_SOURCE= -DNDEBUG -O2 -fno-ident -w".split()
+OPTIMISED = "gcc -std=c23 -D_DEFAULT_SOURCE= -DNDEBUG -O2 -fno-ident -w".split()
 # Tests that are faster than this run before the check for identical machine code.
 QUICK_MS = 10
 SLOWER_MS = (50, 500)  # duration thresholds for ordering the remaining tests
