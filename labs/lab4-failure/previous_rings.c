@@ -25,7 +25,7 @@ int lab4_previous_rings_init(struct previous_rings *previous,
 static void free_rings(struct previous_rings *previous)
 {
     for (size_t i = 0; i < previous->ring_count; i++)
-        close_ring(previous->rings[i]);
+        close_ring(previous->rings[i]); // NOLINT(*.ArrayBound)
     free(previous->rings);
     previous->rings = NULL;
     previous->ring_count = 0;

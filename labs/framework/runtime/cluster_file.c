@@ -301,7 +301,7 @@ static void read_text(struct cluster_file *file)
         cluster_file_fail(file, 0, "a cluster file can have at most %d bytes",
                           CLUSTER_FILE_SIZE_MAX);
     for (size_t i = 0; i < size; i++)
-        if (iscntrl((unsigned char)file->text[i]) &&
+        if (iscntrl((unsigned char)file->text[i]) && // NOLINT(*.ArrayBound)
             !isspace((unsigned char)file->text[i]))
             cluster_file_fail(file, 0,
                               "this is not plain text; save the file as UTF-8");

@@ -138,7 +138,7 @@ static void begin_word(struct command_reader *reader, size_t size)
 
     reader->keeping =
         command->count < COMMAND_WORDS_MAX && size <= COMMAND_SIZE_MAX - start;
-    if (command->count == COMMAND_WORDS_MAX)
+    if (command->count >= COMMAND_WORDS_MAX)
         return;
     reader->starts[command->count] = start;
     /* The buffer may still be reallocated, so finish() sets the final

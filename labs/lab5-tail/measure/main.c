@@ -98,7 +98,9 @@ int main(int argc, char **argv)
     const char *stub;
 
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    /* Keep debug output from student code out of the JSON result. */
+    /* Keep debug output from student code out of the JSON result. If dup
+     * fails, so does fdopen.
+     * NOLINTNEXTLINE(clang-analyzer-unix.StdCLibraryFunctions) */
     options.out = fdopen(dup(STDOUT_FILENO), "w");
     if (options.out == NULL || freopen("/dev/null", "w", stdout) == NULL)
         measure_fail(EXIT_USAGE, "Standard output", "is not open");
