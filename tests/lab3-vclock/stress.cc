@@ -49,7 +49,7 @@ bool Explore(const Bounds &bounds, Expected expected)
         StoreOf(bounds.program, /*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
     Cases cases = Cases::Schedules(bounds.turns, UINT64_MAX);
     const auto begun = Clock::now();
-    uint64_t schedules = 0, repeated = 0, events = 0;
+    uint64_t schedules = 0, repeated = 0;
     std::string broken;
 
     setup.order = Order::Chosen;
@@ -66,7 +66,6 @@ bool Explore(const Bounds &bounds, Expected expected)
         } catch (const Violation &violation) {
             broken = TextOf(violation);
         }
-        events += t.Events();
     }
     std::printf("%s, %s: ", bounds.program, bounds.fault);
     if (broken.empty())

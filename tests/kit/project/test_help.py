@@ -4,6 +4,7 @@ import os
 import re
 from pathlib import Path
 
+from labs.course.lab_loader import all_labs
 from tests.support import ROOT, git, make
 
 
@@ -47,6 +48,28 @@ def test_all_lists_every_documented_target() -> None:
     assert len(documented) > 20
     assert set(documented) <= {*listed, *patterns}
     assert len(listed) == len(set(listed))
+
+
+def test_ready_builds_every_program_of_a_documented_target(tmp_path: Path) -> None:
+    """Otherwise CI would not notice when such a program stops compiling."""
+    build = os.path.relpath(tmp_path, ROOT)
+
+    def products(*goals: str) -> set[str]:
+        plan = make(ROOT, "-n", "--debug=basic", f"B={build}", *goals)
+        return set(re.findall(rf"Must remake target '{build}/(?!deps-)(.+)'", plan))
+
+    goals = set()
+    for entry in make(ROOT, "-s", "help", "ALL=1").split("\n  make ")[1:]:
+        target = entry.split()[0]
+        # An entry stands for the labs that it lists, or for all if it is for lab 1.
+        labs = re.findall(r"[(\s](lab\d)[,)]", entry)
+        if target.endswith("lab1") and not labs:
+            labs = [lab.id for lab in all_labs()]
+        goals |= {target, *(re.sub(r"lab\d", lab, target) for lab in labs)}
+    # With one of these three goals, the Makefile does not load the labs.
+    needed = products(*goals - {"clean", "install", "uninstall"}, "DIR=unused")
+    assert "judge/lab4-stress" in needed
+    assert not needed - products("ready")
 
 
 def test_first_grading_prints_its_duration_notice_once(tmp_path: Path) -> None:
