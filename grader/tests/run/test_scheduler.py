@@ -1,5 +1,4 @@
-"""Tests that the scheduler stores, resumes and postpones work without losing a grade.
-"""
+"""Tests that the scheduler stores, resumes and postpones work, and loses no grade."""
 
 import json
 import os

@@ -1,5 +1,4 @@
-"""Tests that graded real-cluster tests tolerate stalls and clean up after themselves.
-"""
+"""Tests that graded real-cluster tests tolerate stalls and clean up afterwards."""
 
 import json
 import os

@@ -49,7 +49,7 @@ JUMPS = (
     CursorKind.CONTINUE_STMT,
     CursorKind.GOTO_STMT,
 )
-NUMBER = re.compile(r"(0[xX][0-9a-fA-F]+|\d+)([uUlL]*)$")
+NUMBER = re.compile(r"(0[xX][0-9a-fA-F]+|0[bB][01]+|\d+)([uUlL]*)$")
 EMPTY_STATEMENT = "{}"  # can replace any statement without a warning
 
 
@@ -205,7 +205,7 @@ def statement_span(source: Source, statement: Cursor) -> tuple[int, int]:
 
 def number_edits(source: Source, cursor: Cursor, parent: Cursor) -> Iterator[Edit]:
     start, end = source.span(cursor)
-    number = NUMBER.match(source.text[start:end])
+    number = NUMBER.match(source.text[start:end].replace("'", ""))
     if number is None:  # inside a macro expansion
         return
     value = int(number[1], 0) if number[1] != "0" else 0
@@ -297,7 +297,7 @@ def edits_below(source: Source, parent: Cursor) -> Iterator[Edit]:
 
 
 def boolean_edits(source: Source, function: Cursor) -> Iterator[Edit]:
-    """Swaps `true` and `false`, which are macros and do not appear in the tree."""
+    """Swaps `true` and `false`."""
     others = {"true": "false", "false": "true"}
     start, end = source.span(function)
     for at, spelled in source.tokens.items():
