@@ -240,6 +240,8 @@ static bool check_disks(struct handshake *handshake)
     const node_id peer = peer_of(handshake);
     const struct disk_id disk = decode_disk(handshake->input.own_disk);
 
+    /* The peer is a member, so its ID is in range.
+     * NOLINTNEXTLINE(*.ArrayBound) */
     if (!check_disk(handshake, peer, disk, folder->disks[peer],
                     folder->links[peer].outbound != 0) ||
         !check_own_disk(handshake))
