@@ -6,6 +6,7 @@ To save time, the cross compiler is broken here. See test_other_architecture.py.
 
 import csv
 import json
+import platform
 import re
 import shutil
 import tarfile
