@@ -14,8 +14,6 @@ The output folder changes only if everything was built. On failure, the script p
 error and exits with status 1.
 """
 
-from __future__ import annotations
-
 import argparse
 import base64
 import errno

@@ -1,7 +1,5 @@
 """Implements `make effort`: prints how much students write and read."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import tempfile

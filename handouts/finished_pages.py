@@ -3,8 +3,6 @@
 `make format` updates the folder, and `make lint` runs this module with --check.
 """
 
-from __future__ import annotations
-
 import argparse
 import posixpath
 import re

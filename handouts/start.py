@@ -1,7 +1,5 @@
 """Implements `make start`: creates or updates a self-learner's working folder."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import shlex

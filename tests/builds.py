@@ -6,8 +6,6 @@ Makefile. The other is ccache, for commands that create their own build folder, 
 `make export`. Nothing is reused unless a test asks for it.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

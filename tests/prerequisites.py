@@ -4,8 +4,6 @@ A test is skipped if it needs an optional package that is not installed. If a te
 and its prerequisites have not been built, the report names the make target to run.
 """
 
-from __future__ import annotations
-
 import os
 import platform
 import shutil

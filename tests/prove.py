@@ -8,8 +8,6 @@ passed or failed. The run ends with its CPU time, its slowest tests, and the lin
     python3 -m tests.prove [--jobs N] [--steps lint,mutants]
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import os

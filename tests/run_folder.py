@@ -3,8 +3,6 @@
 Every run gets a new folder, so it never sees the products of an earlier version.
 """
 
-from __future__ import annotations
-
 import atexit
 import fcntl
 import os

@@ -1,7 +1,5 @@
 """Reads the results of a step of prove.py from the report next to its log."""
 
-from __future__ import annotations
-
 import ast
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """Paths and helper functions that all Python tests share."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -5,8 +5,6 @@ an unmarked test would never run, so such a test fails if it reads the setting, 
 through a helper. If a module reads it on import, all of its tests need the marker.
 """
 
-from __future__ import annotations
-
 import inspect
 import os
 import traceback

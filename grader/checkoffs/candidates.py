@@ -1,7 +1,5 @@
 """Lists the statements that a student wrote, excluding the provided code."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 

@@ -1,7 +1,5 @@
 """Draws distinct sheets for a class, with one thread and one sandbox slot per job."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import threading

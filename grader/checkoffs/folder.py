@@ -1,7 +1,5 @@
 """Manages the check-off secret of a results folder, and merges folders."""
 
-from __future__ import annotations
-
 import hmac
 import json
 import secrets

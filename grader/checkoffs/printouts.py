@@ -1,7 +1,5 @@
 """Writes the pages to print. All of them can be regenerated from the records."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 

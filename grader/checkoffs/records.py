@@ -5,8 +5,6 @@ name is STUDENT.SUBMISSION.HASH.json, where HASH covers its contents. Two copies
 folder therefore merge without conflicts, and a directory listing reveals outdated keys.
 """
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Sequence

@@ -5,8 +5,6 @@ file's parts until one fails. The search is limited by the number of attempts, s
 result does not depend on the speed of the machine.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

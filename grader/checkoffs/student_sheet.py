@@ -1,7 +1,5 @@
 """Draws the sheet of one student, from that student's code if possible."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,8 +1,6 @@
 """Builds and runs a submission and its variants, in the same sandbox and with the same
 limits as during grading."""
 
-from __future__ import annotations
-
 import shutil
 import threading
 import time

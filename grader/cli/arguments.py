@@ -1,7 +1,5 @@
 """Turns the options that many commands share into labs, folders and stored results."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Sequence

@@ -1,8 +1,6 @@
 """Stops a release whose packages lack the binaries for one architecture, if students
 on such machines would lose points."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The checkoffs command."""
 
-from __future__ import annotations
-
 import argparse
 from itertools import cycle
 

@@ -5,8 +5,6 @@ only with --update or, without a course, with --track and --parts. Every change 
 reported.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import shlex

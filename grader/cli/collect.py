@@ -1,7 +1,5 @@
 """The collect command, which writes the gradebook or a platform's import file."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Sequence

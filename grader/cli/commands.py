@@ -1,7 +1,5 @@
 """The smaller commands. Each takes the parsed arguments and returns an exit status."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

@@ -1,7 +1,5 @@
 """Declares the options and help of the commands in commands.py."""
 
-from __future__ import annotations
-
 from grader.cli.constants import EXAMPLE_MUTANTS
 from grader.cli.shared_parser import (
     Commands,

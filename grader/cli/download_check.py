@@ -1,7 +1,5 @@
 """Detects the lab and track of a download, and stops on a mismatch."""
 
-from __future__ import annotations
-
 import argparse
 from collections import Counter
 from collections.abc import Sequence

@@ -4,8 +4,6 @@ The examples are the reference solution, the starter, and the mutants and attack
 tests/solutions/.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from collections.abc import Sequence

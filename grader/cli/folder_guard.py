@@ -6,8 +6,6 @@ git does not preserve permissions, earlier releases set none, and a default ACL
 overrides the umask.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import stat

@@ -1,7 +1,5 @@
 """The grade command, which grades a download."""
 
-from __future__ import annotations
-
 import argparse
 import shlex
 from collections.abc import Iterator, Sequence

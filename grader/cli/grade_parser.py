@@ -1,7 +1,5 @@
 """Declares the options and help of the command in grade.py."""
 
-from __future__ import annotations
-
 import argparse
 
 from grader.cli.shared_parser import (

@@ -1,7 +1,5 @@
 """The package-gradescope command."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import platform

@@ -1,7 +1,5 @@
 """Stops package-gradescope if its zip file would not work on Gradescope."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import platform

@@ -1,7 +1,5 @@
 """Declares the options and help of the commands for Gradescope."""
 
-from __future__ import annotations
-
 import argparse
 
 from grader.cli.constants import DEFAULT_TIMEOUT, MAX_TIMEOUT

@@ -5,8 +5,6 @@ autograder failure instead of recording a score. The reason goes to stdout, whic
 the staff can see.
 """
 
-from __future__ import annotations
-
 import argparse
 import signal
 from collections.abc import Iterator, Sequence

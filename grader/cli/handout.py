@@ -1,7 +1,5 @@
 """The handout command, which releases labs and keeps the website up to date."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -1,7 +1,5 @@
 """Declares the options and help of the command in handout.py."""
 
-from __future__ import annotations
-
 from grader.cli.shared_parser import Commands, add_command, add_course, add_update
 from grader.common.options import declare
 

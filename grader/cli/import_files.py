@@ -1,8 +1,6 @@
 """The part of the collect command that fills in a platform's export, and says what to
 do with the resulting files."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """The init command, which creates a course folder."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import secrets

@@ -1,7 +1,5 @@
 """Declares the options and help of the command in init.py."""
 
-from __future__ import annotations
-
 from grader.cli.shared_parser import Commands
 from grader.common.paths import INSTALLED
 from labs.course import course_file

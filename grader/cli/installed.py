@@ -5,8 +5,6 @@ on demand. If it is installed, it runs in a per-user copy of the kit, which
 grader/packaging/dynamo-labs creates.
 """
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import os

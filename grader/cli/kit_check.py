@@ -1,7 +1,5 @@
 """Stops a command whose kit does not fit the grades that a class already has."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

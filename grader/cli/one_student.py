@@ -1,7 +1,5 @@
 """Turns an emailed archive, a file or a folder into an attempt by a known student."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path

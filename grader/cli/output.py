@@ -1,7 +1,5 @@
 """Writes the files and prints the warnings that several commands have in common."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Collection, Sequence

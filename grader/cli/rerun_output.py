@@ -1,7 +1,5 @@
 """Prints the failures that the test command finds, and renders a diagram of each."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path

@@ -4,8 +4,6 @@ scoring rules this kit does not support.
 Each command calls this module before it writes anything.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from pathlib import Path

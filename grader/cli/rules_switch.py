@@ -4,8 +4,6 @@ Each command that can switch a class's rules calls check() before it writes anyt
 This kit lacks the earlier rules, so only a stored result shows which files built.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ Each graded lab leaves a file with the term's name in a hidden folder next to th
 secret. A copy of the course that keeps the secret therefore keeps these files too.
 """
 
-from __future__ import annotations
-
 import os
 import secrets
 import shlex

@@ -1,7 +1,5 @@
 """The commands that use the stored files of submissions: regrade, test and extract."""
 
-from __future__ import annotations
-
 import argparse
 import tempfile
 from dataclasses import replace

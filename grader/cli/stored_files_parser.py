@@ -1,7 +1,5 @@
 """Declares the options and help of the commands in stored_files.py."""
 
-from __future__ import annotations
-
 from grader.cli.shared_parser import (
     Commands,
     add_class_options,

@@ -1,7 +1,5 @@
 """Combines a lab's stored options with the command line, and reports them."""
 
-from __future__ import annotations
-
 import argparse
 import shlex
 from collections.abc import Collection, Iterator

@@ -3,8 +3,6 @@
 Students control this evidence, so it is used only for decisions about a whole download.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from functools import cache

@@ -1,7 +1,5 @@
 """The sync command, which grades through a platform's web services."""
 
-from __future__ import annotations
-
 import argparse
 import fcntl
 import io

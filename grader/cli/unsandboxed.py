@@ -1,7 +1,5 @@
 """Formats the command for explicitly running student code without a sandbox."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import shlex

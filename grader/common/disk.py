@@ -4,8 +4,6 @@ main() passes every error to explain(), so a command only has to let the OSError
 propagate, or raise its own error while it handles the OSError.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import tempfile

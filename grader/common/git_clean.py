@@ -1,7 +1,5 @@
 """Keeps `git clean` from deleting grades. It skips a folder that is a repository."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from contextlib import suppress

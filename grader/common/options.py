@@ -4,8 +4,6 @@ To add an option, add a field to Options and an entry to _FLAGS. Both front ends
 register the options with declare() and read them with parse_options().
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, fields
 from pathlib import Path

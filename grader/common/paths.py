@@ -5,8 +5,6 @@ course. Its folder is the directory in which dynamo-labs was invoked, or build/ 
 checkout of the project.
 """
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Every command runs under private(), so each file and folder that it creates is p
 unless it is created under public(). close() handles those that exist already.
 """
 
-from __future__ import annotations
-
 import os
 import stat
 from collections.abc import Iterator

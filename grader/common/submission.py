@@ -1,7 +1,5 @@
 """The files of one submission, as passed from intake to the sandbox."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import dataclass, field
 

@@ -1,8 +1,6 @@
 """Stores the instructor's confirmations, each of which releases a grade, a report or a
 package that the grader has held back."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from pathlib import Path
 

@@ -5,8 +5,6 @@ never edit the same lines. A table may appear several times, in one file or in s
 as long as its values do not contradict each other.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from datetime import date

@@ -9,8 +9,6 @@ Each table is self-contained, so that it can be pasted at the end of a file. The
 from answers.html include a code that identifies the answer which the marker saw.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Finds files that look like marks or adjustments, but have the wrong name or place."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ Waivers are applied when results are read. The stored verdicts do not change, so
 waiver needs no regrade and can be undone.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Mapping, Sequence
 from difflib import get_close_matches

@@ -1,8 +1,6 @@
 """Accounts for every student on a roster: each has a current grade, or is named with
 the reason for not having one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from grader.common.text import Reason, counted, format_names

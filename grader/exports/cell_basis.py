@@ -1,8 +1,6 @@
 """Records the inputs from which an exported cell was computed. Any copy of the results
 folder can then explain why the cell changed, or detect that an input is missing."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Tells the instructor where check-off marks go, and warns about likely mistakes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

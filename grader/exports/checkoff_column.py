@@ -15,8 +15,6 @@ meaning in the file CHECKOFF_COLUMN, which holds a title for the check-off's own
 or is empty if the lab's column includes the check-off.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from grader.common.errors import GraderError

@@ -4,8 +4,6 @@ These files exist both in each lab's folder and, for several labs, in the parent
 Each folder records a fingerprint of the grades from which its files were generated.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Sequence

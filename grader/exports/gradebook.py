@@ -11,8 +11,6 @@ lab, or if the time limit cut their tests short. import_file.py writes the file 
 imported into a platform.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Sequence

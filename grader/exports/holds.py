@@ -1,8 +1,6 @@
 """Decides whether a student's grade and report are held back, because the grader cannot
 tell whether they are right."""
 
-from __future__ import annotations
-
 from grader.common.text import Advice, Reason, number
 from grader.results import settings
 from grader.scores import class_results

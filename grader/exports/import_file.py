@@ -4,8 +4,6 @@ Students who are not on the roster get no row, because the platform could match 
 row to the wrong student.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 

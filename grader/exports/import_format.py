@@ -6,8 +6,6 @@ For the same reason, it omits the students whose cells do not change. An empty c
 would even delete a grade.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

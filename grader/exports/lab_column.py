@@ -4,8 +4,6 @@ Only the cells of students who have a score change, and only if they are empty o
 value that the grader wrote (see written_cells.py).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

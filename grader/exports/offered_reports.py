@@ -1,8 +1,6 @@
 """Remembers the reports that collect has offered for upload. No platform's export shows
 whether they were uploaded, so the grader assumes that they may have been."""
 
-from __future__ import annotations
-
 import zipfile
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Recognizes the grader's own CSV files, which resemble a platform's export."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

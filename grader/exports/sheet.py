@@ -1,7 +1,5 @@
 """A platform's export while the grades are being filled into it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 

@@ -9,8 +9,6 @@ so that both are committed together. It also lists the cells that the instructor
 changed on the platform.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, field
 from pathlib import Path

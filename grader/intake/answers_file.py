@@ -4,8 +4,6 @@ Written work is optional and has no effect on the tests. A problem with it there
 never causes a refusal, and is only reported in a remark.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence

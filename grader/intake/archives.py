@@ -5,8 +5,6 @@ untrusted input. A problem that the student must fix is reported as a Refusal, a
 failure of the grading machine as an OSError.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import re

@@ -1,7 +1,5 @@
 """Groups the files of a platform's download into one submission per student."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

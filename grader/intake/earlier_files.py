@@ -8,8 +8,6 @@ it only searches as text. Its arguments come from the lab. Students choose only 
 names of helper files, and split_files.py ensures that those are not paths.
 """
 
-from __future__ import annotations
-
 import errno
 import subprocess
 from collections.abc import Collection, Mapping

@@ -6,8 +6,6 @@ map to ring.c. A name does not match if it mentions two lab files, or if it look
 backup or a test.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Collection

@@ -1,7 +1,5 @@
 """Finds the submissions in a folder or zip file and identifies their students."""
 
-from __future__ import annotations
-
 import zipfile
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -5,8 +5,6 @@ must fix raises Refusal. An OSError, such as a disk or permission error, is not 
 student's fault and propagates to the caller.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import re

@@ -4,8 +4,6 @@ If the lab's files need such a file, it is passed to the build anyway. The build
 tells the student how to rename it, with the same message as at home.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import TypeVar

@@ -15,8 +15,6 @@ searched for the roster's identifiers instead (see rosters/matching.py).
 Other groups can be used in a pattern's `key` and `feedback`.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Selects a submission's answers to the lab's puzzles."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from contextlib import suppress

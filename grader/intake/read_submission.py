@@ -4,8 +4,6 @@ find_submissions.py only locates the submissions of a class. Each submission is 
 just before it is graded, so a bad submission cannot affect other students.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Finds the author of a git repository, and the commit that it has checked out."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

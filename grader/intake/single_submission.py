@@ -1,7 +1,5 @@
 """Distinguishes a single student's archive, folder or file from a class download."""
 
-from __future__ import annotations
-
 import re
 import zipfile
 from collections.abc import Sequence

@@ -5,8 +5,6 @@ unusual line endings. A plain UTF-8 file is left unchanged, byte for byte. Any o
 text file is converted to UTF-8 with LF line endings.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

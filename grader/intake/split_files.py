@@ -6,8 +6,6 @@ only those that define a missing symbol. It is therefore safe to accept all of t
 including leftover files.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import unicodedata

@@ -5,8 +5,6 @@ an archive next to a student's files may be the handout or an old backup. Writte
 is taken from both.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Collection, Iterable, Sequence

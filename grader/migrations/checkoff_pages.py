@@ -1,7 +1,5 @@
 """Backs up check-off pages from old releases, which kept no records of the sheets."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Loads an instructor's copy of a lab.toml, which may be from any release."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 from pathlib import Path

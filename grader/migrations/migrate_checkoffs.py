@@ -3,8 +3,6 @@
 Up to version 2.4.0, this was stored only with each exported cell.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections import Counter

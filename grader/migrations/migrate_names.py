@@ -10,8 +10,6 @@ Later releases stored a Moodle student under the name alone, without the partici
 number. Such results stay where they are.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Only --seed and --with-reference left a trace in the results.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from pathlib import Path
 

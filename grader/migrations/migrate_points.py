@@ -4,8 +4,6 @@ Earlier releases stored the points only inside each result, and the track and pa
 generated lab.toml.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Converts the records of a class's students and exports from JSON to JSON Lines."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

@@ -5,8 +5,6 @@ Those reports also name files in the grading machine's kit, which the next submi
 overwrote. Fields that refer to such files are removed.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

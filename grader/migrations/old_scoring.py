@@ -6,8 +6,6 @@ A lab's history.toml has the data. Its table [points] has each test's points in 
 1 and 2, and [added] lists, for each part, the tracks on which edition 1 lacked it.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import combinations
 from typing import Any

@@ -1,7 +1,5 @@
 """Opens one lab's results folder, whichever release wrote it. Writes nothing."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

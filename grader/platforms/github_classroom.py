@@ -1,8 +1,6 @@
 """GitHub Classroom, whose download is a folder of repositories named
 ASSIGNMENT-LOGIN."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """ILIAS, whose download has a folder for each student, inside one for each team."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -10,8 +10,6 @@ the platforms as an argument. A platform overrides only what differs from the de
     RemoteLab        remote.py                  uses the platform's web services
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 

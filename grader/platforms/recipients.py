@@ -4,8 +4,6 @@ The platform finds a report's student from its path. It may deliver a group's re
 the group's current members, who can differ from the team that was graded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Lists the course platforms that the grader knows."""
 
-from __future__ import annotations
-
 from grader.platforms import (
     blackboard,
     brightspace,

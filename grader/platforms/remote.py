@@ -1,7 +1,5 @@
 """The interface between the sync command and a platform's web services."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from datetime import datetime
 from pathlib import Path

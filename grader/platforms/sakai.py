@@ -1,7 +1,5 @@
 """Sakai, whose download has a folder for each student."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,8 +1,6 @@
 """Finds the students who need the instructor's attention, and says what to do. The
 terminal and the overview show the same findings."""
 
-from __future__ import annotations
-
 import shlex
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Reports the grades and test outcomes that changed between two grading runs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 

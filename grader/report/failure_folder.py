@@ -7,8 +7,6 @@
 All of these files can be generated again from the results, so git ignores them.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 from collections.abc import Sequence

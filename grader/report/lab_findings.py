@@ -1,7 +1,5 @@
 """Finds the students who need the instructor's attention in one lab."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from grader.common.students import describe

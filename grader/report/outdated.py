@@ -1,8 +1,6 @@
 """Finds stored grades that were computed with different tests, point values, seeds or
 grader code, and suggests the command that regrades them."""
 
-from __future__ import annotations
-
 import shlex
 from collections import Counter
 from collections.abc import Iterable, Sequence

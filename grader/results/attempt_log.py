@@ -5,8 +5,6 @@ A chosen attempt stays current until the student uploads something new. It then 
 its flag, so that reports can say that the choice was replaced.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from dataclasses import replace

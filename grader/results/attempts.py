@@ -7,8 +7,6 @@ code if the files were edited in place, or have newer timestamps inside a zip fi
 Copying only ever makes timestamps newer, so older ones always mean an old download.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime
 from hashlib import sha256

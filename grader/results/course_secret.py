@@ -1,7 +1,5 @@
 """The random secret of a course, from which its seeds and check-off sheets derive."""
 
-from __future__ import annotations
-
 import hmac
 import re
 from codecs import BOM_UTF8

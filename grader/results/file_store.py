@@ -5,8 +5,6 @@ names to hashes. Stored files are never modified or deleted, so a regrade always
 the files that were graded before.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Mapping

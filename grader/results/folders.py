@@ -1,7 +1,5 @@
 """Creates and locks the work folder and the output folder of a grading run."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import socket

@@ -4,8 +4,6 @@ Two failures belong together if they broke the same rule at the same source line
 one cap covers them both. A group says nothing about the number of mistakes behind it.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from typing import NamedTuple
 

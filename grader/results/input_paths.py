@@ -4,8 +4,6 @@ The weakest sandbox needs their paths to hide them, also in later commands such 
 regrade. The list is in a folder that git ignores.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from contextlib import suppress

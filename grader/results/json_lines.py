@@ -1,7 +1,5 @@
 """Reads and writes files with one JSON value per line, which git can union-merge."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from pathlib import Path

@@ -5,8 +5,6 @@ need only the outcomes. Everything else is therefore discarded after reading, an
 reloaded on demand.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator, Sequence
 from copy import copy

@@ -4,8 +4,6 @@ The judge chooses the labels and the indentation, in runner/output/report_layout
 grader identifies a field only by its name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

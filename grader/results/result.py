@@ -7,8 +7,6 @@ is written to NAME.next.json, and replaces NAME.json only once it has a grade. A
 infrastructure error or a refused submission therefore never overwrites a grade.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -5,8 +5,6 @@ update of the kit changes nobody's random inputs. Their initial values are
 deterministic, so that concurrent shards and clones of a course agree on them.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from dataclasses import asdict, dataclass

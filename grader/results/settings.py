@@ -1,7 +1,5 @@
 """The choices that the grader remembers for one lab of a class, in settings.json."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict, dataclass, field, fields, replace
 from pathlib import Path

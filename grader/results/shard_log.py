@@ -5,8 +5,6 @@ again when it finishes. Shards belong to the same run if they have the same numb
 shards and the same fingerprint, which covers the submissions and the tests.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import asdict, dataclass

@@ -4,8 +4,6 @@ The lists are the same in a clone and in an installed kit, and omit files that e
 and builds leave behind.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from functools import cache

@@ -3,8 +3,6 @@
 This keeps the trace with its verdict across regrades, merges and sharded runs.
 """
 
-from __future__ import annotations
-
 import base64
 import gzip
 import zlib

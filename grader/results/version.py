@@ -1,7 +1,5 @@
 """Computes the version hashes that determine whether a stored grade is valid."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

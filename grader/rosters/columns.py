@@ -4,8 +4,6 @@ A course may number its assignments differently from the kit, so a matching numb
 trusted only if no title contradicts it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Sequence
 from difflib import SequenceMatcher

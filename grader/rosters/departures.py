@@ -1,8 +1,6 @@
 """Finds the known students who are missing from a roster. Each has either left the
 course, or was filtered out of the export and may be in any group."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path

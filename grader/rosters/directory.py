@@ -1,7 +1,5 @@
 """Looks up students by any identifier or name that the instructor may type."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from difflib import get_close_matches
 

@@ -15,8 +15,6 @@ A participant number is valid for one assignment only. If the records passed to 
 cover several assignments, it must have the form ASSIGNMENT:NUMBER.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections import Counter

@@ -6,8 +6,6 @@ aliases, in the form of Student.key, so that earlier results and exported cells 
 belong to that student. These aliases are valid only in their own lab.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Detects a roster or a download that is from another term or assignment."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from contextlib import suppress

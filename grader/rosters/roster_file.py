@@ -10,8 +10,6 @@ One identifying column is enough. The platform, delimiter and encoding are detec
 automatically, and empty rows and titles above the header are skipped.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -4,8 +4,6 @@ A new export replaces the earlier roster of the same students. Rosters of other 
 belong to other sections, and are kept in the lab's results folder.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from copy import deepcopy
 from dataclasses import replace

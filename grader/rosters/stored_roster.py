@@ -8,8 +8,6 @@ The second file also records the lab's teams. They are frozen once a team's subm
 has been graded, because a later roster shows the teams of a later lab.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import lru_cache

@@ -4,8 +4,6 @@ The record travels with the result, for example into a colleague's folder, and o
 the roster. The lab's stored teams (see stored_roster.py) apply to all other results.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The operations of grading that depend on the machine."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Runs the builds of one submission, and confirms that their errors are real."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Uses symbol tables to find the dependencies between the source files of a host."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable

@@ -5,8 +5,6 @@ bug in another file. A changed outcome is therefore no evidence against the repl
 file. Only a failure that occurs with reference versions of all other files is.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 
 from grader.run.judge_process import TestOutcome

@@ -1,7 +1,5 @@
 """Replaces the files that do not build, and chooses the files for each grading."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import cached_property
 

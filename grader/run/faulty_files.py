@@ -6,8 +6,6 @@ files. Each of them is blamed only if it also fails a test on its own (see evide
 The set is then tried on the remaining failures.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from grader.results.result import Result

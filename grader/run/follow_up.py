@@ -1,7 +1,5 @@
 """Updates a result with the reruns of its failed tests, once all tests have run."""
 
-from __future__ import annotations
-
 import time
 from contextlib import suppress
 from dataclasses import replace

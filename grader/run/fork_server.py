@@ -17,8 +17,6 @@ multiprocessing's "forkserver" start method is not used, for these reasons:
   if the grader does not.
 """
 
-from __future__ import annotations
-
 import ctypes
 import gc
 import json

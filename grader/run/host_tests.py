@@ -1,7 +1,5 @@
 """Runs tests on one host, and retries those whose failure may not be the student's."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, field, replace
 from pathlib import Path

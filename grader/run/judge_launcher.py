@@ -1,7 +1,5 @@
 """Starts judges with the options and seeds of one submission."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path

@@ -11,8 +11,6 @@ every tool. The reference sources are not used, because an autograder lacks them
 build log could reveal them.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from grader.common import toolchain

@@ -1,7 +1,5 @@
 """Recognizes a file that fails to link only because another file does not build."""
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

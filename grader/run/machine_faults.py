@@ -13,8 +13,6 @@ As a result, other programs on the machine never cost a student points, but code
 overloads the machine still gets a grade.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import subprocess

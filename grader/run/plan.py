@@ -1,7 +1,5 @@
 """Describes one grading run of one lab."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path

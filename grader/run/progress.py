@@ -1,7 +1,5 @@
 """Formats the progress lines and the final summary of a grading run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from statistics import median

@@ -3,8 +3,6 @@
 As in other tests, the nodes run in the sandbox and the simulator under the supervisor.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from grader.common import toolchain

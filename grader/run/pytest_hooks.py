@@ -1,7 +1,5 @@
 """The options and hooks of the pytest plugin. See grader/pytest_plugin.py for usage."""
 
-from __future__ import annotations
-
 import shlex
 import signal
 import tempfile

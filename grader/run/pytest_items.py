@@ -1,7 +1,5 @@
 """The pytest items of a lab: one for the build and one for each graded test."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any

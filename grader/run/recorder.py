@@ -1,7 +1,5 @@
 """The pytest plugin that stores outcomes in the submission's result file."""
 
-from __future__ import annotations
-
 import pickle
 import time
 from dataclasses import dataclass, replace

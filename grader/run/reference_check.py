@@ -3,8 +3,6 @@
 Such a case reveals a bug in the test, so it must not cost points.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterable
 from functools import cached_property

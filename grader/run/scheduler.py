@@ -10,8 +10,6 @@ All state is kept in the stored results, so grading can be killed at any time an
 resumed later.
 """
 
-from __future__ import annotations
-
 import os
 import threading
 import time

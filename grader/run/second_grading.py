@@ -4,8 +4,6 @@ The higher total wins. Taking the best outcome of each test instead would let a 
 misses a bug erase the failure that the other run found.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from grader.results.result import Result

@@ -5,8 +5,6 @@ folder. Those commands are not sandboxed, so staff instead get a command that re
 stored files in the sandbox and draws the failure.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 

@@ -4,8 +4,6 @@ Each step runs once, when the first test needs it. Student code never runs in th
 process or in the judge. It runs only in the sandbox; see sandbox/slot.py.
 """
 
-from __future__ import annotations
-
 import shutil
 import time
 from collections.abc import Callable, Sequence

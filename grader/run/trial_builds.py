@@ -3,8 +3,6 @@
 Each submission is read and built as in grading, in the same sandbox.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing

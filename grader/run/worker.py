@@ -3,8 +3,6 @@
 fork_server.py starts it and sends it a Job.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 

@@ -1,7 +1,5 @@
 """Stores a submission's written work with its result."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

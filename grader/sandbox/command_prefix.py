@@ -10,8 +10,6 @@ whole sandbox, and its exit status mirrors that of the program. The levels are:
   none     confine (supervisor, limits) -> program
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Sequence

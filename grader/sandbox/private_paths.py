@@ -5,8 +5,6 @@ grader runs as root, that code runs as a user who owns nothing and has no groups
 removing the permissions of "other" users is enough to keep it out.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import stat

@@ -1,7 +1,5 @@
 """Runs one program in a sandbox and reports how it exited."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

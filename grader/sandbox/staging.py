@@ -1,7 +1,5 @@
 """Copies files to a folder where the sandbox's user can read them."""
 
-from __future__ import annotations
-
 import hashlib
 import shutil
 import tempfile

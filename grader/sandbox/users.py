@@ -8,8 +8,6 @@ socket, which is visible to graders in a chroot. Neither is shared between conta
 so each container starts its search at a different ID.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import pwd

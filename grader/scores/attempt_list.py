@@ -1,7 +1,5 @@
 """Lists a student's attempts from all sources, and explains which one counts."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from grader.results import attempt_log

@@ -5,8 +5,6 @@ has approved is used. A cost reveals which rule a hidden test broke only if a pu
 test broke that rule too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import accumulate

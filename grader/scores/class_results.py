@@ -1,8 +1,6 @@
 """Locates and loads a class's results, roster and decisions. Gradebooks, pages and
 exports are generated from the rows that this module returns."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 from dataclasses import replace

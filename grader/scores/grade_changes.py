@@ -6,8 +6,6 @@ A new clone has no snapshot, and starts from a log of changes that all copies sh
 Each batch of changes gets a file named after its hash, so two copies never conflict.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator, Sequence

@@ -5,8 +5,6 @@ therefore keeps some of its points. The parts add up to the score, unless the de
 for safety failures exceeds the points that the unsafe parts have earned.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Scores stored results with the current points, waivers, adjustments and marks."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from grader.results.result import Result, parse_rerun

@@ -1,7 +1,5 @@
 """Builds each student's row: selects the result that counts, and adds the marks."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import replace

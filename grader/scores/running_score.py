@@ -1,7 +1,5 @@
 """Scores results as they arrive, for the progress lines of a grading run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from pathlib import Path

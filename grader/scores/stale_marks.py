@@ -6,8 +6,6 @@ records confirmations. Each batch of records gets a new file, so that two copies
 course never conflict.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import suppress

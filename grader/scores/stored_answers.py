@@ -1,7 +1,5 @@
 """Reads a student's written answers from the results folder."""
 
-from __future__ import annotations
-
 import re
 from hashlib import sha256
 from pathlib import Path

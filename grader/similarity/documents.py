@@ -4,8 +4,6 @@ Honest students share the starter and the provided code, so neither may count. T
 is located with sim_c too, which recognizes it even after reformatting or renaming.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -6,8 +6,6 @@
     starter.c                  the same code in one file, for Dolos
 """
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Groups the submissions that resemble each other or the same source."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ sim_c ignores identifiers and constants, so all rows of a table look alike to it
 run time is quadratic in the number of times that a run of tokens occurs.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

@@ -1,8 +1,6 @@
 """Runs sim_c, which finds equal runs of tokens in C files. It ignores layout, comments,
 identifiers and constants, and the order of the runs does not matter."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

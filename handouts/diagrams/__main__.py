@@ -3,8 +3,6 @@
 They are checked in, so that building a handout does not require Graphviz.
 """
 
-from __future__ import annotations
-
 import argparse
 import shutil
 import subprocess

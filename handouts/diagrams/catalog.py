@@ -1,7 +1,5 @@
 """Generates the handouts' diagrams."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from handouts.diagrams import (

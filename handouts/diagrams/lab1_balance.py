@@ -1,7 +1,5 @@
 """Redraws Figure 8 of the Dynamo paper, which compares the partitioning strategies."""
 
-from __future__ import annotations
-
 from labs.experiments.lab1_data import PAPER, SIZES
 from labs.framework import svg
 from labs.framework.svg import BLUE, GREEN, ORANGE

@@ -1,8 +1,6 @@
 """Draws lab 1's example ring, a key's walk under each of the three strategies, and the
 partition owners before and after a join."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Draws lab 2's overlapping quorums, and the two phases of a put and a get."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from labs.framework import svg

@@ -8,8 +8,6 @@ The traces were recorded with these commands:
                             the judge given --unmonitored=register-quorum
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Draws lab 3's worked examples: a replicated cart, and a forwarded put."""
 
-from __future__ import annotations
-
 from handouts.diagrams.sequence import Delivery, StepDiagram, Version
 
 WIDTH = 400  # narrow enough to be legible on a phone

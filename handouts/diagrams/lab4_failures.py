@@ -1,7 +1,5 @@
 """Draws lab 4's call graph, and the sequence diagrams of hinted handoff and gossip."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from labs.framework import svg

@@ -1,7 +1,5 @@
 """Draws lab 5's timelines: coordinated omission, and a hedged read."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from labs.framework import svg

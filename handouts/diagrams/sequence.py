@@ -5,8 +5,6 @@ downwards.
 `StepDiagram` adds automatic layout for scenarios that happen one step at a time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum, auto

@@ -1,7 +1,5 @@
 """Builds each package and the self-study folder once per run, and unpacks packages."""
 
-from __future__ import annotations
-
 import gzip
 import platform
 import re

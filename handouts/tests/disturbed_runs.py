@@ -1,7 +1,5 @@
 """Runs make in a student's folder on a nearly full disk, or kills it midway."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

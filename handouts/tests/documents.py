@@ -1,7 +1,5 @@
 """Parses all student-facing text in a package into a common format."""
 
-from __future__ import annotations
-
 import ast
 import base64
 import html

@@ -1,7 +1,5 @@
 """Runs the cluster of a store that `make export` has written."""
 
-from __future__ import annotations
-
 import re
 import socket
 import subprocess

@@ -1,7 +1,5 @@
 """Finds the dead links in a folder of HTML pages."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

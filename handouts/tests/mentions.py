@@ -5,8 +5,6 @@ A sentence that names another lab ("Lab 2's register.c is not linked") may menti
 lab's parts and files.
 """
 
-from __future__ import annotations
-
 import fnmatch
 import posixpath
 import re

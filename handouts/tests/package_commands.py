@@ -11,8 +11,6 @@ A new command needs no special handling here if it follows two rules:
   line has several placeholders, each is tried in a separate command.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -15,8 +15,6 @@ This file uses only the standard library, because tests/kit/packages.sh runs it 
 minimal system.
 """
 
-from __future__ import annotations
-
 import fcntl
 import html
 import os

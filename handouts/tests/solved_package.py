@@ -1,7 +1,5 @@
 """Unpacks a solved student package, and runs make in it without a C++ compiler."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Tests directive expansion and the package's leak checks on a minimal repository."""
 
-from __future__ import annotations
-
 import tarfile
 import tomllib
 from dataclasses import replace

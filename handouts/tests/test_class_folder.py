@@ -1,7 +1,5 @@
 """Tests a student's folder that holds a class's packages of all labs."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

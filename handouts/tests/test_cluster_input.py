@@ -1,7 +1,5 @@
 """Tests piped commands, and how the launcher treats misleading input."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from pathlib import Path

@@ -1,8 +1,6 @@
 """Checks that packages with prebuilt judges need no C++ compiler unless the student
 modifies the tests."""
 
-from __future__ import annotations
-
 import platform
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Tests the handouts and packages of courses that use only part of a lab."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from dataclasses import replace

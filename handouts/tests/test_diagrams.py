@@ -1,7 +1,5 @@
 """Checks that the handouts' diagrams are current."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

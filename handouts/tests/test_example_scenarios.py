@@ -1,8 +1,6 @@
 """Checks that the scenarios in tests/scenarios behave as their comments and the
 handouts describe, and replays the transcripts that compare two labs' stores."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

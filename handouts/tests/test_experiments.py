@@ -1,7 +1,5 @@
 """Tests `make figures-labN ONLY=name`, which runs a single experiment."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from typing import Any

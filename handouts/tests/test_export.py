@@ -1,7 +1,5 @@
 """Tests `make export`, and builds and runs the repositories that it writes."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Checks that the exercises on the figure pages and their answer keys correspond."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests the git repository of a self-study folder. test_start.py clones a real one."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,8 +1,6 @@
 """Checks that every package includes the guide, and that the commands and messages in
 the guide are accurate."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests that `make handin` judges a student's files as the grader will."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

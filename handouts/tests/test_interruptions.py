@@ -1,7 +1,5 @@
 """Tests that a rerun completes a command that was killed or ran out of space."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests each lab's real handout and package."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import tarfile

@@ -1,7 +1,5 @@
 """Tests how `make handin` finds the files that the answers link to."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

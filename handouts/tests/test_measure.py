@@ -1,7 +1,5 @@
 """Tests `make measure-lab5`, and the store that lab 5's package borrows from lab 4."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -7,8 +7,6 @@ lab. With THOROUGH=1, it repeats the dry runs and replays the sessions for every
 and runs every distinct command.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """Follows the `Next:` line through a student's folder, without building anything."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -6,8 +6,6 @@ linked on the student's machine. Their objects may use only symbols that this ve
 exports, or that labs/framework/runner/linking/glibc_shims.cc defines.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path

@@ -4,8 +4,6 @@ A browser opens each page at three widths and in dark mode, and runs the checks 
 page_checks.js.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

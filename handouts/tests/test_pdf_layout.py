@@ -3,8 +3,6 @@
 In a wide table, the number of dashes below each heading sets the width of the column.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

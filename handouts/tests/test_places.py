@@ -1,8 +1,6 @@
 """Checks that `make figures-lab1` tests the optional ring_list_across_places, and also
 works without it."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests the HTML header reference, the links to it, and the solutions appendix."""
 
-from __future__ import annotations
-
 import html
 import re
 from dataclasses import replace

@@ -4,8 +4,6 @@ instructors and students are told which ones to update.
 The packages have the real sources, but no pages or binaries.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 from functools import cache

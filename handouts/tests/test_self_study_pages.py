@@ -1,7 +1,5 @@
 """Tests the documents of a self-study folder."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from posixpath import normpath

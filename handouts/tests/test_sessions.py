@@ -4,8 +4,6 @@ The handouts' sessions are replayed by test_mentions.py, which has the unpacked
 packages.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

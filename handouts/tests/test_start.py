@@ -1,7 +1,5 @@
 """Tests the self-study folder that `make start` creates."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

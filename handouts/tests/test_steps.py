@@ -3,8 +3,6 @@
 tests/kit/journeys/test_checkpoints.py runs each step's tests.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from fnmatch import fnmatchcase

@@ -1,8 +1,6 @@
 """Tests unpacking a package, including on top of an older package that contains student
 work."""
 
-from __future__ import annotations
-
 import subprocess
 import tarfile
 from pathlib import Path

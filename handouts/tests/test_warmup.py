@@ -1,7 +1,5 @@
 """Tests lab 2's warm-up in an unpacked package."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests the course website, as labs are released one at a time."""
 
-from __future__ import annotations
-
 import re
 import sys
 import tarfile

@@ -1,7 +1,5 @@
 """Splits C source code in this project's style into its top-level definitions."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

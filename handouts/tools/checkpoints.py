@@ -3,8 +3,6 @@
 solution/checkpoints/README.md describes the edits that this module applies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from itertools import groupby

@@ -12,8 +12,6 @@ uses. Students' folders apply this rule without Python, so it is implemented in
 labs/framework/scripts/package-versions.sh.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 import subprocess

@@ -70,8 +70,6 @@ and its figure page are processed in the same way. SVG images may contain condit
 handout links to a section of the guide as [the guide](guide.html#reading-a-failure).
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

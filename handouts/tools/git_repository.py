@@ -4,8 +4,6 @@ The course's clone ignores the folder. Without a repository of its own, the lear
 could not commit any work, and `git clean -Xfd` in the clone would delete it.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

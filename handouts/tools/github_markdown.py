@@ -4,8 +4,6 @@ Only the constructs that the handouts use are supported. pandoc itself is not us
 because its output varies between versions, and the converted pages are committed.
 """
 
-from __future__ import annotations
-
 import re
 from html import escape, unescape
 

@@ -1,7 +1,5 @@
 """Finds the headers that students read, and their sections and functions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

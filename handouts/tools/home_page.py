@@ -1,7 +1,5 @@
 """Renders the home page of a course's website or of a self-study folder."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Collection, Sequence

@@ -3,8 +3,6 @@
 The page omits the rubrics and the exam questions.
 """
 
-from __future__ import annotations
-
 import re
 
 from handouts.tools import directives

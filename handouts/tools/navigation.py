@@ -5,8 +5,6 @@ targets depend on where the page is published, and change when another lab is re
 In a class's package, which has neither target, the slots stay empty.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from html import escape

@@ -1,7 +1,5 @@
 """Reduces the section of a part that a course omits to the explanation of its idea."""
 
-from __future__ import annotations
-
 import re
 
 from handouts.tools.steps import SECTION

@@ -1,7 +1,5 @@
 """Formats a course's policy as HTML. The policy is plain text, and never markup."""
 
-from __future__ import annotations
-
 import re
 from html import escape
 

@@ -11,8 +11,6 @@ Without selectors, the whole header is quoted. Sections for the full track are o
 on the core track. `fold` accepts several headers, each followed by its own selectors.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Counts the words that students must read, and estimates how long a lab takes."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reports which of a website's packages students must update."""
 
-from __future__ import annotations
-
 import re
 import tarfile
 import zlib

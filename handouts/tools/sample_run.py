@@ -4,8 +4,6 @@
 available. Its analysis of the trace is checked in as LINKS.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from html import escape

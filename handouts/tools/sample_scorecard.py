@@ -6,8 +6,6 @@ sample therefore omits the per-request data, which is most of a scorecard.json.
 To replace the sample, run this module with the path of a scorecard.json.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import sys

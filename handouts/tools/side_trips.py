@@ -1,7 +1,5 @@
 """Moves the optional sections ("side trips") to the end of a self-study handout."""
 
-from __future__ import annotations
-
 import re
 
 from handouts.tools.steps import SECTION

@@ -4,8 +4,6 @@ A step is a section of a part, with a heading of the form `## Step: Title {#anch
 A stop is a section without tests that everybody should read after a step.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Adapts the tour in solution/README.md to a self-study folder."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 

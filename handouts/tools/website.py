@@ -4,8 +4,6 @@ The site is the output folder of the handouts. These functions write only to a d
 it (see labs/course/site_draft.py).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

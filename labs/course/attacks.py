@@ -3,8 +3,6 @@
 tests/solutions/attacks/README.md describes the files.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Finds the comments and literals in C source text."""
 
-from __future__ import annotations
-
 import re
 
 # Patterns for comments and for string and character literals. Literals must be matched

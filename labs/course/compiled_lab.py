@@ -6,8 +6,6 @@ The judge must accept the lab's messages.h, and HOST, which was built from
 SOURCE_FOLDER, must contain every program that lab.toml declares.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -3,8 +3,6 @@
 The recommended courses in recommended/ have the same format.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime, tzinfo
 from pathlib import Path

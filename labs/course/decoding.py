@@ -1,7 +1,5 @@
 """Decodes the text files that people save with editors and spreadsheets."""
 
-from __future__ import annotations
-
 import codecs
 import re
 from dataclasses import dataclass

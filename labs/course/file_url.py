@@ -4,8 +4,6 @@ judge/support/file_url.h applies the same rules in C++. The development containe
 image sets DYNAMO_CONTAINER, and devcontainer.json sets the two paths of the workspace.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -11,8 +11,6 @@ lab.toml changes. It writes one subfolder of FOLDER for each lab:
     error.txt      why the lab.toml is invalid; variables.mk then only marks the lab
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Mapping

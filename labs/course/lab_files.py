@@ -7,8 +7,6 @@ otherwise cause a linker error, or omit tests silently. --package also checks th
 that only a student package needs.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import sys

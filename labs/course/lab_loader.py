@@ -4,8 +4,6 @@ Every rule about that file is enforced here. The judge reads only files that hav
 these checks, and make and the shell scripts read the output of lab_facts.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

@@ -19,8 +19,6 @@ If a course omits a part of a lab, the starter includes the code for that part, 
 with all code marked @provided in the same file.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable, Iterator

@@ -5,8 +5,6 @@
 The result needs no provided files, so it is a valid submission on either track.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable

@@ -3,8 +3,6 @@
 tests/solutions/mutants/README.md describes the files.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path

@@ -6,8 +6,6 @@
 The lab is generated from labs/framework/new-lab/, and no existing file is modified.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -3,8 +3,6 @@
 lab_file.cc repeats this calculation for the judge's summary.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import accumulate
 from math import floor

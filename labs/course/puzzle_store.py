@@ -6,8 +6,6 @@ Students get this object while they are still writing the same code. It therefor
 contains only the code that the puzzle's program can reach, with anonymous symbols.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """Loads the puzzles in labs/LAB/puzzles/; see labs/framework/puzzles/README.md."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path

@@ -5,8 +5,6 @@ describes the format. A package gets the first three that suit its parts. A lab 
 that file has no questions.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace

@@ -1,8 +1,6 @@
 """Describes self-study: the required parts, and the shop's optional cost targets. All
 other parts are optional "side trips"."""
 
-from __future__ import annotations
-
 from labs.course.lab import Lab, Part
 
 # The parts that the final store and the shop are built from. The register is here too,

@@ -7,8 +7,6 @@ journal, and renames them into place. Renaming the journal commits the changes. 
 process is killed before that, the next run rolls them back.
 """
 
-from __future__ import annotations
-
 import errno
 import fcntl
 import filecmp

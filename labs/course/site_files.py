@@ -1,7 +1,5 @@
 """Determines from a website's files which labs are released."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from labs.course.course_file import Course

@@ -11,8 +11,6 @@ followed by the solution's sections for the omitted parts. In either case, the
 parts' names replace their letters.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection

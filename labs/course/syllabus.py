@@ -11,8 +11,6 @@ omitted parts is also provided. If nothing is left to write in a file, the compi
 reference version is used, as for a file from an earlier lab.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import sys

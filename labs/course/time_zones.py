@@ -1,7 +1,5 @@
 """Resolves the name of a time zone in the same way on every supported system."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from zoneinfo import TZPATH, ZoneInfo, ZoneInfoNotFoundError

@@ -1,7 +1,5 @@
 """Reads TOML files that instructors type, and explains the usual typing mistakes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from datetime import date, datetime, time

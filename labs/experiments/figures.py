@@ -8,8 +8,6 @@ It writes each plot as PNG and SVG, the raw data, and an index.html that embeds 
 plots. With --check, it only compares the results with their expected values.
 """
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 import sys

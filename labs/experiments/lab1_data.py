@@ -1,8 +1,6 @@
 """Parses and checks the output of lab1-figures: the data for Figures 6 and 8 of the
 Dynamo paper, and the effect of losing a data centre."""
 
-from __future__ import annotations
-
 import csv
 import io
 import math

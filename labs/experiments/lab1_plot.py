@@ -3,8 +3,6 @@
 The program is labs/lab1-ring/figures.c linked with a ring.c.
 """
 
-from __future__ import annotations
-
 import html
 import sys
 from collections.abc import Collection

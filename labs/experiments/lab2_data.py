@@ -1,8 +1,6 @@
 """Parses and checks the output of lab2-figures: the freshness, latency and availability
 of each quorum configuration."""
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Collection

@@ -4,8 +4,6 @@ student's predictions.
 The program is tests/lab2-quorum/figures_main.cc linked with the lab's files.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 

@@ -1,7 +1,5 @@
 """Parses and checks the output of lab3-figures: lost writes and sibling counts."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection
 from dataclasses import dataclass

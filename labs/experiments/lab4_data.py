@@ -1,8 +1,6 @@
 """Parses and checks the output of lab4-figures: availability during outages, the cost
 of repair, and the speed of gossip."""
 
-from __future__ import annotations
-
 import json
 import math
 import sys

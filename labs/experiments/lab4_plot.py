@@ -3,8 +3,6 @@
 The program is tests/lab4-failure/figures_main.cc linked with the lab's files.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import sys

@@ -3,8 +3,6 @@
 The day is replayed on stores in which the reference's files replace the student's.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The final chart: the student's sales day, with each mechanism disabled in turn."""
 
-from __future__ import annotations
-
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any

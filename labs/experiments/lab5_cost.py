@@ -1,7 +1,5 @@
 """Explains the cost of a sales day, by comparison with the reference store."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

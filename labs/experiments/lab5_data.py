@@ -3,8 +3,6 @@
 Percentiles are given in parts per million, and latencies in microseconds.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import os

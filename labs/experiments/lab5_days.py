@@ -1,7 +1,5 @@
 """Plays simulated sales days with the program of `make shop`."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

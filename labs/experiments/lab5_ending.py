@@ -1,7 +1,5 @@
 """The end of self-study: the sections around the chart "What each lab bought you"."""
 
-from __future__ import annotations
-
 import os
 import re
 import sys

@@ -1,7 +1,5 @@
 """Starts the cluster of `make measure-lab5` with dynamo-cluster, and pauses nodes."""
 
-from __future__ import annotations
-
 import os
 import random
 import signal

@@ -1,7 +1,5 @@
 """Renders the report for `make measure-lab5` from the results of lab5_measure.py."""
 
-from __future__ import annotations
-
 import html
 import itertools
 import math

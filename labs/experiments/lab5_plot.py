@@ -3,8 +3,6 @@
 The program is labs/lab5-tail/figures.c linked with the lab's files.
 """
 
-from __future__ import annotations
-
 import html
 import json
 import sys

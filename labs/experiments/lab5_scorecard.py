@@ -4,8 +4,6 @@ The page is self-contained. It embeds the trace viewer once for each slow reques
 scorecard.md and scorecard.svg summarise it for the README of `make export`.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import subprocess

@@ -1,7 +1,5 @@
 """The plots of the shop's scorecard, as SVG that can be embedded in a page."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Reports which of a self-learner's optional cost targets a shop has reached."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from pathlib import Path

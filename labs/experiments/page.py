@@ -4,8 +4,6 @@ page.html has the shared HTML skeleton and style sheet. NAME-page.html has one p
 <title> and any additional <style>, followed by its text, which begins with <h1>.
 """
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The style of all plots, and helpers to lay them out and embed them in a page."""
 
-from __future__ import annotations
-
 import html
 import io
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Runs a measurement program, which is linked with a student's code."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

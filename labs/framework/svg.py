@@ -4,8 +4,6 @@ Keyword arguments become SVG attributes, with underscores replaced by hyphens:
 `stroke_width=2` becomes `stroke-width="2"`. Attributes set to None are omitted.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 from html import escape

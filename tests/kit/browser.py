@@ -1,7 +1,5 @@
 """Headless Chromium for tests that inspect HTML pages."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Finds the processes and ports that a command has left behind."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import time

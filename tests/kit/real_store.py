@@ -1,8 +1,6 @@
 """Starts a real cluster as `make cluster` does, but on free ports. Used by tests and
 benchmarks."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

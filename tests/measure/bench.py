@@ -8,8 +8,6 @@ time that the explorer needs to find that bug, and the time to grade a submissio
 The [proof] table of the lab's lab.toml specifies the file to edit and the bug.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

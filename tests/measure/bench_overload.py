@@ -10,8 +10,6 @@ end of the offered load until the backlog has drained and every node has served 
 and a get.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import subprocess

@@ -18,8 +18,6 @@ its request rate limited to that cluster's throughput.
     python3 -m tests.measure.bench_peers --repeats 5 --seconds 3
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -11,8 +11,6 @@ two seconds, in round-robin order.
     python3 -m tests.measure.bench_routing --repeats 5 --seconds 8 --rate 2000
 """
 
-from __future__ import annotations
-
 import argparse
 import itertools
 import json

@@ -13,8 +13,6 @@ is the process's resident anonymous memory.
     python3 -m tests.measure.bench_scale --keys 500000
 """
 
-from __future__ import annotations
-
 import argparse
 import random
 import re

@@ -1,7 +1,5 @@
 """Measures the debugger's latency from key press to page layout, with five nodes."""
 
-from __future__ import annotations
-
 import statistics
 import sys
 

@@ -8,8 +8,6 @@ Gradescope export that contains unchanged lab 1 submissions from a fifth of the 
 Each command runs three times, so later runs see the output of the first.
 """
 
-from __future__ import annotations
-
 import argparse
 import csv
 import io

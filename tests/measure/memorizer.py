@@ -10,8 +10,6 @@ It also tries a shortcut on the register's scenarios: each node holds the last p
 reached it with a quorum.
 """
 
-from __future__ import annotations
-
 import re
 import tempfile
 import threading

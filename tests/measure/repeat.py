@@ -9,8 +9,6 @@ output. An interrupted run prints the --start value at which to resume.
                                     [--suites public,hidden]
 """
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 import sys

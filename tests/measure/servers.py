@@ -1,7 +1,5 @@
 """Starts the servers that the benchmarks measure, without a launcher or a proxy."""
 
-from __future__ import annotations
-
 import os
 import re
 import select

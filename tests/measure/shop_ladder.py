@@ -5,8 +5,6 @@ Without --only, it first prints the cheapest designs that shop_search.py finds.
     python3 -m tests.measure.shop_ladder [--seeds 20] [--only WORD] [--day full]
 """
 
-from __future__ import annotations
-
 import argparse
 import math
 import subprocess

@@ -4,8 +4,6 @@ The search starts from random designs, and then changes up to three decisions of
 design at a time. Its seed is fixed, so it always tries the same designs.
 """
 
-from __future__ import annotations
-
 import random
 import shutil
 import subprocess

@@ -6,8 +6,6 @@ violation, because later events are not needed to understand the failure. If the
 violation names no operation, all events are counted.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -4,8 +4,6 @@ The tests in tests/verdicts share this module. It writes nothing to the source
 directories.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

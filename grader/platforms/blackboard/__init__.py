@@ -1,7 +1,5 @@
 """Blackboard."""
 
-from __future__ import annotations
-
 from grader.common.errors import GraderError
 from grader.exports.import_format import IDENTIFYING, indexes
 from grader.exports.lab_column import LabColumn

@@ -1,7 +1,5 @@
 """Reads Blackboard's download, which has the files of every attempt."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Brightspace."""
 
-from __future__ import annotations
-
 from grader.exports.import_format import IDENTIFYING, indexes
 from grader.platforms.brightspace.download import BrightspaceDownload
 from grader.platforms.interface import Platform

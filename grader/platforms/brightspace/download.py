@@ -1,7 +1,5 @@
 """Reads Brightspace's download."""
 
-from __future__ import annotations
-
 from grader.intake.downloads import Download
 from grader.intake.name_patterns import Pattern
 

@@ -5,8 +5,6 @@ groups      holds back the grades that Canvas would apply to a whole group
 recipients  addresses the reports
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Reads Canvas's download, whose file names contain a user ID and a file ID."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path

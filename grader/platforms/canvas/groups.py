@@ -5,8 +5,6 @@ students individually. An export does not show that setting. Canvas also attache
 re-uploaded report to the whole group, whatever the setting is.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Names each report after an uploaded file, which is how Canvas finds its recipient."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from grader.common.students import Student

@@ -1,8 +1,6 @@
 """Reads a Gradescope export, which has one folder per submission and a metadata file
 that lists the submitters."""
 
-from __future__ import annotations
-
 import io
 import re
 from collections import Counter

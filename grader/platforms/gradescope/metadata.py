@@ -1,7 +1,5 @@
 """Reads submission_metadata.json, which Gradescope gives to the autograder."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 from datetime import datetime

@@ -1,7 +1,5 @@
 """Writes results in Gradescope's results.json format."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import Any

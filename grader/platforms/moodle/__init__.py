@@ -17,8 +17,6 @@ held             lists the students whom sync is holding
 sync             grades through Moodle's web services
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Fills in the grades of a worksheet, and checks the previous import against it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from decimal import ROUND_HALF_UP, Decimal

@@ -1,7 +1,5 @@
 """Reads Moodle's download, which has a folder for each student or group."""
 
-from __future__ import annotations
-
 from grader.intake.downloads import Download
 from grader.intake.name_patterns import NUMBER, Pattern
 

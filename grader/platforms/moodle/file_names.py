@@ -6,8 +6,6 @@
 The course, the assignment and the group may themselves contain hyphens.
 """
 
-from __future__ import annotations
-
 import re
 
 # A browser appends a number to the name of a repeated download.

@@ -1,7 +1,5 @@
 """Finds the students who need attention because of what Moodle's worksheet states."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from grader.common.students import describe

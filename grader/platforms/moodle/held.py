@@ -1,7 +1,5 @@
 """Lists the students whom sync is holding, for the terminal and the overview."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from grader.common.text import Advice, Reason

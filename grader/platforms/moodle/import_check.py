@@ -1,8 +1,6 @@
 """Compares a worksheet with the grades that collect exported earlier, because Moodle
 skips rows of an import without saying so."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from pathlib import Path

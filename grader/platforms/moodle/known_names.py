@@ -1,8 +1,6 @@
 """Matches a download with the results that sync has stored, so that a lab can return to
 downloads without listing its students twice."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path

@@ -4,8 +4,6 @@ The grades that were written are recorded in exports/written_cells.py instead, s
 the collect command recognizes them too.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import asdict, dataclass, field

@@ -10,8 +10,6 @@ cannot be compared with those of a download. A lab is therefore confirmed in two
 Any later change of a submission or a grade starts again at step 1.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Builds each report's path, which Moodle matches by participant number or group ID."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 

@@ -1,8 +1,6 @@
 """Converts the record of an exported cell to a new maximum, as Moodle's option "Rescale
 existing grades" does with the cell itself."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from grader.common.text import number, parse_number

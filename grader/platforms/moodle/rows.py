@@ -4,8 +4,6 @@ Moodle accepts a grade for any row. Sometimes, however, the graded files are not
 student's current submission, and an import would give a wrong grade.
 """
 
-from __future__ import annotations
-
 from grader.common.students import PSEUDONYM
 from grader.common.text import Reason
 from grader.decisions.adjustments import Adjustment

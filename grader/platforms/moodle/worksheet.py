@@ -1,7 +1,5 @@
 """Reads Moodle's grading worksheet, and writes the one to upload."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import replace

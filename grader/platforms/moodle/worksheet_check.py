@@ -1,7 +1,5 @@
 """Detects a worksheet for another assignment, and a gradebook in place of one."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Sequence
 from pathlib import Path

@@ -1,8 +1,6 @@
 """Writes answers.html, which shows a class's written answers question by question, next
 to the model answer and the rubric."""
 
-from __future__ import annotations
-
 import os
 import re
 from base64 import b64encode

@@ -1,8 +1,6 @@
 """Computes the per-test and per-submission statistics for the overview. Each process
 that writes student pages computes them for its own batch of students."""
 
-from __future__ import annotations
-
 import os
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence

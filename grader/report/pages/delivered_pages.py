@@ -4,8 +4,6 @@ A provisional report shows the public tests without their points, because those 
 can depend on the verdicts of hidden tests.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from grader.decisions.adjustments import Adjustment

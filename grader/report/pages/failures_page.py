@@ -4,8 +4,6 @@ Unlike the log, the page is generated from the stored result. It therefore shows
 graded failures, even after a second grading or a merge of results.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from dataclasses import dataclass

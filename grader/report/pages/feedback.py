@@ -4,8 +4,6 @@ A report whose recipient is uncertain is omitted, and a report that several stud
 receive shows only what they have in common.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path

@@ -3,8 +3,6 @@
 The means, the median and the histogram use exactly the scores in the gradebook.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from math import ceil

@@ -1,7 +1,5 @@
 """Prepares a blank file of check-off marks, if the platform has no column for them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from grader.decisions.decision_files import FOLDER

@@ -1,7 +1,5 @@
 """Formats marks as a table that a marker can paste into a file in marks/."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 
 from grader.common.students import Student, describe

@@ -1,7 +1,5 @@
 """The instructor's overview: what to do next, how the class did, and whom to check."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

@@ -4,8 +4,6 @@ They are relative to the working folder, so they do not depend on where the page
 generated.
 """
 
-from __future__ import annotations
-
 from grader.common.working_folder import WorkingFolder
 from grader.scores import class_results
 from grader.scores.entries import LabResults

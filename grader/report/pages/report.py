@@ -7,8 +7,6 @@ Each lab's results folder also gets similar.html (similar_page.py), answers.html
 (answers_page.py), feedback.zip (feedback.py) and failures/NAME.html (failures_page.py).
 """
 
-from __future__ import annotations
-
 import gc
 import sys
 from collections.abc import Collection, Sequence

@@ -1,8 +1,6 @@
 """Converts a report to the file type that its name implies. A platform may deliver a
 report under the name of a file that the student uploaded, such as ring.c."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import html

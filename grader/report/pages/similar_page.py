@@ -1,7 +1,5 @@
 """Writes similar.html, which shows the most similar submissions side by side."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from dataclasses import dataclass

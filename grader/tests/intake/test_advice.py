@@ -1,7 +1,5 @@
 """Follows the advice in each refusal, and checks that all the work is then graded."""
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Tests the parser of answers.md on the ways in which students edit that file."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 import time

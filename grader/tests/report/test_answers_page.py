@@ -1,7 +1,5 @@
 """Tests answers.html, from the submitted files to the marks in the gradebook."""
 
-from __future__ import annotations
-
 import html
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Edits that keep one of a lab's files from building, at each stage of the build."""
 
-from __future__ import annotations
-
 import re
 
 from grader.intake.source_text import functions

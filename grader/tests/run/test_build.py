@@ -4,8 +4,6 @@ The kit is replaced by a short script, so these tests need no prior build.
 test_attacks.py covers the real kit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

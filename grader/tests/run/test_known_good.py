@@ -1,8 +1,6 @@
 """Breaks each build tool in turn, using the real build script, judges and sandbox. The
 grader must report which tool is broken and must not assign a score."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

@@ -1,8 +1,6 @@
 """Tests fault attribution. An external fault must never lower a grade, and student code
 must not be able to avoid a grade by provoking one."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,8 +1,6 @@
 """Tests that the real kit and judge diagnose crashes of student code correctly at every
 sandbox level. Levels that this machine does not support are skipped."""
 
-from __future__ import annotations
-
 import importlib
 import json
 import subprocess

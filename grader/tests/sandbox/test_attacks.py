@@ -15,8 +15,6 @@ levels with the rules disabled, using only the lab's Real* tests. `make test-mor
 grades the other attacks on nodes in this way.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -4,8 +4,6 @@ When run as root, the last test repeats the whole module as an unprivileged user
 that this machine does not support are skipped.
 """
 
-from __future__ import annotations
-
 import os
 import select
 import shutil

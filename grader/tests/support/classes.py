@@ -5,8 +5,6 @@ Each student submits one of SOLUTIONS, packaged in one of the ways in PACKAGINGS
 IDs, names and files are invented, but the formats match those of the real platforms.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 import json

@@ -5,8 +5,6 @@ of them once, and this module and replay_judge.py replay the outcome for every
 submission with the same text. Archives are still opened in the real sandbox.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Results that are constructed without grading anything."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 It draws from the same questions as the grader (grader/checkoffs/).
 """
 
-from __future__ import annotations
-
 import argparse
 import secrets
 import sys

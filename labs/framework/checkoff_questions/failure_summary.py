@@ -1,7 +1,5 @@
 """Shortens a judge's failure report so that it fits on a sheet or its key."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from typing import TypedDict

@@ -4,8 +4,6 @@ The key comes from a model of the store, so students can practise without a refe
 solution. handouts/tests/test_flawed_stores.py compares the models with real stores.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Mapping, Sequence
 from contextlib import suppress

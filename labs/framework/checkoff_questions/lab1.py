@@ -1,7 +1,5 @@
 """Lab 1's questions, about a ring that has only 64 positions."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable, Mapping, Sequence
 from random import Random

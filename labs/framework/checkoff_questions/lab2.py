@@ -4,8 +4,6 @@ The steps are drawn so that every correct solution gives the same answer, whiche
 replicas reply first. The answer is never simply the last successful put on each node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 

@@ -1,7 +1,5 @@
 """A model of lab 2's register, with a choice of flaws."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from random import Random
 from typing import NamedTuple

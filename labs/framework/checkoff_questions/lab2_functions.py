@@ -1,7 +1,5 @@
 """Lab 2's questions about votes, masking quorums and the staleness model."""
 
-from __future__ import annotations
-
 from random import Random
 
 from labs.framework.checkoff_questions.runner import Call, Runner, succeeded

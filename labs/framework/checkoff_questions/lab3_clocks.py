@@ -1,7 +1,5 @@
 """Lab 3's questions about vector clocks, which need no cluster."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Mapping, Sequence
 from random import Random

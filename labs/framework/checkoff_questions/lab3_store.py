@@ -4,8 +4,6 @@ One owner is down in every step but the first, so the table determines which rep
 reply.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from random import Random
 

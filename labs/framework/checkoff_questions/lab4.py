@@ -1,7 +1,5 @@
 """Lab 4's questions, about suspicion, fallback nodes and background repair."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Sequence
 from hashlib import md5

@@ -1,7 +1,5 @@
 """A model of lab 4's sloppy quorums and hinted handoff, with a choice of flaws."""
 
-from __future__ import annotations
-
 from itertools import product
 from random import Random
 

@@ -4,8 +4,6 @@ All latencies are whole milliseconds below 50. A histogram's error of at most 1 
 therefore disappears when its result is rounded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from random import Random
 

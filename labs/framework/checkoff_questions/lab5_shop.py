@@ -1,7 +1,5 @@
 """Lab 5's question about how the student's shop handles failed and slow calls."""
 
-from __future__ import annotations
-
 from random import Random
 
 from labs.framework.checkoff_questions.runner import Event, Runner

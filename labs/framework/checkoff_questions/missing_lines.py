@@ -1,7 +1,5 @@
 """Builds the question "What is missing from your code?" from a failed test."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 

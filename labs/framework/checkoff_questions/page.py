@@ -1,7 +1,5 @@
 """Renders sheets and answer keys as self-contained HTML, one printed page each."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from html import escape
 from pathlib import Path

@@ -4,8 +4,6 @@ Unlike the grader's search, this has no stored results and no reference solution
 needs no sandbox. It edits only a copy of the student's files.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

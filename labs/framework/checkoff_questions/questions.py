@@ -1,7 +1,5 @@
 """Chooses the questions of a sheet, and gets their answers by running a solution."""
 
-from __future__ import annotations
-
 import itertools
 from random import Random
 

@@ -5,8 +5,6 @@ which lines to rehearse. Every attempt costs a build, so the list omits error ha
 and statements whose removal is likely to cause a leak or an endless loop.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The solution runs in a host process, behind the queries of dynamo-cluster (see
 labs/framework/launcher/commands.h). Everything that it returns is untrusted.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import signal

@@ -1,7 +1,5 @@
 """The contents of a check-off sheet and of its answer key."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from hashlib import sha256

@@ -5,8 +5,6 @@ does not expand macros, accepts any input, and skips code that it does not under
 The compiler has the last word on whether a statement can be removed.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect
 from contextlib import suppress

@@ -5,8 +5,6 @@ restart between steps. Otherwise a retry from an earlier step could reach a node
 has just recovered, and the outcome would depend on timing that the table omits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Renders a question's data as an HTML table, which screen readers can navigate."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from html import escape
 

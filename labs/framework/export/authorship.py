@@ -1,7 +1,5 @@
 """Works out who wrote the files of an export, and describes that for its README."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from dataclasses import dataclass

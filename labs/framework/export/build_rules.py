@@ -1,7 +1,5 @@
 """Generates store.mk, the part of an export's build that depends on the modules."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import textwrap

@@ -1,8 +1,6 @@
 """Adapts the comments of exported C files: removes the instructions for students, and
 updates the paths."""
 
-from __future__ import annotations
-
 import re
 
 from labs.course.c_comments import COMMENTS

@@ -1,7 +1,5 @@
 """Draws the modules of an exported node, and marks those that the student wrote."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from labs.framework import svg

@@ -1,7 +1,5 @@
 """Finds the files that make up a store's modules, and their places in the export."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The quorums in an export's cluster.conf."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

@@ -1,7 +1,5 @@
 """Generates the values for an export's README.md and OPERATIONS.md, and its diagram."""
 
-from __future__ import annotations
-
 import textwrap
 from pathlib import Path
 

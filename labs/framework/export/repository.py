@@ -1,7 +1,5 @@
 """Collects the files of an export, and writes them without overwriting anything."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from contextlib import ExitStack

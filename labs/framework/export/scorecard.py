@@ -1,7 +1,5 @@
 """Plays the sales day on an export's modules, for its README."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

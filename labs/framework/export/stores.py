@@ -3,8 +3,6 @@
 Paths are relative to the student's folder, which is the working directory.
 """
 
-from __future__ import annotations
-
 import os
 import platform
 import subprocess

@@ -1,7 +1,5 @@
 """Builds a copy of an export with its own Makefile, and runs its demo."""
 
-from __future__ import annotations
-
 import os
 import random
 import shutil

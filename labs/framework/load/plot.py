@@ -9,8 +9,6 @@ time, measured from the actual send time, is drawn as a dashed line if it differ
 right panel shows latency over time, for JSON inputs only.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import math

@@ -1,7 +1,5 @@
 """Lists puzzles, and checks their answers. Run it with make puzzles."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import textwrap

@@ -1,7 +1,5 @@
 """Replays an answer on a puzzle's store, and decides whether it solves the puzzle."""
 
-from __future__ import annotations
-
 import re
 from contextlib import closing
 

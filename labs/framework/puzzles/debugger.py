@@ -1,7 +1,5 @@
 """Opens a puzzle in the debugger. Run it with make step PUZZLE=name."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from dataclasses import asdict

@@ -1,7 +1,5 @@
 """The rules of a puzzle. The debugger, make puzzles and the grader all use them."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
     python3 labs/framework/runtime/cluster.py --nodes 5 --port 7001
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence

@@ -7,8 +7,6 @@ unless the user has put it in PREFIX. Either way, it must match a fixed checksum
 needs neither root nor Debian.
 """
 
-from __future__ import annotations
-
 import hashlib
 import io
 import platform

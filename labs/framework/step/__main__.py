@@ -1,7 +1,5 @@
 """Serves the debugger and the generated pages. Run it with make step or make serve."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import shlex

@@ -1,8 +1,6 @@
 """Handles requests from the debugger page. The page stores the steps and sends the full
 list with each request, so that several tabs can share one simulator."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

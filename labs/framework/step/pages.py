@@ -1,7 +1,5 @@
 """Renders the debugger page, and locates the generated HTML files to serve."""
 
-from __future__ import annotations
-
 import html
 import mimetypes
 import re

@@ -8,8 +8,6 @@ the recorded run. After a bug fix, however, the code may need more messages. The
 then completes the operation at the same point, which preserves the order of operations.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """Converts between scenario files and the debugger's steps."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from dataclasses import dataclass, field

@@ -6,8 +6,6 @@
     GET  /SECRET/pages/PATH    one of these pages
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Runs steps in `dynamo-cluster session`, which answers each line with one of JSON."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """Identifies the local user behind a loopback connection, with sock_diag(7)."""
 
-from __future__ import annotations
-
 import os
 import socket
 import struct

@@ -1,8 +1,6 @@
 """Tests that nothing in a student's file exempts a part of it from the coding rules or
 from the sanitizers. test_rules.py has the list of forbidden constructs."""
 
-from __future__ import annotations
-
 import platform
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests the table that says which file should define each symbol of the headers."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

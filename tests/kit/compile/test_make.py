@@ -1,7 +1,5 @@
 """Tests what `make` rebuilds after a student's file changes."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -5,8 +5,6 @@ one file, one per line, so that they are compiled only once.
 tests/verdicts/alternatives/test_honest_code.py checks that valid code is accepted.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

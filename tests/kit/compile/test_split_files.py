@@ -5,8 +5,6 @@ These tests do not run the host. They check the list of source files that build-
 writes.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,8 +1,6 @@
 """Compares c-tokens.awk with a lexer that follows the grammar of C23. If the two
 disagreed on where a literal or a bracket is, code could hide from the coding rules."""
 
-from __future__ import annotations
-
 import random
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Checks that the reference solution reproducibly passes the bundled fault scripts."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Checks that a seed always produces the same trace, on direct and isolated nodes."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Checks the hours, topics and weights of the courses in grader/docs/courses.md."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -6,8 +6,6 @@ students write. A part may depend only on the parts listed in its `after` key in
 lab.toml.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

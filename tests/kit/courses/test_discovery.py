@@ -4,8 +4,6 @@ The handout's experiment comes between parts C and E, so its commands must work 
 dvv.c is still the starter file.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -4,8 +4,6 @@ Each block of commands starts a phase. The numbered steps that follow it must na
 functions that run in that phase, in that order, on that node and in that file.
 """
 
-from __future__ import annotations
-
 import re
 import struct
 from pathlib import Path

@@ -7,8 +7,6 @@ that file to the fuzzer as an argument.
     run.py --programs build/fuzz [--only message,world] [--runs 100000] [--seed 1]
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import subprocess

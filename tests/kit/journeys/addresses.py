@@ -1,8 +1,6 @@
 """Follows the links on HTML pages. Uses a browser, because scripts create some
 links."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Iterator

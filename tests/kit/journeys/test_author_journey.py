@@ -1,8 +1,6 @@
 """Takes a generated protocol lab from `make new-lab` to `make grade`, with the commands
 of labs/authoring.md."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

@@ -6,8 +6,6 @@ copy with that number patched. A behaviour is the body of a C function, which ri
 and load_efficiency both call. ring_leave returns its result.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

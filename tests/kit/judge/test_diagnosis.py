@@ -1,7 +1,5 @@
 """Tests that every kind of failure in student code yields a useful diagnosis."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

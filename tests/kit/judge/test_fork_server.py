@@ -1,7 +1,5 @@
 """Tests that the fork server creates isolated hosts and reports how they exit."""
 
-from __future__ import annotations
-
 import array
 import errno
 import os

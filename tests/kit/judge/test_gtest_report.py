@@ -1,7 +1,5 @@
 """Tests the XML and JSON reports that GTEST_OUTPUT requests, and the judge's --help."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

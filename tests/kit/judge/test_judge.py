@@ -1,7 +1,5 @@
 """Tests the judge's error handling, process cleanup and result output."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """Tests that provided code reports a stub as a stub, and not as another error."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

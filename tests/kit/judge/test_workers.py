@@ -1,7 +1,5 @@
 """Tests a judge that distributes its tests across several worker processes."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

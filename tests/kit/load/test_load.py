@@ -4,8 +4,6 @@ No test depends on the machine's speed. Tests that compare latencies stall the s
 for much longer than any other step takes.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import os

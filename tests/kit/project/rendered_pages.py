@@ -1,7 +1,5 @@
 """Renders Markdown files as GitHub does, and finds broken links and visible markup."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

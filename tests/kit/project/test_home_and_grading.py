@@ -1,8 +1,6 @@
 """Tests that `make` and the grader choose the same files, apply the same limits and
 print the same messages, and that following the advice in a message fixes the build."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

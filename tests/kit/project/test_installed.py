@@ -1,7 +1,5 @@
 """Tests the dynamo-labs command in a read-only installation."""
 
-from __future__ import annotations
-
 import csv
 import os
 import re

@@ -1,7 +1,5 @@
 """Checks the validation of lab.toml, and the files generated from it for make."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

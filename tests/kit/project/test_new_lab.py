@@ -5,8 +5,6 @@ lab 7 a protocol. They check that the labs can be built, tested, graded and pack
 and that their mutants are caught.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,8 +1,6 @@
 """Checks that the documented commands and options exist and that the examples match
 real output. Also tests lint's check of the rendered pages."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Checks that a part's name works wherever its letter does."""
 
-from __future__ import annotations
-
 import re
 import tempfile
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Checks how each lab's points are divided, and what a mistake costs."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Checks that the values of make variables reach the programs unchanged."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -7,8 +7,6 @@
 - The table in SCRIPTS has one row for each file in that folder.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests that tests/prove.py selects its steps, reports skips and cleans up."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

@@ -1,7 +1,5 @@
 """A standalone "dynamo" cluster with fault injection and a durability oracle."""
 
-from __future__ import annotations
-
 import itertools
 import os
 import re

@@ -1,7 +1,5 @@
 """Helpers for tests of the cluster launcher."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 

@@ -4,8 +4,6 @@ Everything lives in a private user namespace, so it needs no privileges, cannot 
 the real network, and disappears with its processes.
 """
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 from contextlib import ExitStack

@@ -6,8 +6,6 @@ Each node runs one of the given programs. A seed reproduces the choices of a his
 but not their timing.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """Measures how a real cluster refills a wiped node while it serves a client."""
 
-from __future__ import annotations
-
 import shutil
 import time
 from collections.abc import Sequence

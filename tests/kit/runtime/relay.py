@@ -1,7 +1,5 @@
 """Relays TCP connections between standalone nodes, so that tests can partition them."""
 
-from __future__ import annotations
-
 import socket
 import threading
 from contextlib import ExitStack, suppress

@@ -1,7 +1,5 @@
 """Runs standalone nodes, and speaks their client and peer protocols."""
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import os

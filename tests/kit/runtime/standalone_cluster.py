@@ -1,7 +1,5 @@
 """A cluster of three standalone nodes that a test starts one by one."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Iterator
 from contextlib import ExitStack

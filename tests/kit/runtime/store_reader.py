@@ -1,7 +1,5 @@
 """Reads a node's store from disk, without using any of the kit's code."""
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import struct

@@ -1,7 +1,5 @@
 """Tests that break-nodes always cleans up its processes, ports and files on exit."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

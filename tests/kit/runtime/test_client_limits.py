@@ -1,7 +1,5 @@
 """Tests that long pipelines and idle connections cannot block a node."""
 
-from __future__ import annotations
-
 import re
 import socket
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Runs Debian's Redis clients against the nodes of `make cluster`."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 

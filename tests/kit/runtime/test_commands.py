@@ -1,8 +1,6 @@
 """Tests that the command parser gives the same results for any input chunk size, and
 survives bad input."""
 
-from __future__ import annotations
-
 import random
 import subprocess
 from pathlib import Path

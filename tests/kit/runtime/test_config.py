@@ -1,7 +1,5 @@
 """Tests that adding a configuration value takes only one line in config.def."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that a node treats a damaged entry as a failed disk."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import struct

@@ -3,8 +3,6 @@
 The failures are injected by tests/kit/runtime/faults.c.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Tests that the kit also compiles with hiredis 1.x, which has more reply types."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests a cluster whose nodes run in separate network namespaces."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Tests standalone nodes that start from an old copy of their folder, or without it."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import signal

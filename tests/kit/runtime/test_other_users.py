@@ -1,7 +1,5 @@
 """Tests that the other users of a machine cannot use what a student starts."""
 
-from __future__ import annotations
-
 import os
 import signal
 import socket

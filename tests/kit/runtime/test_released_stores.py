@@ -7,8 +7,6 @@ released/counters.tar.gz has the stores that each release's dynamo-node left aft
 puts, with the options in running().
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import tarfile

@@ -4,8 +4,6 @@ The examples run against the five nodes of `make cluster`. The shopping cart run
 nodes are being killed, and every acknowledged write must survive.
 """
 
-from __future__ import annotations
-
 import random
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """Tests standalone nodes on loopback: startup, authentication and limits."""
 
-from __future__ import annotations
-
 import os
 import select
 import shutil

@@ -5,8 +5,6 @@ released/format2.tar.gz has two data folders of release 2.7.0, with 20 keys each
 - unnamed/ is from a node without a cluster name or a witness, after a clean shutdown.
 """
 
-from __future__ import annotations
-
 import gzip
 import itertools
 import os

@@ -1,7 +1,5 @@
 """Fixtures that provide unpacked student packages and a headless browser."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable, Iterator
 from functools import cache

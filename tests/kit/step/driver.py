@@ -1,7 +1,5 @@
 """Starts `make step`, and drives the debugger page in a browser."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Changes the student's files in an unpacked package."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path

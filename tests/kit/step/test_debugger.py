@@ -1,7 +1,5 @@
 """Browser tests for the debugger, run in unpacked student packages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

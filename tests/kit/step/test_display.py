@@ -1,7 +1,5 @@
 """Tests that the debugger page describes the run accurately and stays usable."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

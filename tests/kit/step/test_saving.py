@@ -1,7 +1,5 @@
 """Saves runs in the debugger, and follows the advice that the page gives."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """Tests the server of `make step` and `make serve`: routing, access and shutdown."""
 
-from __future__ import annotations
-
 import json
 import re
 import time

@@ -1,7 +1,5 @@
 """Fixtures for running trace-tool and viewing its pages in a browser."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

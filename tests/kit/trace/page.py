@@ -1,7 +1,5 @@
 """Drives a trace page in a browser."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

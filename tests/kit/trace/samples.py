@@ -1,7 +1,5 @@
 """Traces that are too long to check in. The simulator generates them."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests `make debug-labN` on clusters and scenarios, with gdb in batch mode."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Tests rendering, filtering and navigation of the trace page in a browser."""
 
-from __future__ import annotations
-
 import json
 import re
 import struct

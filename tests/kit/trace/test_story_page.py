@@ -1,7 +1,5 @@
 """Tests the story view of the trace page in a browser."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that trace-tool reports errors clearly and never crashes on bad input."""
 
-from __future__ import annotations
-
 import random
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Runs trace-tool, and parses traces."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -4,8 +4,6 @@ Each mistake must be reported with its name and line. A solution that follows al
 advice must then get full marks.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

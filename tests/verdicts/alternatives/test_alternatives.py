@@ -10,8 +10,6 @@ edits of the reference solution:
     [[edit]]    file, find, replace
 """
 
-from __future__ import annotations
-
 import subprocess
 import tomllib
 from pathlib import Path

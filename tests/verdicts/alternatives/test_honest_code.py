@@ -6,8 +6,6 @@ functions and leftover code. The kit may reject only constructs that change how 
 is built or checked.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path

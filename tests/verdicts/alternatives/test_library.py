@@ -1,7 +1,5 @@
 """Tests how students' files are linked with the library in labs/framework/lib/."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -4,8 +4,6 @@ every seed, since grading uses a seed that students do not know.
 Run pytest with -s to see each policy's scores.
 """
 
-from __future__ import annotations
-
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Checks that the crash tests accept a node whose timer fires even while it is idle."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

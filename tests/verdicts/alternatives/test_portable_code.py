@@ -4,8 +4,6 @@ These tests use the gcc in PATH, so `make test-install` runs them with other ver
 glibc. They also follow the advice in each message, and check that the result builds.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -10,8 +10,6 @@ fails if fewer than 95% of its mutants are caught. Each surviving mutant is prin
 the command that reruns it.
 """
 
-from __future__ import annotations
-
 import argparse
 import difflib
 import json

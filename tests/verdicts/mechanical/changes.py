@@ -8,8 +8,6 @@ the second change of its kind in ring_join. Names therefore stay stable when oth
 functions are edited.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The possible outcomes of testing a mutant."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 CAUGHT = "caught"

@@ -12,8 +12,6 @@ should catch.
 The entries were labelled by a model that had read the contracts.
 """
 
-from __future__ import annotations
-
 import tomllib
 from dataclasses import dataclass
 

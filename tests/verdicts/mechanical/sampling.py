@@ -1,7 +1,5 @@
 """Samples changes so that every function and every kind of change is represented."""
 
-from __future__ import annotations
-
 import hashlib
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator

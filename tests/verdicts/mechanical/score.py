@@ -1,7 +1,5 @@
 """Computes the mutation score of a lab's tests."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from tests.verdicts.mechanical.outcome import BREAKS, CAUGHT, Outcome

@@ -5,8 +5,6 @@ mutants is current.
 mutants.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Builds the reference solution with one edit, and runs tests as a student does."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from pathlib import Path

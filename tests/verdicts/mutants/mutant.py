@@ -6,8 +6,6 @@ build/mutants until the kit, a judge, the lab, the reference solution or the mut
 changes. The executables and objects are deleted, because they would take gigabytes.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -4,8 +4,6 @@ This covers the steps that have no checkpoint (solution/checkpoints/): those of 
 track, and those that the optional parts list in a table.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase

@@ -4,8 +4,6 @@
 on simulated and real clusters. CASES also lists the expected wrong step of each mutant.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

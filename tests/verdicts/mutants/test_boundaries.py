@@ -1,7 +1,5 @@
 """Checks that a mistake at a rare boundary costs only a few points."""
 
-from __future__ import annotations
-
 import pytest
 
 from labs.course.syllabus import Syllabus, chosen

@@ -1,7 +1,5 @@
 """Checks that reports lead to the cause of a failure."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path

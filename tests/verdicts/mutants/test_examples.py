@@ -5,8 +5,6 @@ ANEW=1 to regenerate the reports. Then review the surrounding text in handouts/*
 which refers to events by number.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Checks that the handed-out checkers name the rule that a wrong result violates."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.verdicts.mutants.mutant import evaluate

@@ -1,8 +1,6 @@
 """Checks that the tests of a step pass before the later steps are implemented, for the
 steps that have no checkpoint. kit/journeys/test_checkpoints.py covers the others."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -5,8 +5,6 @@ A search (see the lab's hunts_test.cc) succeeds when it finds a run that violate
 search's rule.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

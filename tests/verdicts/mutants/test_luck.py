@@ -1,7 +1,5 @@
 """Checks that the seed does not decide whether a bug is found."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from labs.course.lab_loader import lab_of

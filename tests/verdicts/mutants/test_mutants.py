@@ -1,7 +1,5 @@
 """Checks that the graded tests catch every mutant in tests/solutions/mutants."""
 
-from __future__ import annotations
-
 import pytest
 
 from labs.course.lab_loader import lab_of

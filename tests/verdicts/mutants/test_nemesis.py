@@ -4,8 +4,6 @@ The failing case is replayed with a different seed, using only the client operat
 faults in its .nemesis file. The replay must violate the same rule.
 """
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

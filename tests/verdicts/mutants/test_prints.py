@@ -5,8 +5,6 @@ produced it. The handlers in these tests print addresses, which differ between
 processes.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Checks that the reports of cluster tests show the evidence, and show it once."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from pathlib import Path

@@ -5,8 +5,6 @@ By default, only a few of the part's tests run, which gives a lower bound on the
 With THOROUGH=1, all of the part's tests run, and further mutants are checked.
 """
 
-from __future__ import annotations
-
 from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import NamedTuple

@@ -4,8 +4,6 @@ The checks read each step's sentences, and look for events that support them. Th
 no code with the judge. With THOROUGH=1, all harmful mutants are checked.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

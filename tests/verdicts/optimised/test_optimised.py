@@ -5,8 +5,6 @@ optimisation is a layer between the reference nodes and their environment (see l
 built on the reference solution of lab 5.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Checks that code which passes the tests also works when it is optimised."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Sample code with undefined behaviour, which is stored in tolerated.c."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 TOLERATED = Path(__file__).with_name("tolerated.c").read_text()

@@ -1,7 +1,5 @@
 """Builds the designs in ladder.toml, and plays sales days with them."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Builds and runs edited copies of the reference shop."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from labs.course.lab import ROOT

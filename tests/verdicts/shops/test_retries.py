@@ -1,8 +1,6 @@
 """Checks which retry policies pass Shop.BacksOffDuringALongOutage. With THOROUGH=1, all
 policies are checked."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.thorough import is_thorough

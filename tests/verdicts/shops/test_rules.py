@@ -1,8 +1,6 @@
 """Checks the verdicts for shops that break a single rule, or that are close to a limit.
 The mutants of shop.c cover the remaining rules."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Reads and writes one assignment through Moodle's web services."""
 
-from __future__ import annotations
-
 import html
 import json
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ The roster has the columns of a grading worksheet, but user IDs take the place o
 participant numbers, which Moodle does not always assign.
 """
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Callable, Sequence

@@ -4,8 +4,6 @@ Moodle has no compare-and-set, and ignores some writes without reporting an erro
 write is therefore recorded first, sent directly after a read, and then read back.
 """
 
-from __future__ import annotations
-
 from grader.common.text import Reason, one_line
 from grader.exports import checkoff_column, written_cells
 from grader.exports.cell_basis import Basis

@@ -1,7 +1,5 @@
 """Runs the steps of sync for one lab. See RemoteLab for the order of the methods."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from pathlib import Path

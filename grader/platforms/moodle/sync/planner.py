@@ -1,7 +1,5 @@
 """Computes the changes that one student's grade and report need."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 from typing import NamedTuple
 

@@ -1,8 +1,6 @@
 """Detects the settings of an assignment under which a write would be harmful, or would
 be silently ignored."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ The token travels only in the body of a POST request, so it appears in no URL, l
 error message. Redirects are never followed.
 """
 
-from __future__ import annotations
-
 import re
 from email.utils import parsedate_to_datetime
 from typing import Any, NoReturn

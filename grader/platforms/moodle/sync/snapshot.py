@@ -1,7 +1,5 @@
 """The participants of an assignment and their deadlines, at the start of a run."""
 
-from __future__ import annotations
-
 import math
 import sys
 from collections.abc import Iterator, Sequence

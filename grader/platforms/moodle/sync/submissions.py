@@ -1,7 +1,5 @@
 """Downloads the submissions that differ from the stored results."""
 
-from __future__ import annotations
-
 import time
 import zipfile
 from dataclasses import dataclass, replace

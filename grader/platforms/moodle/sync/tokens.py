@@ -1,7 +1,5 @@
 """Obtains the instructor's token for a site, and stores it in their home folder."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re
