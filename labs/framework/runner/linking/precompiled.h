@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cmath>
 #include <deque>
+#include <format>
 #include <fstream>
 #include <functional>
 #include <map>
