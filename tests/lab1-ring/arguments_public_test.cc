@@ -22,10 +22,8 @@ void CheckOpens(Trial &t, const std::vector<std::pair<ring_config, int>> &cases)
 {
     for (const auto &[config, expected] : cases)
         t.ExpectCode(expected, StudentOpen(t, config),
-                     "ring_open with strategy " +
-                         std::to_string(config.strategy) + ", T " +
-                         std::to_string(config.tokens) + ", Q " +
-                         std::to_string(config.partitions));
+                     Format("ring_open with strategy {}, T {}, Q {}",
+                            config.strategy, config.tokens, config.partitions));
 }
 
 GRADED_TEST(RingOpen, ValidatesConfig,
@@ -197,8 +195,7 @@ GRADED_TEST(MovedKeys, RequiresNMembersInBothRings,
     }
     t.Expect(seen.keys == 0 && seen.copies == 0,
              "0 keys, 0 copies for an empty list of keys",
-             std::to_string(seen.keys) + " keys, " +
-                 std::to_string(seen.copies) + " copies");
+             Format("{} keys, {} copies", seen.keys, seen.copies));
 }
 
 GRADED_TEST(BadInput, HandlesNullAndExtremeArguments,

@@ -91,9 +91,9 @@ GRADED_PROPERTY(LoadEfficiency, DividesMeanByMaxLoad, 30,
     const double expected = sum / static_cast<double>(loads.size()) / max_load;
     const double seen = StudentEfficiency(t, loads);
     t.Expect(std::abs(seen - expected) <= 1e-6,
-             ShowNumber(expected) + ": the mean is " +
-                 std::to_string(sum / static_cast<double>(loads.size())) +
-                 " and the maximum is " + std::to_string(max_load),
+             Format("{}: the mean is {:f} and the maximum is {:f}",
+                    ShowNumber(expected),
+                    sum / static_cast<double>(loads.size()), max_load),
              ShowNumber(seen));
 }
 
@@ -121,13 +121,12 @@ GRADED_PROPERTY(LoadImbalance, CountsNodesBeyondThreshold, 30,
         out += std::abs(load - mean) >= threshold * mean;
     const double expected = out / static_cast<double>(loads.size());
     const double seen = StudentImbalance(t, loads, threshold);
-    t.Expect(std::abs(seen - expected) <= 1e-6,
-             ShowNumber(expected) + ": the mean is " + std::to_string(mean) +
-                 ", and " + std::to_string(out) + " of " +
-                 std::to_string(loads.size()) +
-                 " loads differ from it by at least " +
-                 std::to_string(threshold) + " times the mean",
-             ShowNumber(seen));
+    t.Expect(
+        std::abs(seen - expected) <= 1e-6,
+        Format("{}: the mean is {:f}, and {} of {} loads differ from it by "
+               "at least {:f} times the mean",
+               ShowNumber(expected), mean, out, loads.size(), threshold),
+        ShowNumber(seen));
 }
 
 GRADED_PROPERTY(Metadata, CountsTokensOrPartitions, 20,
@@ -183,8 +182,7 @@ void ExpectSwappedTokensMoveKeys(Trial &t)
     t.Expect(
         seen.keys == 2 && seen.copies == 2,
         "2 keys, 2 copies, because the two nodes have swapped their tokens",
-        std::to_string(seen.keys) + " keys, " + std::to_string(seen.copies) +
-            " copies");
+        Format("{} keys, {} copies", seen.keys, seen.copies));
 }
 
 GRADED_PROPERTY(MovedKeys, CountsNewReplicas, 25,
@@ -213,13 +211,12 @@ GRADED_PROPERTY(MovedKeys, CountsNewReplicas, 25,
                  "ring_moved");
     std::string text;
     for (size_t i = 0; i < keys.size() && i < 3; i++)
-        text += "\nkey at " + Show(keys[i]) + ": " + Show(lists[0][i]) +
-                " before, " + Show(lists[1][i]) + " after";
-    t.Expect(seen.keys == expected.keys && seen.copies == expected.copies,
-             std::to_string(expected.keys) + " keys, " +
-                 std::to_string(expected.copies) + " copies" + text,
-             std::to_string(seen.keys) + " keys, " +
-                 std::to_string(seen.copies) + " copies");
+        text += Format("\nkey at {}: {} before, {} after", Show(keys[i]),
+                       Show(lists[0][i]), Show(lists[1][i]));
+    t.Expect(
+        seen.keys == expected.keys && seen.copies == expected.copies,
+        Format("{} keys, {} copies{}", expected.keys, expected.copies, text),
+        Format("{} keys, {} copies", seen.keys, seen.copies));
     ExpectSwappedTokensMoveKeys(t);
 }
 

@@ -88,11 +88,7 @@ void FailInQuery(Trial &t, StudentRing &ring, const std::string &what,
                  const std::function<std::string()> &result)
 {
     ExpectQueryHandlesAllocationFailures(
-        t, what, call,
-        [&] {
-            ring.ExpectMembers({1, 2, 3});
-        },
-        result);
+        t, what, call, [&] { ring.ExpectMembers({1, 2, 3}); }, result);
 }
 
 StudentRing RingOfThree(Trial &t, const ring_config &config)
@@ -116,7 +112,7 @@ void FailInWalks(Trial &t, StudentRing &ring)
 
         FailInQuery(
             t, ring, "ring_lookup", [&] { return ring.Lookup(at, &node); },
-            [&] { return "node " + std::to_string(node); });
+            [&] { return Format("node {}", node); });
         FailInQuery(
             t, ring, "ring_preference_list",
             [&] { return ring.PreferenceList(at, /*n=*/3, &list); }, listed);
@@ -195,8 +191,7 @@ GRADED_TEST(
                               &moved);
         },
         [&] {
-            return std::to_string(moved.keys) + " keys and " +
-                   std::to_string(moved.copies) + " copies";
+            return Format("{} keys and {} copies", moved.keys, moved.copies);
         });
 }
 

@@ -69,8 +69,7 @@ GRADED_PROPERTY(
     const size_t capacity = t.Choose(12);
     Nodes expected = twin.model.Members();
     const uint64_t count = twin.ring.MemberCount(capacity, &seen);
-    t.Expect(count == expected.size(),
-             std::to_string(expected.size()) + " members",
+    t.Expect(count == expected.size(), Format("{} members", expected.size()),
              std::to_string(count));
     expected.resize(std::min(expected.size(), capacity));
     t.Expect(seen == expected, Show(expected), Show(seen));
@@ -102,9 +101,8 @@ GRADED_TEST(RingLookup, FindsFirstTokenAtOrAfterPosition,
     for (const auto &c : cases) {
         const node_id seen = ring.Lookup(c.at);
 
-        t.Expect(seen == c.expected,
-                 "node " + std::to_string(c.expected) + ": " + c.why,
-                 "node " + std::to_string(seen) + kTokenOrderAdvice);
+        t.Expect(seen == c.expected, Format("node {}: {}", c.expected, c.why),
+                 Format("node {}{}", seen, kTokenOrderAdvice));
     }
     // A node's own tokens may arrive in any order.
     for (const uint64_t first : {9, 1}) {
@@ -137,7 +135,7 @@ GRADED_TEST(RingLookup, WrapsPastTheLargestToken,
         t.Expect(seen == 10,
                  "node 10, which owns the first token clockwise from " +
                      Show(at) + " (the circle wraps around to 0)",
-                 "node " + std::to_string(seen));
+                 Format("node {}", seen));
     }
 }
 
@@ -320,12 +318,12 @@ void CheckChurn(Trial &t, bool join)
         const Nodes changed =
             join ? Missing(after[i], before[i]) : Missing(before[i], after[i]);
 
-        t.Expect(changed.empty() || changed == Nodes{node},
-                 "in the preference list of position " + Show(keys[i]) +
-                     ", only node " + std::to_string(node) +
-                     (join ? " is added" : " is removed"),
-                 Show(before[i]) + " before, " + Show(after[i]) + " after: " +
-                     Show(changed) + (join ? " were added" : " were removed"));
+        t.Expect(
+            changed.empty() || changed == Nodes{node},
+            Format("in the preference list of position {}, only node {} {}",
+                   Show(keys[i]), node, join ? "is added" : "is removed"),
+            Show(before[i]) + " before, " + Show(after[i]) + " after: " +
+                Show(changed) + (join ? " were added" : " were removed"));
     }
 }
 

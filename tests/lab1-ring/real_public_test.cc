@@ -85,7 +85,7 @@ GRADED_REAL(
     std::vector<std::string> keys;
 
     for (int i = 0; keys.size() < kKeys; i++)
-        if (const std::string key = "key" + std::to_string(i);
+        if (const std::string key = Format("key{}", i);
             counts[placement.Owners(key, 1)[0]]++ < kKeys / kNodes)
             keys.push_back(key);
     const auto puts = PutAll(store, keys);
@@ -93,9 +93,9 @@ GRADED_REAL(
         if (holders != placement.Owners(key, 1))
             store.Break("a key is stored on the node that owns the first token "
                         "at or after the key's position",
-                        Quoted(key) + " is stored on node " +
-                            NodeList(holders) + " instead of node " +
-                            NodeList(placement.Owners(key, 1)),
+                        Format("{} is stored on node {} instead of node {}",
+                               Quoted(key), NodeList(holders),
+                               NodeList(placement.Owners(key, 1))),
                         {puts.at(key)});
     store.Crash(3);
     GetAll(store, /*through=*/1, /*failed=*/3);
@@ -129,7 +129,7 @@ GRADED_REAL(RealRing, KeepsPartitionsTogetherAcrossARestart,
     std::vector<std::string> keys;
 
     for (uint32_t i = 0; i < kKeys; i++)
-        keys.push_back("key" + std::to_string(i));
+        keys.push_back(Format("key{}", i));
     const auto puts = PutAll(store, keys);
     const auto holders = Holders(store);
     for (const auto &[key, nodes] : holders) {
@@ -138,22 +138,20 @@ GRADED_REAL(RealRing, KeepsPartitionsTogetherAcrossARestart,
                 .first->second;
 
         if (nodes != holders.at(first))
-            store.Break(
-                "all keys of a partition have the same owner",
-                Quoted(first) + " and " + Quoted(key) +
-                    " are in the same partition, but are stored on node " +
-                    NodeList(holders.at(first)) + " and node " +
-                    NodeList(nodes),
-                {puts.at(first), puts.at(key)});
+            store.Break("all keys of a partition have the same owner",
+                        Format("{} and {} are in the same partition, but are "
+                               "stored on node {} and node {}",
+                               Quoted(first), Quoted(key),
+                               NodeList(holders.at(first)), NodeList(nodes)),
+                        {puts.at(first), puts.at(key)});
     }
     for (const auto &[partition, key] : first_key)
         if (const node_id owner = holders.at(key)[0];
             ++owned[owner] > kShareMax)
             store.Break("each node owns Q/S partitions, rounded up or down",
-                        "node " + std::to_string(owner) +
-                            " stores keys from more than " +
-                            std::to_string(kShareMax) + " of the " +
-                            std::to_string(kPartitions) + " partitions");
+                        Format("node {} stores keys from more than {} of the "
+                               "{} partitions",
+                               owner, kShareMax, kPartitions));
     store.KillAndRestart({2});
     for (const node_id node : store.Nodes())
         GetAll(store, node, /*failed=*/0);

@@ -3,7 +3,6 @@
 #include "judge/support/bytes.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <set>
 #include <stdexcept>
 
@@ -48,13 +47,12 @@ int RingModel::Join(node_id node, uint32_t weight)
 
     why_.clear();
     if (weight == 0 || weight > RING_WEIGHT_MAX) {
-        why_ = "the weight must be 1 to " + std::to_string(RING_WEIGHT_MAX);
+        why_ = Format("the weight must be 1 to {}", RING_WEIGHT_MAX);
         return DYN_EINVAL;
     }
     if (!table && tokens > RING_TOKENS_MAX) {
-        why_ = std::to_string(weight) + " * " + std::to_string(config_.tokens) +
-               " = " + std::to_string(tokens) + " tokens, which exceeds " +
-               std::to_string(RING_TOKENS_MAX);
+        why_ = Format("{} * {} = {} tokens, which exceeds {}", weight,
+                      config_.tokens, tokens, RING_TOKENS_MAX);
         return DYN_EINVAL;
     }
     if (Has(node))
@@ -69,10 +67,9 @@ int RingModel::Join(node_id node, uint32_t weight)
 
         for (const auto &[id, other] : members_)
             if (uint64_t{config_.partitions} * other.weight < sum) {
-                why_ = "the share of node " + std::to_string(id) +
-                       " would be " + std::to_string(config_.partitions) +
-                       " * " + std::to_string(other.weight) + " / " +
-                       std::to_string(sum) + ", which is below 1";
+                why_ = Format("the share of node {} would be {} * {} / {}, "
+                              "which is below 1",
+                              id, config_.partitions, other.weight, sum);
                 members_.erase(node);
                 return DYN_ERANGE;
             }
@@ -166,13 +163,9 @@ Nodes RingModel::Walk(Position at, const Nodes &owners) const
 // random positions.
 static std::string Brief(const Position &at)
 {
-    char text[24];
-
     if (at.lo < 256 && (at.hi & 0xffffffff) < 256)
         return Show(at);
-    std::snprintf(text, sizeof text, "0x%08x..",
-                  static_cast<unsigned>(at.hi >> 32));
-    return text;
+    return Format("0x{:08x}..", at.hi >> 32);
 }
 
 Position RingModel::WalkStart(Position at) const
@@ -190,23 +183,24 @@ std::string RingModel::ExplainWalk(Position at, const Nodes &owners) const
     if (config_.strategy == RING_PARTITIONS) {
         const uint32_t q = config_.partitions, first = PartitionOf(at);
 
-        text = "the position is in partition " + std::to_string(first) +
-               "; owners, starting with that partition:";
+        text = Format("the position is in partition {}; owners, starting with "
+                      "that partition:",
+                      first);
         for (uint32_t i = 0; i < q && shown < 6; i++, shown++)
-            text += " " + std::to_string(owners.at((first + i) % q));
+            text += Format(" {}", owners.at((first + i) % q));
         return text;
     }
     const auto tokens = Tokens();
     const Position start = WalkStart(at);
     if (config_.strategy == RING_TOKENS_PARTITIONS)
-        text = "its partition, " + std::to_string(PartitionOf(at)) +
-               ", ends at " + Show(start) + "; ";
+        text = Format("its partition, {}, ends at {}; ", PartitionOf(at),
+                      Show(start));
     text += "next tokens clockwise:";
     for (int turn = 0; turn < 2; turn++)
         for (const auto &[token, node] : tokens)
             if ((turn == 0) == !(token < start) && shown++ < 5)
-                text += " node " + std::to_string(node) + " at " +
-                        Brief(token) + (shown < 5 ? "," : " ...");
+                text += Format(" node {} at {}{}", node, Brief(token),
+                               shown < 5 ? "," : " ...");
     if (text.back() == ',')
         text.pop_back();
     return text;
@@ -227,12 +221,11 @@ std::string RingModel::FieldAt(size_t offset) const
     if (offset < 20)
         return "the number of members";
     if (offset < owners)
-        return std::string((offset - 20) % 8 < 4 ? "the node ID"
-                                                 : "the weight") +
-               " of member " + std::to_string((offset - 20) / 8);
+        return Format("{} of member {}",
+                      (offset - 20) % 8 < 4 ? "the node ID" : "the weight",
+                      (offset - 20) / 8);
     if (offset < digest)
-        return "the owner of partition " +
-               std::to_string((offset - owners) / 4);
+        return Format("the owner of partition {}", (offset - owners) / 4);
     return "the MD5 checksum";
 }
 

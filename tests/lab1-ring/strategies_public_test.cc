@@ -26,8 +26,8 @@ GRADED_PROPERTY(RingPartition, MapsPositionsToEqualRanges, 40,
         const uint32_t expected = model.PartitionOf(at);
 
         t.ExpectCode(DYN_OK, ring.Partition(at, &seen), "ring_partition");
-        t.Expect(seen == expected, "partition " + std::to_string(expected),
-                 "partition " + std::to_string(seen));
+        t.Expect(seen == expected, Format("partition {}", expected),
+                 Format("partition {}", seen));
     }
 }
 
@@ -101,10 +101,9 @@ GRADED_PROPERTY(Strategy2, PlacesWholePartitions, 25,
         const node_id expected = twin.model.Walk(start, 1)[0];
 
         if (owners[p] != expected)
-            t.Fail("node " + std::to_string(expected) + " owns partition " +
-                       std::to_string(p) + ": " +
-                       twin.model.ExplainWalk(start, {}),
-                   "node " + std::to_string(owners[p]));
+            t.Fail(Format("node {} owns partition {}: {}", expected, p,
+                          twin.model.ExplainWalk(start, {})),
+                   Format("node {}", owners[p]));
     }
 }
 
@@ -129,15 +128,16 @@ void CheckMoves(Trial &t, const TableChange &change)
     // Otherwise a ring that never moves a partition would pass.
     for (const node_id member : model.Members())
         t.Expect(owned.count(member) > 0, "every member owns a partition",
-                 "node " + std::to_string(member) + " owns none");
+                 Format("node {} owns none", member));
     for (size_t p = 0; p < before.size() && p < after.size(); p++)
         moved += before[p] != after[p] && before[p] != node && after[p] != node;
     if (moved > members)
-        t.Fail("at most " + std::to_string(members) +
-                   " partitions move between nodes other than node " +
-                   std::to_string(node),
-               std::to_string(moved) + " moved: " + Show(before) + " before, " +
-                   Show(after) + " after");
+        t.Fail(
+            Format(
+                "at most {} partitions move between nodes other than node {}",
+                members, node),
+            Format("{} moved: {} before, {} after", moved, Show(before),
+                   Show(after)));
 }
 
 // Every partition that changes owner has to be copied over the network.
@@ -160,12 +160,11 @@ void ExpectSpread(Trial &t, Twin &twin)
     for (const auto &[owner, nodes] : seconds)
         for (const auto &[second, count] : Count(nodes))
             t.Expect(2 * count <= nodes.size(),
-                     "no node takes over more than half of the " +
-                         std::to_string(nodes.size()) + " partitions of node " +
-                         std::to_string(owner),
-                     "node " + std::to_string(second) +
-                         " comes second in the walks of " +
-                         std::to_string(count));
+                     Format("no node takes over more than half of the {} "
+                            "partitions of node {}",
+                            nodes.size(), owner),
+                     Format("node {} comes second in the walks of {}", second,
+                            count));
 }
 
 // If every partition of a node were followed by a partition of the same
@@ -269,12 +268,10 @@ GRADED_TEST(Table, ReportsRequiredBufferSize,
         const Encoded seen = ring.Encode(capacity);
 
         t.ExpectCode(capacity < expected ? DYN_ERANGE : DYN_OK, seen.code,
-                     "ring_encode of a " + std::to_string(expected) +
-                         "-byte table with capacity " +
-                         std::to_string(capacity));
-        t.Expect(seen.length == expected,
-                 "*length is " + std::to_string(expected),
-                 "*length is " + std::to_string(seen.length));
+                     Format("ring_encode of a {}-byte table with capacity {}",
+                            expected, capacity));
+        t.Expect(seen.length == expected, Format("*length is {}", expected),
+                 Format("*length is {}", seen.length));
     }
     StudentRing empty(t, Partitions(5));
     t.ExpectCode(DYN_OK, empty.Encode(36).code,

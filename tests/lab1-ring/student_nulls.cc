@@ -93,8 +93,7 @@ void MakeCalls(Trial &t, const StudentRing &ring, bool partition_functions)
             t.ExpectCode(call.expected, seen, call.text);
         else
             t.Expect(seen == call.expected,
-                     std::string(call.text) + " returns " +
-                         std::to_string(call.expected),
+                     Format("{} returns {}", call.text, call.expected),
                      std::to_string(seen));
     }
 }

@@ -7,8 +7,6 @@
 #include "judge/support/show_list.h"
 #include "judge/support/show_number.h"
 
-#include <cinttypes>
-#include <cstdio>
 #include <nlohmann/json.hpp>
 
 namespace judge
@@ -46,7 +44,7 @@ std::string ShowDigits(const std::string &bytes)
     const std::string text = HexDigits(bytes.substr(0, 24));
 
     if (bytes.size() > 24)
-        return text + "... (" + std::to_string(bytes.size()) + " bytes)";
+        return Format("{}... ({} bytes)", text, bytes.size());
     return text.empty() ? "(no bytes)" : text;
 }
 
@@ -65,7 +63,7 @@ int DecodeIntoScratch(Trial &t, const std::string &bytes,
                       const std::string &what)
 {
     const json &answer = t.Host().Call(
-        "ring_decode(" + what + ": " + ShowDigits(bytes) + ")", "ring_decode",
+        Format("ring_decode({}: {})", what, ShowDigits(bytes)), "ring_decode",
         json::array({kScratchHandle, Binary(bytes)}));
 
     return ParseCreateReply(t, answer, "ring_decode", "*ring");
@@ -80,26 +78,20 @@ std::string Show(const Nodes &nodes)
 
 std::string Show(const Position &position)
 {
-    char text[48];
-
     // Omit leading zeros for the small positions that tests choose by hand.
-    const bool small = position.hi < 65536 && position.lo < 65536;
-
-    std::snprintf(text, sizeof text,
-                  small ? "0x%" PRIx64 ":0x%" PRIx64
-                        : "0x%016" PRIx64 ":0x%016" PRIx64,
-                  position.hi, position.lo);
-    return text;
+    if (position.hi < 65536 && position.lo < 65536)
+        return Format("0x{:x}:0x{:x}", position.hi, position.lo);
+    return Format("0x{:016x}:0x{:016x}", position.hi, position.lo);
 }
 
 std::string Show(const ring_config &config)
 {
-    std::string text = "strategy " + std::to_string(StrategyOf(config));
+    std::string text = Format("strategy {}", StrategyOf(config));
 
     if (config.strategy != RING_PARTITIONS)
-        text += ", T " + std::to_string(config.tokens);
+        text += Format(", T {}", config.tokens);
     if (config.strategy != RING_TOKENS)
-        text += ", Q " + std::to_string(config.partitions);
+        text += Format(", Q {}", config.partitions);
     return text + ", seed " + Hex(config.seed);
 }
 
@@ -111,7 +103,7 @@ std::string ShowDoubles(const std::vector<double> &numbers)
 StudentRing::StudentRing(Trial &t, const ring_config &config)
     : StudentObject(t, "ring", "ring"), config_(config)
 {
-    const std::string text = "ring_open(" + Name() + ", " + Show(config) + ")";
+    const std::string text = Format("ring_open({}, {})", Name(), Show(config));
     const json &answer =
         t.Host().Call(text, "ring_open", OpenArguments(handle_, config));
 
@@ -189,7 +181,7 @@ uint64_t StudentRing::MemberCount(size_t capacity, Nodes *nodes)
     const uint64_t count = AnswerUint(answer, 0);
 
     *nodes = AnswerNodes(answer, 1);
-    t_->Host().Answered(std::to_string(count) + ", " + Show(*nodes));
+    t_->Host().Answered(Format("{}, {}", count, Show(*nodes)));
     return count;
 }
 
@@ -206,7 +198,7 @@ Nodes StudentRing::Members()
     const uint64_t count = MemberCount(256, &nodes);
 
     t_->Expect(count == nodes.size(), "at most 256 members",
-               std::to_string(count) + " members");
+               Format("{} members", count));
     return nodes;
 }
 
@@ -222,12 +214,12 @@ void StudentRing::CheckStored(int code, bool untouched,
 int StudentRing::Lookup(Position at, node_id *node)
 {
     const json &answer =
-        t_->Host().Call("ring_lookup(" + Name() + ", " + Show(at) + ")",
+        t_->Host().Call(Format("ring_lookup({}, {})", Name(), Show(at)),
                         "ring_lookup", json::array({handle_, at.hi, at.lo}));
     const int code = AnswerCode(answer, 0);
 
     *node = static_cast<node_id>(AnswerUint(answer, 1));
-    t_->Host().Answered(code == DYN_OK ? "node " + std::to_string(*node)
+    t_->Host().Answered(code == DYN_OK ? Format("node {}", *node)
                                        : CodeText(code));
     CheckStored(code, AnswerBool(answer, 2), "ring_lookup");
     return code;
@@ -248,7 +240,7 @@ Nodes StudentRing::Lookups(const std::vector<Position> &at)
     Nodes nodes;
 
     for (const Position &position : at) {
-        texts.push_back("ring_lookup(" + Name() + ", " + Show(position) + ")");
+        texts.push_back(Format("ring_lookup({}, {})", Name(), Show(position)));
         arguments.push_back(json::array({handle_, position.hi, position.lo}));
     }
     const std::vector<json> answers =
@@ -258,9 +250,9 @@ Nodes StudentRing::Lookups(const std::vector<Position> &at)
         const size_t later = answers.size() - 1 - i;
 
         nodes.push_back(static_cast<node_id>(AnswerUint(answers[i], 1)));
-        t_->Host().RecordEarlierResult(
-            later, code == DYN_OK ? "node " + std::to_string(nodes[i])
-                                  : CodeText(code));
+        t_->Host().RecordEarlierResult(later, code == DYN_OK
+                                                  ? Format("node {}", nodes[i])
+                                                  : CodeText(code));
         if (code != DYN_OK || AnswerBool(answers[i], 2))
             t_->Host().DropLastSteps(later);
         t_->ExpectCode(DYN_OK, code, "ring_lookup");
@@ -272,8 +264,7 @@ Nodes StudentRing::Lookups(const std::vector<Position> &at)
 int StudentRing::PreferenceList(Position at, size_t n, Nodes *list)
 {
     const json &answer = t_->Host().Call(
-        "ring_preference_list(" + Name() + ", " + Show(at) + ", n " +
-            std::to_string(n) + ")",
+        Format("ring_preference_list({}, {}, n {})", Name(), Show(at), n),
         "ring_preference_list", json::array({handle_, at.hi, at.lo, n}));
     const int code = AnswerCode(answer, 0);
 
@@ -300,8 +291,8 @@ std::vector<Nodes> StudentRing::PreferenceLists(const std::vector<Position> &at,
     std::vector<Nodes> lists;
 
     for (const Position &position : at) {
-        texts.push_back("ring_preference_list(" + Name() + ", " +
-                        Show(position) + ", n " + std::to_string(n) + ")");
+        texts.push_back(Format("ring_preference_list({}, {}, n {})", Name(),
+                               Show(position), n));
         arguments.push_back(
             json::array({handle_, position.hi, position.lo, n}));
     }
@@ -326,34 +317,31 @@ int StudentRing::Successors(Position at, size_t skip, size_t capacity,
                             Nodes *list)
 {
     const json &answer =
-        t_->Host().Call("ring_successors(" + Name() + ", " + Show(at) +
-                            ", skip " + std::to_string(skip) + ", capacity " +
-                            std::to_string(capacity) + ")",
+        t_->Host().Call(Format("ring_successors({}, {}, skip {}, capacity {})",
+                               Name(), Show(at), skip, capacity),
                         "ring_successors",
                         json::array({handle_, at.hi, at.lo, skip, capacity}));
     const int code = AnswerCode(answer, 0);
     const uint64_t count = AnswerUint(answer, 1);
 
     *list = AnswerNodes(answer, 2);
-    t_->Host().Answered(code == DYN_OK
-                            ? std::to_string(count) + ", " + Show(*list)
-                            : CodeText(code));
+    t_->Host().Answered(code == DYN_OK ? Format("{}, {}", count, Show(*list))
+                                       : CodeText(code));
     t_->Expect(count <= capacity, "*count is at most the capacity",
-               "*count is " + std::to_string(count));
+               Format("*count is {}", count));
     return code;
 }
 
 int StudentRing::Partition(Position at, uint32_t *partition)
 {
     const json &answer =
-        t_->Host().Call("ring_partition(" + Name() + ", " + Show(at) + ")",
+        t_->Host().Call(Format("ring_partition({}, {})", Name(), Show(at)),
                         "ring_partition", json::array({handle_, at.hi, at.lo}));
     const int code = AnswerCode(answer, 0);
 
     *partition = static_cast<uint32_t>(AnswerUint(answer, 1));
-    t_->Host().Answered(code == DYN_OK
-                            ? "partition " + std::to_string(*partition)
-                            : CodeText(code));
+    t_->Host().Answered(code == DYN_OK ? Format("partition {}", *partition)
+                                       : CodeText(code));
     CheckStored(code, AnswerBool(answer, 2), "ring_partition");
     return code;
 }
@@ -365,7 +353,7 @@ int StudentRing::Owner(uint32_t partition, node_id *node)
     const int code = AnswerCode(answer, 0);
 
     *node = static_cast<node_id>(AnswerUint(answer, 1));
-    t_->Host().Answered(code == DYN_OK ? "node " + std::to_string(*node)
+    t_->Host().Answered(code == DYN_OK ? Format("node {}", *node)
                                        : CodeText(code));
     CheckStored(code, AnswerBool(answer, 2), "ring_owner");
     return code;
@@ -374,8 +362,8 @@ int StudentRing::Owner(uint32_t partition, node_id *node)
 Nodes StudentRing::Owners()
 {
     const json &answer = t_->Host().Call(
-        "ring_owner(" + Name() + ", partitions 0.." +
-            std::to_string(config_.partitions - 1) + ")",
+        Format("ring_owner({}, partitions 0..{})", Name(),
+               config_.partitions - 1),
         "ring_owners", json::array({handle_, config_.partitions}),
         "ring_owner");
     const int code = AnswerCode(answer, 0);
@@ -385,7 +373,7 @@ Nodes StudentRing::Owners()
     t_->ExpectCode(DYN_OK, code, "ring_owner");
     t_->Expect(nodes.size() == config_.partitions,
                "an owner for each partition",
-               std::to_string(nodes.size()) + " owners");
+               Format("{} owners", nodes.size()));
     return nodes;
 }
 
@@ -401,17 +389,15 @@ Encoded StudentRing::Encode(size_t capacity)
         t_->Expect(encoded.length != 0xeeeeeeeeeeeeeeee,
                    "*length is set, even on DYN_ERANGE", "*length was not set");
     encoded.bytes = AnswerText(answer, 2);
-    t_->Host().Answered(encoded.code == DYN_OK
-                            ? std::to_string(encoded.length) + " bytes, " +
-                                  ShowDigits(encoded.bytes)
-                            : CodeText(encoded.code) + ", length " +
-                                  std::to_string(encoded.length));
+    t_->Host().Answered(
+        encoded.code == DYN_OK
+            ? Format("{} bytes, {}", encoded.length, ShowDigits(encoded.bytes))
+            : Format("{}, length {}", CodeText(encoded.code), encoded.length));
     CheckStored(encoded.code, AnswerBool(answer, 3), "ring_encode");
     if (encoded.code == DYN_OK)
         t_->Expect(encoded.length == encoded.bytes.size(),
-                   "*length is at most the capacity, " +
-                       std::to_string(capacity),
-                   "*length is " + std::to_string(encoded.length));
+                   Format("*length is at most the capacity, {}", capacity),
+                   Format("*length is {}", encoded.length));
     return encoded;
 }
 
@@ -457,10 +443,9 @@ int StudentRing::Moved(StudentRing &after, size_t n,
 
     moved->keys = AnswerUint(answer, 1);
     moved->copies = AnswerUint(answer, 2);
-    t_->Host().Answered(code == DYN_OK
-                            ? std::to_string(moved->keys) + " keys, " +
-                                  std::to_string(moved->copies) + " copies"
-                            : CodeText(code));
+    t_->Host().Answered(code == DYN_OK ? Format("{} keys, {} copies",
+                                                moved->keys, moved->copies)
+                                       : CodeText(code));
     CheckStored(code, AnswerBool(answer, 3), "ring_moved");
     return code;
 }
@@ -491,13 +476,11 @@ Position StudentToken(Trial &t, uint64_t seed, node_id node, uint32_t index)
 int StudentOpen(Trial &t, const ring_config &config)
 {
     const int handle = t.NextHandle();
-    const std::string name = "ring " + std::to_string(handle);
-    const json &answer =
-        t.Host().Call("ring_open(" + name + ", strategy " +
-                          std::to_string(StrategyOf(config)) + ", T " +
-                          std::to_string(config.tokens) + ", Q " +
-                          std::to_string(config.partitions) + ")",
-                      "ring_open", OpenArguments(handle, config));
+    const std::string name = Format("ring {}", handle);
+    const json &answer = t.Host().Call(
+        Format("ring_open({}, strategy {}, T {}, Q {})", name,
+               StrategyOf(config), config.tokens, config.partitions),
+        "ring_open", OpenArguments(handle, config));
     const int code = ParseCreateReply(t, answer, "ring_open", "*ring");
 
     if (code == DYN_OK) {

@@ -11,8 +11,8 @@ static std::string ShowCounts(const std::map<node_id, uint64_t> &counts)
     std::string text;
 
     for (const auto &[node, count] : counts)
-        text += (text.empty() ? "node " : ", node ") + std::to_string(node) +
-                " owns " + std::to_string(count);
+        text += Format("{}{} owns {}", text.empty() ? "node " : ", node ", node,
+                       count);
     return text;
 }
 
@@ -23,20 +23,17 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,
 
     for (const auto &[node, count] : counts)
         t.Expect(model.Has(node), "only members own partitions",
-                 "node " + std::to_string(node) + " owns " +
-                     std::to_string(count) + " but is not a member");
+                 Format("node {} owns {} but is not a member", node, count));
     for (const auto &[node, quota] : model.Quotas()) {
         const uint64_t count = counts.count(node) ? counts.at(node) : 0;
         const uint64_t min = std::max(quota.least, slack + 1) - slack,
                        max = quota.most + slack;
 
-        t.Expect(
-            count >= min && count <= max,
-            "node " + std::to_string(node) + " owns " + std::to_string(min) +
-                (max > min ? " to " + std::to_string(max) : "") + " of the " +
-                std::to_string(model.Config().partitions) + " partitions",
-            "it owns " + std::to_string(count) + "; overall, " +
-                ShowCounts(counts));
+        t.Expect(count >= min && count <= max,
+                 Format("node {} owns {}{} of the {} partitions", node, min,
+                        max > min ? Format(" to {}", max) : "",
+                        model.Config().partitions),
+                 Format("it owns {}; overall, {}", count, ShowCounts(counts)));
     }
 }
 
@@ -91,9 +88,10 @@ static std::string TokenAdvice(const RingModel &model, const Nodes &walk)
 
     if (strangers.empty())
         return kTokenOrderAdvice;
-    return ". Node " + std::to_string(strangers[0]) +
-           " is not a member. If it has left, check that ring_leave removes "
-           "all of its tokens (handouts/lab1.html#members)";
+    return Format(
+        ". Node {} is not a member. If it has left, check that ring_leave "
+        "removes all of its tokens (handouts/lab1.html#members)",
+        strangers[0]);
 }
 
 int Twin::Join(node_id node, uint32_t weight)
@@ -162,9 +160,11 @@ void Twin::CompareWalksExactly(const std::vector<Position> &positions, size_t n)
     for (size_t i = 0; i < positions.size(); i++)
         if (firsts[i] != lists[i][0]) {
             t_.Host().DropLastSteps(positions.size() - 1 - i);
-            t_.Fail("node " + std::to_string(lists[i][0]) +
-                        ", the first node in the position's preference list",
-                    "node " + std::to_string(firsts[i]));
+            t_.Fail(
+                Format(
+                    "node {}, the first node in the position's preference list",
+                    lists[i][0]),
+                Format("node {}", firsts[i]));
         }
 }
 
@@ -172,12 +172,12 @@ void CompareEncodings(Trial &t, const RingModel &model,
                       const std::string &expected, const std::string &seen)
 {
     t.Expect(seen.size() == expected.size(),
-             std::to_string(expected.size()) + " bytes",
-             std::to_string(seen.size()) + " bytes");
+             Format("{} bytes", expected.size()),
+             Format("{} bytes", seen.size()));
     for (size_t i = 0; i < expected.size(); i++)
         t.Expect(seen[i] == expected[i],
-                 "byte " + std::to_string(i) + ", in " + model.FieldAt(i) +
-                     ", is " + std::to_string(expected[i]),
+                 Format("byte {}, in {}, is {}", i, model.FieldAt(i),
+                        int{expected[i]}),
                  std::to_string(seen[i]));
 }
 

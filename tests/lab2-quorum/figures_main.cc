@@ -50,16 +50,14 @@ struct Arguments {
 void Must(int code, const char *function)
 {
     if (code != DYN_OK)
-        StopFigures(std::string(function) +
-                    " was called with valid arguments but returned " +
-                    CodeName(code) +
-                    ". Run make test-lab2 PART=staleness for details.");
+        StopFigures(Format("{} was called with valid arguments but returned "
+                           "{}. Run make test-lab2 PART=staleness for details.",
+                           function, CodeName(code)));
 }
 
 void Progress(const char *what, const quorum_sizes &sizes)
 {
-    ShowProgress(std::string(what) + ", R " + std::to_string(sizes.r) + ", W " +
-                 std::to_string(sizes.w));
+    ShowProgress(Format("{}, R {}, W {}", what, sizes.r, sizes.w));
 }
 
 // Returns the percentiles listed in kPercentiles, converted to milliseconds.

@@ -79,7 +79,7 @@ void MeasureSome(const Setup &setup, uint32_t wait_ms, uint64_t trials,
         std::vector<ClientOperation> operations;
 
         for (uint64_t i = client; i < trials; i += kClients) {
-            const std::string key = "key " + std::to_string(i);
+            const std::string key = Format("key {}", i);
             const std::vector<uint32_t> others =
                 OthersThan(setup, ReplicasOf(setup, key));
 
@@ -97,10 +97,10 @@ void MeasureSome(const Setup &setup, uint32_t wait_ms, uint64_t trials,
     for (const auto &[key, of] : of_key) {
         for (const Operation *operation : of)
             if (operation->code != DYN_OK)
-                throw std::runtime_error(
-                    DescribeOperation(*operation) + " returned " +
-                    CodeName(operation->code) +
-                    ", although all nodes are up and no messages are lost");
+                throw std::runtime_error(Format(
+                    "{} returned {}, although all nodes are up and no messages "
+                    "are lost",
+                    DescribeOperation(*operation), CodeName(operation->code)));
         const bool fresh = of.at(1)->values.size() == 1;
 
         sum->trials++;

@@ -30,10 +30,10 @@ GRADED_TEST(MaskingChoose, DistinguishesSimilarReplies,
         const auto differ = std::mismatch(first.begin(), first.end(),
                                           second.begin(), second.end());
 
-        t.Host().Remark("the next values have " + std::to_string(first.size()) +
-                        " and " + Count(second.size(), "byte") +
-                        ", and first differ at index " +
-                        std::to_string(differ.first - first.begin()));
+        t.Host().Remark(Format(
+            "the next values have {} and {}, and first differ at index {}",
+            first.size(), Count(second.size(), "byte"),
+            differ.first - first.begin()));
         CompareChoice(t,
                       {ReplyOf(1, {1, 1}, first), ReplyOf(2, {1, 1}, second)},
                       /*f=*/1);
@@ -122,10 +122,10 @@ void ExpectOutvoted(Trial &t, const Copy &lie, const Copy &missed,
                             "a put that reaches W correct replicas succeeds");
             op.ExpectValueSent(t);
         } else {
-            op.ExpectLatest(t, latest.value,
-                            "The Byzantine replica reported " +
-                                Quoted(lie.value) + " with version " +
-                                VersionText(lie.stamp));
+            op.ExpectLatest(
+                t, latest.value,
+                Format("The Byzantine replica reported {} with version {}",
+                       Quoted(lie.value), VersionText(lie.stamp)));
         }
     }
     node.Close();

@@ -111,9 +111,8 @@ GRADED_TEST(MaskingOpen, RejectsInvalidQuorumSizes,
 
         setup.w = c.w;
         t.ExpectCode(c.code, CodeOfOpen(NodeOf(setup, /*self=*/1)),
-                     "open with N = " + std::to_string(c.n) + ", R = " +
-                         std::to_string(c.r) + ", W = " + std::to_string(c.w) +
-                         ", f = " + std::to_string(c.f));
+                     Format("open with N = {}, R = {}, W = {}, f = {}", c.n,
+                            c.r, c.w, c.f));
     }
 }
 

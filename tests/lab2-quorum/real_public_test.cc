@@ -89,8 +89,7 @@ GRADED_REAL(RealRegister, IsLinearizableWhileProcessesAreKilled,
         std::vector<int> ops;
 
         for (const node_id node : store.Nodes()) {
-            ops.push_back(
-                store.BeginPut(node, "x", "v" + std::to_string(values++)));
+            ops.push_back(store.BeginPut(node, "x", Format("v{}", values++)));
             ops.push_back(store.BeginGet(node, "x"));
         }
         store.Crash(victim);

@@ -22,7 +22,7 @@ GRADED_TEST(Replica, OrdersLargeCounters,
     uint64_t operation = 0;
 
     for (const auto &[low, high] : BoundaryVersions(/*low=*/2, /*high=*/3)) {
-        const std::string key = "x" + std::to_string(operation);
+        const std::string key = Format("x{}", operation);
         const auto store = [&](version stamp, const std::string &value) {
             node.Tell(stamp.writer,
                       {MESSAGE_STORE, ++operation, key, stamp, value});
@@ -45,10 +45,10 @@ void ExpectGetWritesBack(Trial &t, SingleNode *node, const Setup &setup,
                          ScriptedReplicas *replicas, node_id holder,
                          node_id other, const Copy &copy)
 {
-    const std::string versions = NodeName(holder) + " had version " +
-                                 VersionText(copy.stamp) + ", and " +
-                                 NodeName(other) + " had version " +
-                                 VersionText(replicas->CopyOf(other).stamp);
+    const std::string versions =
+        Format("{} had version {}, and {} had version {}", NodeName(holder),
+               VersionText(copy.stamp), NodeName(other),
+               VersionText(replicas->CopyOf(other).stamp));
     ScriptedOperation get(node, /*is_put=*/false);
 
     replicas->Store(holder, copy);
@@ -62,8 +62,8 @@ void ExpectGetWritesBack(Trial &t, SingleNode *node, const Setup &setup,
     t.Expect(IsSame(written, copy.stamp),
              "a get returns a value only after N - R + 1 replicas are known to "
              "hold it, so that no later get can miss it",
-             "before the get, " + versions + ". Afterwards, " +
-                 NodeName(other) + " had version " + VersionText(written));
+             Format("before the get, {}. Afterwards, {} had version {}",
+                    versions, NodeName(other), VersionText(written)));
     t.Guards(Harm::None);
 }
 

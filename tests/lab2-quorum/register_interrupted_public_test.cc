@@ -131,7 +131,7 @@ class InterruptedSeries
     std::string NextKey()
     {
         for (;;) {
-            const std::string key = "x" + std::to_string(++keys_);
+            const std::string key = Format("x{}", ++keys_);
             const uint32_t other =
                 OthersThan(setup_, ReplicasOf(setup_, key))[0];
 

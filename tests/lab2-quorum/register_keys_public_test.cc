@@ -42,8 +42,8 @@ void ExpectHoldsAll(Trial &t, SingleNode *node, node_id from,
             queries.push_back({kind, t.NextMoment(), key});
         for (const auto &[to, message] : node->DeliverMany(
                  from, queries,
-                 NodeName(from) + " sends " + Quoted(message_label(kind)) +
-                     " for each key"))
+                 Format("{} sends {} for each key", NodeName(from),
+                        Quoted(message_label(kind)))))
             if (message.kind == ReplyKindOf(kind))
                 replies[message.key] = message;
         for (const auto &[key, copy] : copies) {
@@ -136,7 +136,7 @@ GRADED_TEST(Register, GetWritesBackEachOfManyKeys,
 
         for (const char *value : {"first", "second"})
             ExpectStoredOnPeer(t, &node, setup, &replicas, /*is_put=*/true,
-                               "written" + std::to_string(i), value);
+                               Format("written{}", i), value);
     }
     for (const auto &[key, copy] : unfinished) {
         ScriptedReplicas replicas;

@@ -45,11 +45,12 @@ void ExpectWaitsForLastMember(Trial &t, const std::vector<node_id> &members,
 
     op.Drain(script);
     t.Guards(op.result == DYN_OK ? Harm::Unsafe : Harm::None);
-    t.Expect(!op.result,
-             "the node waits until " + std::to_string(setup.n) +
-                 " distinct replicas have replied to " + phase.Requests(),
-             "it returned " + CodeName(op.result.value_or(DYN_OK)) +
-                 " although one replica had not replied");
+    t.Expect(
+        !op.result,
+        Format("the node waits until {} distinct replicas have replied to {}",
+               setup.n, phase.Requests()),
+        "it returned " + CodeName(op.result.value_or(DYN_OK)) +
+            " although one replica had not replied");
     t.Guards(Harm::None);
     is_healed = true;
     op.Run(BudgetMs(setup), script);

@@ -24,8 +24,8 @@ class ScheduledGet
             ids_.push_back(replica);
             replicas_.Store(replica,
                             {{counter, ids_[0]}, std::to_string(counter)});
-            story_ += "\nnode " + std::to_string(replica) +
-                      " starts with version " + std::to_string(counter);
+            story_ +=
+                Format("\nnode {} starts with version {}", replica, counter);
         }
     }
 
@@ -94,11 +94,11 @@ class ScheduledGet
         const OwnedMessage reply = replicas_.Reply(replica, request);
 
         pending_.erase(pending_.begin() + long(index));
-        story_ += "\nnode " + std::to_string(replica) +
-                  (request.kind == MESSAGE_STORE
-                       ? " acknowledges the write-back of version "
-                       : " replies to the read with version ") +
-                  std::to_string(reply.version.counter);
+        story_ += Format("\nnode {}{}{}", replica,
+                         request.kind == MESSAGE_STORE
+                             ? " acknowledges the write-back of version "
+                             : " replies to the read with version ",
+                         reply.version.counter);
         Collect(node_.Tell(replica, reply));
     }
 
@@ -112,8 +112,7 @@ class ScheduledGet
                "it returned " + CodeName(*node_.Replied()));
         t_.Guards(Harm::Unsafe);
         Expect(returned >= completed,
-               "the get returns version " + std::to_string(completed) +
-                   " or a newer one",
+               Format("the get returns version {} or a newer one", completed),
                seen);
         Expect(returned <= MajorityVersion(),
                "a get returns a version only after two replicas have stored "

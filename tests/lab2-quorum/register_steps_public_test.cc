@@ -43,9 +43,9 @@ void RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
             op.ExpectVersionAbove(t, special.stamp);
     });
     op.ExpectResult(t, DYN_OK,
-                    "an operation succeeds if " + std::to_string(setup.r) +
-                        " replicas reply, with R = " + std::to_string(setup.r) +
-                        " and W = " + std::to_string(setup.w));
+                    Format("an operation succeeds if {} replicas reply, with R "
+                           "= {} and W = {}",
+                           setup.r, setup.r, setup.w));
     if (is_put)
         op.ExpectValueSent(t);
     // If a get returned a wrong value and also wrote it back, report the
@@ -91,13 +91,12 @@ void ExpectWaitsFor(Trial &t, const Setup &setup, const Phase &phase,
     if (vote && !op.result)
         op.Deliver(stranger, *vote);
     t.Guards(op.result == DYN_OK ? Harm::Unsafe : Harm::None);
-    t.Expect(!op.result,
-             std::string("the node waits until ") +
-                 (phase.is_second ? "W = " : "R = ") + std::to_string(needed) +
-                 " distinct replicas have replied to " + phase.Requests(),
-             "it returned " + CodeName(op.result.value_or(DYN_OK)) +
-                 " when at most " + std::to_string(needed - 1) +
-                 " had replied");
+    t.Expect(
+        !op.result,
+        Format("the node waits until {}{} distinct replicas have replied to {}",
+               phase.is_second ? "W = " : "R = ", needed, phase.Requests()),
+        Format("it returned {} when at most {} had replied",
+               CodeName(op.result.value_or(DYN_OK)), needed - 1));
     t.Expect(vote.has_value(),
              "the node sends " + phase.Requests() + " to the key's replicas",
              "it sent none to another node");
@@ -143,7 +142,7 @@ void ExpectGetReturns(Trial &t, const Setup &setup, size_t holder,
                           "never written",
              "it returned " +
                  (count == 1 ? Quoted(node.RepliedValue())
-                             : std::to_string(count) + " values") +
+                             : Format("{} values", count)) +
                  (is_written
                       ? ", although " + Quoted(newest.value) + " has version " +
                             VersionText(newest.stamp) +
@@ -225,7 +224,7 @@ void ExpectRetries(Trial &t, const Phase &lost)
              "an operation waits for replies to " + lost.Requests(),
              "it succeeded before any replica had received that request");
     t.Expect(versions.size() <= 1, "a retry repeats the put's version",
-             "the put used " + std::to_string(versions.size()) + " versions");
+             Format("the put used {} versions", versions.size()));
     t.Guards(Harm::None);
     node.Close();
 }

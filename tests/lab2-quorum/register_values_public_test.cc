@@ -149,7 +149,7 @@ GRADED_WORLD(Register, DistinguishesSimilarValues, /*cases=*/1, /*explored=*/0,
     t.SetMonitored(false); // monitors are slow with long values
     World world(t, setup);
     for (const auto &[first, second] : SimilarValues()) {
-        const std::string key = "x" + std::to_string(world.Operations().size());
+        const std::string key = Format("x{}", world.Operations().size());
 
         ExpectCompletes(&world, setup, PutVia(Node(1), key, first));
         ExpectCompletes(&world, setup, PutVia(Node(1), key, second));

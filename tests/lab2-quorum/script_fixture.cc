@@ -115,9 +115,9 @@ void ScriptedOperation::ExpectResult(Trial &t, int code,
                                      const std::string &rule) const
 {
     t.Expect(result == code, rule,
-             "the client got " + (result ? CodeName(*result) : "no reply") +
-                 " within " + std::to_string(age_ms) + " ms; expected " +
-                 CodeName(code));
+             Format("the client got {} within {} ms; expected {}",
+                    result ? CodeName(*result) : "no reply", age_ms,
+                    CodeName(code)));
 }
 
 void ScriptedOperation::ExpectLatest(Trial &t, const std::string &value,
@@ -127,10 +127,10 @@ void ScriptedOperation::ExpectLatest(Trial &t, const std::string &value,
     t.Guards(Harm::Unsafe);
     t.Expect(node_->RepliedCount() == 1 && node_->RepliedValue() == value,
              "a get returns the latest value, " + Quoted(value),
-             "it returned " +
-                 (node_->RepliedCount() == 0 ? "no value"
-                                             : Quoted(node_->RepliedValue())) +
-                 ". " + cause);
+             Format("it returned {}. {}",
+                    node_->RepliedCount() == 0 ? "no value"
+                                               : Quoted(node_->RepliedValue()),
+                    cause));
     t.Guards(Harm::None);
 }
 
@@ -158,9 +158,9 @@ void ScriptedOperation::ExpectWriteBackOf(Trial &t, const Copy &chosen) const
         return;
     t.Expect(last_store_->value == chosen.value,
              "a get writes back the value that belongs to the chosen version",
-             "it wrote back " + Quoted(last_store_->value) + " as version " +
-                 VersionText(chosen.stamp) + ", whose value is " +
-                 Quoted(chosen.value));
+             Format("it wrote back {} as version {}, whose value is {}",
+                    Quoted(last_store_->value), VersionText(chosen.stamp),
+                    Quoted(chosen.value)));
 }
 
 version RunScriptedPut(Trial &t, SingleNode *node, const Setup &setup,
@@ -200,10 +200,10 @@ void ExpectNewVersion(Trial &t, version earlier, version later,
         return;
     t.Guards(Harm::LostWrite);
     t.Fail("a node never uses a version twice, even after a crash",
-           "two puts of different values got version " + VersionText(later) +
-               ". A replica that receives the first put's \"store\" late would "
-               "acknowledge the second put, and discard it. " +
-               cause);
+           Format("two puts of different values got version {}. A replica that "
+                  "receives the first put's \"store\" late would acknowledge "
+                  "the second put, and discard it. {}",
+                  VersionText(later), cause));
 }
 
 void ExpectReports(Trial &t, const OwnedMessage &reply, const Copy &expected)
@@ -221,9 +221,9 @@ void ExpectReports(Trial &t, const OwnedMessage &reply, const Copy &expected)
     t.Guards(Harm::Unsafe);
     t.Fail("a replica keeps the highest version that it has acknowledged or "
            "reported, even across a crash",
-           "for the key " + Quoted(reply.key) + ", the node reported " +
-               describe(reply.version, reply.value) + "; expected " +
-               describe(expected.stamp, expected.value));
+           Format("for the key {}, the node reported {}; expected {}",
+                  Quoted(reply.key), describe(reply.version, reply.value),
+                  describe(expected.stamp, expected.value)));
 }
 
 void ExpectHolds(Trial &t, SingleNode *node, node_id from,

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <cmath>
-#include <cstdio>
 #include <set>
 
 namespace judge
@@ -14,18 +13,12 @@ constexpr size_t kModelTrials = 20000;
 
 std::string Percent(double share)
 {
-    char text[40];
-
-    std::snprintf(text, sizeof text, "%.2f %%", 100 * share);
-    return text;
+    return Format("{:.2f} %", 100 * share);
 }
 
 std::string Real(double number)
 {
-    char text[40];
-
-    std::snprintf(text, sizeof text, "%.15g", number);
-    return text;
+    return Format("{:.15g}", number);
 }
 
 // Returns the earliest time by which `needed` of the given times have passed.
@@ -60,17 +53,19 @@ void CompareDistributions(Trial &t, const std::string &what,
         t.Expect(expected.count(time) > 0,
                  what + " is a value that can result from some combination of "
                         "the samples",
-                 std::to_string(time) + " us, " + std::to_string(count) +
-                     " times, but no combination of the samples produces it");
+                 Format("{} us, {} times, but no combination of the samples "
+                        "produces it",
+                        time, count));
     for (const auto &[time, probability] : expected) {
         cumulative += probability;
         share += static_cast<double>(counts[time]) /
                  static_cast<double>(seen.size());
-        t.Expect(std::fabs(cumulative - share) <= tolerance,
-                 what + " is " + std::to_string(time) +
-                     " us or less with probability " + Percent(cumulative),
-                 Percent(share) + " of " + std::to_string(seen.size()) +
-                     " trials, which is too far off to be sampling error");
+        t.Expect(
+            std::fabs(cumulative - share) <= tolerance,
+            Format("{} is {} us or less with probability {}", what, time,
+                   Percent(cumulative)),
+            Format("{} of {} trials, which is too far off to be sampling error",
+                   Percent(share), seen.size()));
     }
 }
 
@@ -248,10 +243,10 @@ void ExpectAvailability(Trial &t, const staleness_availability &expected,
                    {"both_up", expected.both_up, seen.both_up}};
 
     for (const auto &number : numbers)
-        t.Expect(std::fabs(number.seen - number.expected) <= 1e-9,
-                 std::string(number.name) + " " + Real(number.expected) +
-                     ", to within 1e-9",
-                 std::string(number.name) + " " + Real(number.seen));
+        t.Expect(
+            std::fabs(number.seen - number.expected) <= 1e-9,
+            Format("{} {}, to within 1e-9", number.name, Real(number.expected)),
+            std::string(number.name) + " " + Real(number.seen));
 }
 
 } // namespace judge

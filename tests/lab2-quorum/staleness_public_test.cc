@@ -22,9 +22,8 @@ staleness_outcome Once(Trial &t, const quorum_sizes &sizes,
 
 void ExpectTime(Trial &t, const char *name, uint64_t expected, uint64_t seen)
 {
-    t.Expect(seen == expected,
-             std::string(name) + " " + std::to_string(expected),
-             std::string(name) + " " + std::to_string(seen));
+    t.Expect(seen == expected, Format("{} {}", name, expected),
+             Format("{} {}", name, seen));
 }
 
 // Catches an implementation that waits for all replicas, or that ignores the

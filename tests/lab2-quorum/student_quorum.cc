@@ -5,7 +5,6 @@
 #include "judge/support/show_list.h"
 
 #include <cctype>
-#include <cstdio>
 #include <nlohmann/json.hpp>
 
 namespace judge
@@ -36,8 +35,8 @@ int CallMasking(Trial &t, const std::string &function,
         flat.push_back(json::binary(reply.value));
     }
     const json &answer =
-        t.Host().Call(function + "(" + text + ", f " + std::to_string(f) + ")",
-                      function, json::array({flat, replies.size(), f, 0}));
+        t.Host().Call(Format("{}({}, f {})", function, text, f), function,
+                      json::array({flat, replies.size(), f, 0}));
 
     return OneNumber(t, answer, function, result);
 }
@@ -73,9 +72,8 @@ std::string OpenText(const std::string &name,
                      const std::vector<node_id> &voters, uint64_t count,
                      uint64_t needed)
 {
-    return "quorum_open(" + name + ", voters " + ShowList(voters, 20) +
-           ", count " + std::to_string(count) + ", needed " +
-           std::to_string(needed) + ")";
+    return Format("quorum_open({}, voters {}, count {}, needed {})", name,
+                  ShowList(voters, 20), count, needed);
 }
 
 } // namespace
@@ -96,23 +94,18 @@ std::string ShowDecision(int decision)
 
 std::string Show(const quorum_sizes &sizes)
 {
-    return "N " + std::to_string(sizes.n) + ", R " + std::to_string(sizes.r) +
-           ", W " + std::to_string(sizes.w) + ", f " + std::to_string(sizes.f);
+    return Format("N {}, R {}, W {}, f {}", sizes.n, sizes.r, sizes.w, sizes.f);
 }
 
 std::string Show(const RegisterReply &reply)
 {
-    std::string text = "node " + std::to_string(reply.from) + ": " +
-                       std::to_string(reply.at.counter) + "." +
-                       std::to_string(reply.at.writer) + " '";
-    char hex[8];
+    std::string text = Format("node {}: {}.{} '", reply.from, reply.at.counter,
+                              reply.at.writer);
 
-    for (size_t i = 0; i < reply.value.size() && i < 12; i++) {
-        std::snprintf(hex, sizeof hex,
-                      std::isalnum(reply.value[i]) ? "%c" : "\\x%02x",
-                      reply.value[i]);
-        text += hex;
-    }
+    for (size_t i = 0; i < reply.value.size() && i < 12; i++)
+        text += std::isalnum(reply.value[i])
+                    ? Format("{:c}", reply.value[i])
+                    : Format("\\x{:02x}", reply.value[i]);
     return text + (reply.value.size() > 12 ? "...'" : "'");
 }
 
@@ -158,7 +151,7 @@ uint64_t StudentQuorum::Silent(size_t capacity, std::vector<node_id> *nodes)
     const uint64_t count = AnswerUint(answer, 0);
 
     *nodes = AnswerNodes(answer, 1);
-    t_->Host().Answered(std::to_string(count) + ", " + ShowList(*nodes, 20));
+    t_->Host().Answered(Format("{}, {}", count, ShowList(*nodes, 20)));
     return count;
 }
 
@@ -166,7 +159,7 @@ int StudentOpenQuorum(Trial &t, const std::vector<node_id> &voters,
                       uint64_t count, uint64_t needed)
 {
     const int handle = t.NextHandle();
-    const std::string name = "quorum " + std::to_string(handle);
+    const std::string name = Format("quorum {}", handle);
     const json &answer =
         t.Host().Call(OpenText(name, voters, count, needed), "quorum_open",
                       OpenArguments(handle, voters, count, needed));
@@ -217,8 +210,7 @@ int StudentChoose(Trial &t, const std::vector<RegisterReply> &replies,
 
     if (code == DYN_OK)
         t.Expect(*chosen < replies.size(), "*chosen is the index of a reply",
-                 "index " + std::to_string(*chosen) + " of " +
-                     std::to_string(replies.size()) + " replies");
+                 Format("index {} of {} replies", *chosen, replies.size()));
     return code;
 }
 

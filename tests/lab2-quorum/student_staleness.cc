@@ -4,8 +4,6 @@
 #include "judge/calls/host_reply.h"
 #include "judge/support/show_list.h"
 
-#include <cinttypes>
-#include <cstdio>
 #include <nlohmann/json.hpp>
 
 namespace judge
@@ -17,10 +15,7 @@ using nlohmann::json;
 
 std::string ShowReal(double number)
 {
-    char text[40];
-
-    std::snprintf(text, sizeof text, "%.17g", number);
-    return text;
+    return Format("{:.17g}", number);
 }
 
 json Sizes(const quorum_sizes &sizes)
@@ -51,24 +46,21 @@ std::vector<staleness_outcome> AnswerOutcomes(Trial &t, const json &answer,
 
 std::string Show(const staleness_delays &delays)
 {
-    return std::to_string(delays.write_us) + "+" +
-           std::to_string(delays.ack_us) + "/" +
-           std::to_string(delays.read_us) + "+" +
-           std::to_string(delays.response_us);
+    return Format("{}+{}/{}+{}", delays.write_us, delays.ack_us, delays.read_us,
+                  delays.response_us);
 }
 
 std::string Show(const Legs &legs)
 {
-    return "write " + ShowList(legs.write, 12) + ", ack " +
-           ShowList(legs.ack, 12) + ", read " + ShowList(legs.read, 12) +
-           ", response " + ShowList(legs.response, 12);
+    return Format("write {}, ack {}, read {}, response {}",
+                  ShowList(legs.write, 12), ShowList(legs.ack, 12),
+                  ShowList(legs.read, 12), ShowList(legs.response, 12));
 }
 
 std::string Show(const staleness_outcome &outcome)
 {
-    return "put " + std::to_string(outcome.put_us) + ", get " +
-           std::to_string(outcome.get_us) + ", fresh after " +
-           std::to_string(outcome.fresh_after_us);
+    return Format("put {}, get {}, fresh after {}", outcome.put_us,
+                  outcome.get_us, outcome.fresh_after_us);
 }
 
 int StudentOnce(Trial &t, const quorum_sizes &sizes,
@@ -91,8 +83,8 @@ int StudentOnce(Trial &t, const quorum_sizes &sizes,
     arguments.push_back(flat);
     arguments.push_back(0);
     const json &answer =
-        t.Host().Call("staleness_once(" + Show(sizes) +
-                          ", write+ack/read+response [" + text + "])",
+        t.Host().Call(Format("staleness_once({}, write+ack/read+response [{}])",
+                             Show(sizes), text),
                       "staleness_once", arguments);
     const int code = AnswerCode(answer, 0);
     const bool untouched = AnswerBool(answer, 2);
@@ -116,14 +108,12 @@ int StudentMany(Trial &t, const quorum_sizes &sizes, const Legs &legs,
                 std::vector<staleness_outcome> *outcomes)
 {
     json arguments = Sizes(sizes);
-    char seed[32];
 
     arguments.insert(arguments.end(), {legs.write, legs.ack, legs.read,
                                        legs.response, *generator, count, 0});
-    std::snprintf(seed, sizeof seed, "0x%" PRIx64, *generator);
     const json &answer = t.Host().Call(
-        "staleness_many(" + Show(sizes) + ", " + Show(legs) + ", generator " +
-            seed + ", count " + std::to_string(count) + ")",
+        Format("staleness_many({}, {}, generator 0x{:x}, count {})",
+               Show(sizes), Show(legs), *generator, count),
         "staleness_many", arguments);
     const int code = AnswerCode(answer, 0);
 
@@ -141,11 +131,11 @@ int StudentMany(Trial &t, const quorum_sizes &sizes, const Legs &legs,
 double StudentFresh(Trial &t, const std::vector<uint32_t> &fresh_after,
                     uint64_t t_us)
 {
-    const json &answer = t.Host().Call(
-        "staleness_fresh(fresh after " + ShowList(fresh_after, 12) + ", t " +
-            std::to_string(t_us) + ")",
-        "staleness_fresh",
-        json::array({fresh_after, fresh_after.size(), t_us}));
+    const json &answer =
+        t.Host().Call(Format("staleness_fresh(fresh after {}, t {})",
+                             ShowList(fresh_after, 12), t_us),
+                      "staleness_fresh",
+                      json::array({fresh_after, fresh_after.size(), t_us}));
     const double seen = AnswerDouble(answer, 0);
 
     t.Host().Answered(ShowReal(seen));
@@ -155,11 +145,11 @@ double StudentFresh(Trial &t, const std::vector<uint32_t> &fresh_after,
 int StudentWait(Trial &t, const std::vector<uint32_t> &fresh_after,
                 double share, uint64_t *t_us)
 {
-    const json &answer = t.Host().Call(
-        "staleness_wait(fresh after " + ShowList(fresh_after, 12) + ", share " +
-            ShowReal(share) + ")",
-        "staleness_wait",
-        json::array({fresh_after, fresh_after.size(), share, 0}));
+    const json &answer =
+        t.Host().Call(Format("staleness_wait(fresh after {}, share {})",
+                             ShowList(fresh_after, 12), ShowReal(share)),
+                      "staleness_wait",
+                      json::array({fresh_after, fresh_after.size(), share, 0}));
     const int code = AnswerCode(answer, 0);
 
     *t_us = AnswerUint(answer, 1);
@@ -176,19 +166,19 @@ int StudentAvailable(Trial &t, const quorum_sizes &sizes, double up,
 
     arguments.push_back(up);
     arguments.push_back(0);
-    const json &answer = t.Host().Call("staleness_available(" + Show(sizes) +
-                                           ", up " + ShowReal(up) + ")",
-                                       "staleness_available", arguments);
+    const json &answer = t.Host().Call(
+        Format("staleness_available({}, up {})", Show(sizes), ShowReal(up)),
+        "staleness_available", arguments);
     const int code = AnswerCode(answer, 0);
 
     availability->r_up = AnswerDouble(answer, 1);
     availability->w_up = AnswerDouble(answer, 2);
     availability->both_up = AnswerDouble(answer, 3);
-    t.Host().Answered(code == DYN_OK
-                          ? "r " + ShowReal(availability->r_up) + ", w " +
-                                ShowReal(availability->w_up) + ", both " +
-                                ShowReal(availability->both_up)
-                          : dyn_error_name(code));
+    t.Host().Answered(code == DYN_OK ? Format("r {}, w {}, both {}",
+                                              ShowReal(availability->r_up),
+                                              ShowReal(availability->w_up),
+                                              ShowReal(availability->both_up))
+                                     : dyn_error_name(code));
     ExpectUntouched(t, code, AnswerBool(answer, 4), "staleness_available");
     return code;
 }

@@ -12,7 +12,7 @@ namespace
 
 std::string ShowVersion(const version &at)
 {
-    return std::to_string(at.counter) + "." + std::to_string(at.writer);
+    return Format("{}.{}", at.counter, at.writer);
 }
 
 int Ones(uint32_t set)
@@ -41,12 +41,12 @@ std::string ObjectionTo(uint64_t counter,
     };
     const uint64_t reached = nodes_from(counters.lower_bound(counter)),
                    exceeded = nodes_from(counters.upper_bound(counter));
-    const std::string of = " of " + std::to_string(counters.size()) + " nodes";
+    const std::string of = Format(" of {} nodes", counters.size());
 
     if (reached <= f)
-        return "too high: reached by only " + std::to_string(reached) + of;
+        return Format("too high: reached by only {}{}", reached, of);
     if (exceeded > f)
-        return "too low: exceeded by " + std::to_string(exceeded) + of;
+        return Format("too low: exceeded by {}{}", exceeded, of);
     return "";
 }
 
@@ -105,10 +105,9 @@ void VoteTwin::CompareDecision()
     const int seen = quorum.Decision();
 
     t_.Expect(seen == model.Decision(),
-              ShowDecision(model.Decision()) + ": " +
-                  std::to_string(model.Count(true)) + " voted yes, " +
-                  std::to_string(model.Count(false)) + " voted no, " +
-                  std::to_string(model.Silent().size()) + " did not vote",
+              Format("{}: {} voted yes, {} voted no, {} did not vote",
+                     ShowDecision(model.Decision()), model.Count(true),
+                     model.Count(false), model.Silent().size()),
               ShowDecision(seen));
 }
 
@@ -118,8 +117,7 @@ void VoteTwin::CompareCounts()
         const uint64_t seen = quorum.Count(yes);
 
         t_.Expect(seen == model.Count(yes),
-                  std::to_string(model.Count(yes)) + " voted " +
-                      (yes ? "yes" : "no"),
+                  Format("{} voted {}", model.Count(yes), yes ? "yes" : "no"),
                   std::to_string(seen));
     }
 }
@@ -129,8 +127,7 @@ void VoteTwin::CompareSilent(size_t capacity)
     std::vector<node_id> silent = model.Silent(), seen;
     const uint64_t count = quorum.Silent(capacity, &seen);
 
-    t_.Expect(count == silent.size(),
-              std::to_string(silent.size()) + " silent voters",
+    t_.Expect(count == silent.size(), Format("{} silent voters", silent.size()),
               std::to_string(count));
     std::sort(silent.begin(), silent.end());
     std::sort(seen.begin(), seen.end());
@@ -211,8 +208,7 @@ void CompareChoice(Trial &t, const std::vector<RegisterReply> &replies,
     const Vouched expected = HighestVouched(replies, f);
     uint64_t chosen;
     const int code = StudentChoose(t, replies, f, &chosen);
-    const std::string vouchers =
-        std::to_string(uint64_t{f} + 1) + " distinct nodes";
+    const std::string vouchers = Format("{} distinct nodes", uint64_t{f} + 1);
 
     if (expected.values.empty()) {
         t.Expect(code == DYN_EUNAVAILABLE,
@@ -222,16 +218,15 @@ void CompareChoice(Trial &t, const std::vector<RegisterReply> &replies,
                  code == DYN_OK ? Show(replies[chosen]) : CodeName(code));
         return;
     }
-    const std::string description = "version " + ShowVersion(expected.at) +
-                                    ", the highest version that " + vouchers +
-                                    " vouch for";
+    const std::string description =
+        Format("version {}, the highest version that {} vouch for",
+               ShowVersion(expected.at), vouchers);
     t.Expect(code == DYN_OK, description, CodeName(code));
     const RegisterReply &seen = replies[chosen];
     t.Expect(seen.at.counter == expected.at.counter &&
                  seen.at.writer == expected.at.writer &&
                  expected.values.count(seen.value) > 0,
-             description,
-             "index " + std::to_string(chosen) + ", " + Show(seen));
+             description, Format("index {}, {}", chosen, Show(seen)));
 }
 
 void CompareCounter(Trial &t, const std::vector<RegisterReply> &replies,
@@ -243,19 +238,18 @@ void CompareCounter(Trial &t, const std::vector<RegisterReply> &replies,
     for (const auto &[from, reply] : FirstOfEach(replies))
         counters.insert(reply.at.counter);
     const int code = StudentCounter(t, replies, f, &seen);
-    t.ExpectCode(counters.size() > f ? DYN_OK : DYN_EUNAVAILABLE, code,
-                 "masking_counter with replies from " +
-                     std::to_string(counters.size()) + " nodes");
+    t.ExpectCode(
+        counters.size() > f ? DYN_OK : DYN_EUNAVAILABLE, code,
+        Format("masking_counter with replies from {} nodes", counters.size()));
     if (code != DYN_OK || ObjectionTo(seen, counters, f).empty())
         return;
     const auto expected =
         std::find_if(counters.begin(), counters.end(), [&](uint64_t each) {
             return ObjectionTo(each, counters, f).empty();
         });
-    t.Fail(std::to_string(*expected) + ", the highest counter that " +
-               std::to_string(uint64_t{f} + 1) + " nodes have reached",
-           std::to_string(seen) + ", which is " +
-               ObjectionTo(seen, counters, f));
+    t.Fail(Format("{}, the highest counter that {} nodes have reached",
+                  *expected, uint64_t{f} + 1),
+           Format("{}, which is {}", seen, ObjectionTo(seen, counters, f)));
 }
 
 } // namespace judge

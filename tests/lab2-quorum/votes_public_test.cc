@@ -41,8 +41,8 @@ GRADED_TEST(Quorum, RejectsInvalidArguments,
     for (const auto &c : cases) {
         t.ExpectCode(c.code,
                      StudentOpenQuorum(t, c.voters, c.voters.size(), c.needed),
-                     "quorum_open with " + std::to_string(c.voters.size()) +
-                         " voters and needed = " + std::to_string(c.needed));
+                     Format("quorum_open with {} voters and needed = {}",
+                            c.voters.size(), c.needed));
     }
 }
 
@@ -202,9 +202,8 @@ quorum_sizes ChooseSizes(Trial &t, uint32_t max)
 
 void ExpectNumber(Trial &t, const char *name, uint32_t expected, uint32_t seen)
 {
-    t.Expect(seen == expected,
-             std::string(name) + " " + std::to_string(expected),
-             std::string(name) + " " + std::to_string(seen));
+    t.Expect(seen == expected, Format("{} {}", name, expected),
+             Format("{} {}", name, seen));
 }
 
 GRADED_PROPERTY(QuorumProperties, ComputesMinimumOverlaps, /*cases=*/60,
@@ -424,14 +423,12 @@ GRADED_TEST(MaskingSize, ReturnsSmallestSafeQuorum,
                 if (2 * int64_t{size} - n >= 2 * int64_t{f} + 1 &&
                     int64_t{size} <= int64_t{n} - f)
                     expected = size;
-            const std::string of =
-                "N " + std::to_string(n) + ", f " + std::to_string(f);
+            const std::string of = Format("N {}, f {}", n, f);
             t.ExpectCode(expected > 0 ? DYN_OK : DYN_EINVAL,
                          StudentSize(t, n, f, &seen),
                          "masking_size with " + of);
             if (expected > 0)
-                t.Expect(seen == expected,
-                         std::to_string(expected) + " for " + of,
+                t.Expect(seen == expected, Format("{} for {}", expected, of),
                          std::to_string(seen));
         }
 }

@@ -34,7 +34,7 @@ bool MemoryKeepsGrowing(Trial &t, GetLoad load)
     uint64_t keys = 0, held = 0;
     const auto next_key = [&] {
         for (;;) {
-            const std::string key = "key" + std::to_string(keys++);
+            const std::string key = Format("key{}", keys++);
             const std::vector<node_id> owners = placement.Owners(key, setup.n);
 
             if (std::count(owners.begin(), owners.end(), kDown) > 0)
@@ -87,9 +87,9 @@ GRADED_TEST(ReadRepair, FreesGetsWhileAReplicaIsDown,
     RunAged(t, "Node 2 never replied, and all gets succeeded without it.", [&] {
         t.Fail(
             "a node frees the state of a get even if a replica never replies",
-            "the node's memory was still growing after " +
-                std::to_string(kMaxBursts * kGetsPerBurst) +
-                " gets, although it had many times give_up_ms to free them");
+            Format("the node's memory was still growing after {} gets, "
+                   "although it had many times give_up_ms to free them",
+                   kMaxBursts * kGetsPerBurst));
     });
 }
 
@@ -120,8 +120,7 @@ void ExpectRepliesMatchedAtAnyAge(Trial &t)
                                     first = begin_get("x");
     expect_success(first, "a get");
     for (int number = 2; number <= kGets; number++) {
-        const std::string get =
-            "get number " + std::to_string(number) + " of \"x\"";
+        const std::string get = Format("get number {} of \"x\"", number);
         const std::vector<OwnedMessage> replies = begin_get("x");
 
         node.TellEach(replica, first);
@@ -133,8 +132,8 @@ void ExpectRepliesMatchedAtAnyAge(Trial &t)
         t.Guards(Harm::None);
         expect_success(replies, get);
     }
-    expect_success(delayed, "a get that has waited during " +
-                                std::to_string(kGets) + " other gets");
+    expect_success(delayed,
+                   Format("a get that has waited during {} other gets", kGets));
     node.Close();
 }
 
@@ -166,11 +165,10 @@ void ExpectNumbersOutlastRestarts(Trial &t)
         t.Expect(forwarder.Highest() > highest,
                  "successive puts are forwarded with increasing numbers, even "
                  "across crashes",
-                 "after " + Count(restarts, "restart") +
-                     ", a put was forwarded as operation " +
-                     std::to_string(forwarder.Highest()) +
-                     ", but the previous put was forwarded as operation " +
-                     std::to_string(highest));
+                 Format("after {}, a put was forwarded as operation {}, but "
+                        "the previous put was forwarded as operation {}",
+                        Count(restarts, "restart"), forwarder.Highest(),
+                        highest));
         t.Guards(Harm::None);
         highest = forwarder.Highest();
         stored = forwarder.Node().Stored();

@@ -46,8 +46,7 @@ std::string BytesOf(const Cart &cart)
     std::string bytes;
 
     for (const auto &[item, count] : cart)
-        bytes +=
-            (bytes.empty() ? "" : " ") + item + "=" + std::to_string(count);
+        bytes += Format("{}{}={}", bytes.empty() ? "" : " ", item, count);
     return bytes;
 }
 
@@ -124,8 +123,8 @@ std::vector<Cart> CartsOf(Trial &t, const cart_history &history)
              std::to_string(history.count));
     for (size_t i = 0; i < history.count; i++) {
         const cart_write &write = history.writes[i];
-        const std::string item = "item" + std::to_string(write.item),
-                          number = "write " + std::to_string(i);
+        const std::string item = Format("item{}", write.item),
+                          number = Format("write {}", i);
         Cart cart;
 
         t.Expect(write.read >> i == 0,
@@ -222,8 +221,8 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
         const Cart seen = cart->All();
         cart->Close();
         const std::string description =
-            DescribeOperation(get) + " returned " + Outcome(get) +
-            ", which cart_reconcile merges into " + Show(seen);
+            Format("{} returned {}, which cart_reconcile merges into {}",
+                   DescribeOperation(get), Outcome(get), Show(seen));
         std::set<std::string> added, removed;
         for (size_t i = 0; i < puts.size(); i++) {
             const Operation &put = history[puts[i]];
@@ -241,8 +240,8 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
                 removed.count(item) == 0 && seen.count(item) == 0)
                 world.Break("an item that was added stays in the cart until a "
                             "client removes it",
-                            description + "; '" + item + "' was added by " +
-                                DescribeOperation(put),
+                            Format("{}; '{}' was added by {}", description,
+                                   item, DescribeOperation(put)),
                             {get.id, put.id});
         }
         for (const auto &[item, count] : seen)

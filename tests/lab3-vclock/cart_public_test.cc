@@ -90,12 +90,12 @@ GRADED_PROPERTY(
           uint64_t{bytes.size() + 7}}) {
         const Encoded encoded = cart.Encode(capacity);
 
-        t.ExpectCode(
-            capacity < bytes.size() ? DYN_ERANGE : DYN_OK, encoded.code,
-            "cart_encode of a " + std::to_string(bytes.size()) +
-                "-byte cart with capacity " + std::to_string(capacity));
+        t.ExpectCode(capacity < bytes.size() ? DYN_ERANGE : DYN_OK,
+                     encoded.code,
+                     Format("cart_encode of a {}-byte cart with capacity {}",
+                            bytes.size(), capacity));
         t.Expect(encoded.length == bytes.size(),
-                 "*length is " + std::to_string(bytes.size()),
+                 Format("*length is {}", bytes.size()),
                  std::to_string(encoded.length));
         t.Expect(encoded.code != DYN_OK || encoded.bytes == bytes,
                  "the encoding '" + bytes + "'", "'" + encoded.bytes + "'");
@@ -208,8 +208,7 @@ GRADED_TEST(Resurfacing, DeletedItemReappears,
     t.Expect(history.removal < carts.size() &&
                  history.writes[history.removal].change == CART_REMOVES,
              "`removal` is the index of a write that removes an item",
-             "write " + std::to_string(history.removal) +
-                 " does not remove an item");
+             Format("write {} does not remove an item", history.removal));
     // seen[i] is a bitmask of write i and all writes that it descends from.
     std::vector<uint32_t> seen;
     uint32_t read = 0;
@@ -228,17 +227,17 @@ GRADED_TEST(Resurfacing, DeletedItemReappears,
 
         t.Expect(write.change != CART_ADDS || write.item != item ||
                      (seen[history.removal] >> i & 1) != 0,
-                 "the removal (write " + std::to_string(history.removal) +
-                     ") descends from every write that adds the item",
-                 "the removal does not descend from write " +
-                     std::to_string(i));
+                 Format("the removal (write {}) descends from every write that "
+                        "adds the item",
+                        history.removal),
+                 Format("the removal does not descend from write {}", i));
         if ((read >> i & 1) == 0) {
             left = MergedCarts(left, carts[i]);
             which += (which.empty() ? "" : ", ") + std::to_string(i);
         }
     }
-    t.Expect(left.count("item" + std::to_string(item)) == 1,
-             "item" + std::to_string(item) + " is in the final merged cart",
+    t.Expect(left.count(Format("item{}", item)) == 1,
+             Format("item{} is in the final merged cart", item),
              "the writes with no descendants are " + which +
                  "; merging their carts yields " + Show(left));
 }
@@ -259,7 +258,7 @@ std::string ValueOf(Trial &t, const std::vector<std::string> &found,
         t.ExpectCode(DYN_OK, cart->Add(added, 1), "cart_add");
     if (!removed.empty())
         t.ExpectCode(DYN_OK, cart->Remove(removed),
-                     "cart_remove of '" + removed + "' after " + which);
+                     Format("cart_remove of '{}' after {}", removed, which));
     return cart->Bytes();
 }
 

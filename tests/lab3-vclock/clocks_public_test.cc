@@ -71,12 +71,10 @@ GRADED_TEST(ClockEntries, ListsSortedEntriesUpToCapacity,
             t.Expect(pair.node == at->first &&
                          pair.counter == at->second.counter &&
                          pair.time_ms == at->second.time_ms,
-                     "node " + std::to_string(at->first) + ", counter " +
-                         std::to_string(at->second.counter) + ", time " +
-                         std::to_string(at->second.time_ms),
-                     "node " + std::to_string(pair.node) + ", counter " +
-                         std::to_string(pair.counter) + ", time " +
-                         std::to_string(pair.time_ms));
+                     Format("node {}, counter {}, time {}", at->first,
+                            at->second.counter, at->second.time_ms),
+                     Format("node {}, counter {}, time {}", pair.node,
+                            pair.counter, pair.time_ms));
             ++at;
         }
     }
@@ -117,7 +115,7 @@ GRADED_PROPERTY(ClockMerge, ComputesLeastUpperBound, /*cases=*/100,
 
     t.ExpectCode(DYN_OK, x.Merge(y), "vclock_merge");
     ExpectSameClock(t, x, Merged(a, b),
-                    "the merge of " + Show(a) + " and " + Show(b));
+                    Format("the merge of {} and {}", Show(a), Show(b)));
     ExpectClock(t, y, b, "the `from` clock is unchanged");
 }
 
@@ -138,7 +136,7 @@ GRADED_PROPERTY(ClockMerge, IsOrderIndependent, /*cases=*/60,
         t.ExpectCode(DYN_OK, right.Merge(*from), "vclock_merge");
     const Clock a = left.All(), b = right.All();
     t.Expect(a == b, "the same clock for both merge orders",
-             Show(a) + " in one order, " + Show(b) + " in the other");
+             Format("{} in one order, {} in the other", Show(a), Show(b)));
     t.Expect(left.Compare(right) == VCLOCK_EQUAL, "VCLOCK_EQUAL",
              ShowOrder(left.Compare(right)));
 }
@@ -324,15 +322,14 @@ GRADED_TEST(Truncation, CanCauseAFalseConflict,
         t.Expect(history.first < history.second &&
                      DescendsFrom(history, history.second, history.first),
                  "`second` descends from `first`, directly or indirectly",
-                 "write " + std::to_string(history.second) +
-                     " does not descend from write " +
-                     std::to_string(history.first));
+                 Format("write {} does not descend from write {}",
+                        history.second, history.first));
         t.Expect(OrderOf(first, second) == VCLOCK_CONCURRENT,
-                 "the clocks are concurrent when every clock is truncated to "
-                 "length " +
-                     std::to_string(most),
-                 Show(first) + " and " + Show(second) + " are " +
-                     ShowOrder(OrderOf(first, second)));
+                 Format("the clocks are concurrent when every clock is "
+                        "truncated to length {}",
+                        most),
+                 Format("{} and {} are {}", Show(first), Show(second),
+                        ShowOrder(OrderOf(first, second))));
     }
 }
 
@@ -363,12 +360,12 @@ GRADED_TEST(
                  Show(whole[first]) + " and " + Show(whole[second]) + " are " +
                      ShowOrder(OrderOf(whole[first], whole[second])));
         t.Expect(OrderOf(clocks[first], clocks[second]) == VCLOCK_BEFORE,
-                 "the clock of `first` is before the clock of `second` when "
-                 "every clock is truncated to length " +
-                     std::to_string(most),
-                 Show(clocks[first]) + " and " + Show(clocks[second]) +
-                     " are " +
-                     ShowOrder(OrderOf(clocks[first], clocks[second])));
+                 Format("the clock of `first` is before the clock of `second` "
+                        "when every clock is truncated to length {}",
+                        most),
+                 Format("{} and {} are {}", Show(clocks[first]),
+                        Show(clocks[second]),
+                        ShowOrder(OrderOf(clocks[first], clocks[second]))));
     }
 }
 

@@ -33,9 +33,9 @@ class TimedNode
     void Complete(uint64_t ms)
     {
         const std::string rule =
-            "a request succeeds if its last required reply arrives after " +
-            std::to_string(ms) + " ms and give_up_ms is " +
-            std::to_string(setup_.give_up_ms);
+            Format("a request succeeds if its last required reply arrives "
+                   "after {} ms and give_up_ms is {}",
+                   ms, setup_.give_up_ms);
 
         Begin();
         Observe(node_.Wait(ms));
@@ -47,11 +47,10 @@ class TimedNode
     // Runs a request whose deciding reply arrives only after it has timed out.
     void TimeOut()
     {
-        const std::string rule =
+        const std::string rule = Format(
             "a request that lacks a reply fails with DYN_EUNAVAILABLE after "
-            "give_up_ms (" +
-            std::to_string(setup_.give_up_ms) +
-            " ms) and no sooner, regardless of earlier requests";
+            "give_up_ms ({} ms) and no sooner, regardless of earlier requests",
+            setup_.give_up_ms);
 
         Begin();
         Observe(node_.Wait(setup_.give_up_ms - 2));

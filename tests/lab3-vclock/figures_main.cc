@@ -40,8 +40,8 @@ struct Arguments {
 
 json Numbers(const Crowd &crowd)
 {
-    ShowProgress(crowd.program + ", " + std::to_string(crowd.clients) +
-                 " clients, " + std::to_string(crowd.pause_ms) + " ms");
+    ShowProgress(Format("{}, {} clients, {} ms", crowd.program, crowd.clients,
+                        crowd.pause_ms));
     const Measured of = Measure(crowd);
 
     return {{"program", crowd.program},

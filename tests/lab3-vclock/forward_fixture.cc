@@ -55,9 +55,8 @@ ForwardChecker::Put &ForwardChecker::FindOrCreate(size_t sender,
 
 std::string ForwardChecker::Describe(const Put &put) const
 {
-    return "the put of " + Quoted(put.message.value) + " (operation " +
-           std::to_string(put.message.operation) + " from node " +
-           std::to_string(put.sender) + ")";
+    return Format("the put of {} (operation {} from node {})",
+                  Quoted(put.message.value), put.message.operation, put.sender);
 }
 
 void ForwardChecker::Forward(size_t sender, uint64_t number)
@@ -94,13 +93,12 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
     const std::string before = set_;
 
     if (crashes_ > put->crashes_before)
-        facts = "The coordinator had restarted. Before that, the highest "
-                "number from that node was " +
-                std::to_string(from.highest_before_crash) +
-                " and the most recent was " +
-                std::to_string(from.last_before_crash);
+        facts =
+            Format("The coordinator had restarted. Before that, the highest "
+                   "number from that node was {} and the most recent was {}",
+                   from.highest_before_crash, from.last_before_crash);
     else if (higher >= FORWARDS_KEPT)
-        facts += " (FORWARDS_KEPT is " + std::to_string(FORWARDS_KEPT) + ")";
+        facts += Format(" (FORWARDS_KEPT is {})", FORWARDS_KEPT);
     from.last = number;
     if (higher >= FORWARDS_KEPT || number <= from.highest_before_crash)
         put->may_be_unavailable = true;
@@ -143,7 +141,7 @@ bool ForwardChecker::Deliver(size_t sender, Put *put,
                 (put->unfinished && setup_.w > 1),
             "the coordinator replies to \"forward\", unless the put is "
             "still waiting for W replicas",
-            "there was no reply to " + Describe(*put) + ". " + facts);
+            Format("there was no reply to {}. {}", Describe(*put), facts));
     return replied;
 }
 
@@ -179,13 +177,12 @@ void ForwardChecker::CheckReplies(const SentMessages &sent)
         for (Sender &sender : senders_)
             if (sender.id == to && sender.puts.count(reply.operation) > 0)
                 put = &sender.puts[reply.operation];
-        ExpectHarmless(put != nullptr && reply.key == kForwardedKey,
-                       "\"forwarded\" goes to the sender of a \"forward\", and "
-                       "echoes its operation number and key",
-                       "it was sent to node " + std::to_string(to) +
-                           " with operation " +
-                           std::to_string(reply.operation) + " and key " +
-                           Quoted(reply.key));
+        ExpectHarmless(
+            put != nullptr && reply.key == kForwardedKey,
+            "\"forwarded\" goes to the sender of a \"forward\", and "
+            "echoes its operation number and key",
+            Format("it was sent to node {} with operation {} and key {}", to,
+                   reply.operation, Quoted(reply.key)));
         if (put == nullptr)
             continue;
         CheckReply(put, reply.code);
@@ -207,10 +204,11 @@ void ForwardChecker::CheckReply(Put *put, int code)
                   seen + ", but it was never applied. The set is " +
                       ShowSet(set_));
         t_.Expect(holders >= setup_.w,
-                  "a forwarded put returns DYN_OK only after W = " +
-                      std::to_string(setup_.w) + " replicas have stored it",
-                  seen + " when " + Count(holders, "replica") +
-                      " had stored it");
+                  Format("a forwarded put returns DYN_OK only after W = {} "
+                         "replicas have stored it",
+                         setup_.w),
+                  Format("{} when {} had stored it", seen,
+                         Count(holders, "replica")));
     } else if (code == DYN_EUNAVAILABLE) {
         ExpectHarmless(
             put->may_be_unavailable,

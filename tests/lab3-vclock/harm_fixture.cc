@@ -27,7 +27,7 @@ void ExpectOrder(Trial &t, int seen, const Clock &a, const Clock &b)
          expected != VCLOCK_EQUAL))
         t.Guards(Harm::Unsafe);
     t.Expect(seen == expected,
-             ShowOrder(expected) + " for " + Show(a) + " and " + Show(b),
+             Format("{} for {} and {}", ShowOrder(expected), Show(a), Show(b)),
              ShowOrder(seen));
     t.Guards(Harm::None);
 }

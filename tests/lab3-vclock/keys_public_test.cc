@@ -41,9 +41,8 @@ AskForEachKey(Trial &t, SingleNode *node, message_kind kind,
         if (!reply)
             t.Fail("a replica replies to " + label +
                        ", and echoes the operation number and the key",
-                   "no such reply for operation " +
-                       std::to_string(request.operation) + " and key " +
-                       Quoted(request.key));
+                   Format("no such reply for operation {} and key {}",
+                          request.operation, Quoted(request.key)));
         sets.push_back(reply->versions);
     }
     return sets;
@@ -69,9 +68,8 @@ void ExpectReplicaKeepsKeysApart(Trial &t)
         if (ValuesOf(sets[i]) == values)
             continue;
         t.Guards(Harm::Unsafe);
-        t.Fail("key " + Quoted(keys[i]) +
-                   " has the values that were merged for it: " +
-                   ShowValues(values),
+        t.Fail(Format("key {} has the values that were merged for it: {}",
+                      Quoted(keys[i]), ShowValues(values)),
                "its set is " + ShowSet(sets[i]));
     }
     node.Close();

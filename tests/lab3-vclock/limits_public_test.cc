@@ -243,8 +243,7 @@ void ExpectRejectionFinal(Trial &t, const std::string &program,
     };
     const auto expect_not_applied = [&](const SentMessages &sent) {
         for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE))
-            expect_not_in(merge.versions,
-                          "a \"merge\" to node " + std::to_string(to));
+            expect_not_in(merge.versions, Format("a \"merge\" to node {}", to));
     };
     const auto expect_not_stored = [&] {
         expect_not_in(AskVersions(t, &node, peer, "x"), "the node's set");
@@ -289,8 +288,8 @@ void ExpectRejectionFinal(Trial &t, const std::string &program,
         if (code == rejection.code)
             expect_not_applied(sent);
         t.Expect(code == rejection.code,
-                 rejection.what + " returns " + CodeName(rejection.code) +
-                     " to a client of the coordinator",
+                 Format("{} returns {} to a client of the coordinator",
+                        rejection.what, CodeName(rejection.code)),
                  code ? CodeName(*code) : "no reply");
     }
     expect_not_stored();
@@ -300,9 +299,10 @@ void ExpectRejectionFinal(Trial &t, const std::string &program,
     std::vector<OwnedMessage> corrupt;
     for (uint64_t number = 2; number <= FORWARDS_KEPT + 1; number++)
         corrupt.push_back(ForwardOf(number, "x", "corrupt", "corrupt"));
-    node.DeliverMany(roles.others[3], corrupt,
-                     "node " + std::to_string(roles.others[3]) +
-                         " forwards FORWARDS_KEPT puts with corrupt contexts");
+    node.DeliverMany(
+        roles.others[3], corrupt,
+        Format("node {} forwards FORWARDS_KEPT puts with corrupt contexts",
+               roles.others[3]));
     for (const bool restart : {false, true}) {
         if (restart)
             node.CrashAndRestart();
@@ -430,9 +430,9 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
         t.Expect(values.count("a") == 1 && (!stored || values.count(value) > 0),
                  "the set contains every version that the node has "
                  "acknowledged, even if an allocation failed",
-                 "the node acknowledged the value " +
-                     Quoted(values.count("a") == 1 ? value : "a") +
-                     ", but it holds " + ShowSet(reply->versions));
+                 Format("the node acknowledged the value {}, but it holds {}",
+                        Quoted(values.count("a") == 1 ? value : "a"),
+                        ShowSet(reply->versions)));
         t.Guards(Harm::None);
         return reply->versions;
     };
@@ -540,7 +540,7 @@ void ExpectStoreSurvivesAllocationFailures(Trial &t, const std::string &program)
     // not replicate otherwise.
     const auto next_key = [&](bool held) {
         for (;;) {
-            const std::string key = "x" + std::to_string(++keys);
+            const std::string key = Format("x{}", ++keys);
 
             if ((RolesOf(setup, key).others[0] != 1) == held)
                 return key;

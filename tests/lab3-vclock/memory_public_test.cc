@@ -184,7 +184,7 @@ GRADED_TEST(Cart, HandlesAllocationFailure,
     };
 
     for (int i = 0; i < 20; i++) {
-        const std::string item = "item" + std::to_string(i);
+        const std::string item = Format("item{}", i);
 
         ExpectHandlesAllocationFailures(
             t, "cart_add", [&] { return cart.Add(item, 1); }, same);

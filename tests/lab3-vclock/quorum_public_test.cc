@@ -18,7 +18,7 @@ void ExpectOneReplicaSuffices(Trial &t, const std::string &rule)
     int get = client.ExpectLatest(Node(1), "x", {});
 
     for (const uint32_t node : AllNodes(setup)) {
-        const std::string value = "a" + std::to_string(node);
+        const std::string value = Format("a{}", node);
 
         client.Put(node, "x", value, get);
         get = client.ExpectLatest(node, "x", {value});
@@ -42,8 +42,7 @@ GRADED_WORLD(StorePlacement, FollowsPreferenceList, /*cases=*/4, /*explored=*/0,
     StoreClient client{t, &world, rule, kRelaxedMs};
 
     for (uint64_t i = 0; i < 4; i++) {
-        const std::string key =
-            "key" + std::to_string(1000 * i + t.Choose(1000));
+        const std::string key = Format("key{}", 1000 * i + t.Choose(1000));
         const std::vector<uint32_t> replicas = ReplicasOf(setup, key),
                                     others = OthersThan(setup, replicas);
         const uint32_t other = others[t.Choose(others.size())];
@@ -51,12 +50,11 @@ GRADED_WORLD(StorePlacement, FollowsPreferenceList, /*cases=*/4, /*explored=*/0,
         for (const uint32_t node : others)
             CutFromAll(&world, node);
         int get = client.ExpectLatest(replicas[t.Choose(3)], key, {});
-        client.Put(replicas[t.Choose(3)], key, "a" + std::to_string(i), get);
+        client.Put(replicas[t.Choose(3)], key, Format("a{}", i), get);
         JoinTo(&world, other, replicas);
-        get = client.ExpectLatest(other, key, {"a" + std::to_string(i)});
-        client.Put(other, key, "b" + std::to_string(i), get);
-        client.ExpectLatest(replicas[t.Choose(3)], key,
-                            {"b" + std::to_string(i)});
+        get = client.ExpectLatest(other, key, {Format("a{}", i)});
+        client.Put(other, key, Format("b{}", i), get);
+        client.ExpectLatest(replicas[t.Choose(3)], key, {Format("b{}", i)});
         // The coordinator is not a replica and can now reach only one replica.
         CutFrom(&world, other, {replicas[0], replicas[1]});
         const int few = world.BeginGet(other, key);
@@ -75,10 +73,9 @@ int RunWithLateReplicas(Trial &t, World *world, const Setup &setup,
 {
     constexpr uint64_t kTwoRoundTripsMs = 4;
     const std::string rule =
-        "with N = " + std::to_string(setup.n) +
-        ", a get completes once R = " + std::to_string(setup.r) +
-        " replicas have replied, and a put once W = " +
-        std::to_string(setup.w) + " replicas have stored it";
+        Format("with N = {}, a get completes once R = {} replicas have "
+               "replied, and a put once W = {} replicas have stored it",
+               setup.n, setup.r, setup.w);
     // The first replica keeps running. It may be the entry node.
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
 
@@ -136,9 +133,9 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
             continue;
         t.Guards(Harm::Unsafe);
         world.Break("a get returns the versions of all replicas that replied",
-                    DescribeOperation(get) + " returned " + Outcome(get) +
-                        ", but node " + std::to_string(IdOf(replicas[i])) +
-                        " had replied with " + Quoted(values[i]),
+                    Format("{} returned {}, but node {} had replied with {}",
+                           DescribeOperation(get), Outcome(get),
+                           IdOf(replicas[i]), Quoted(values[i])),
                     {first, puts[i]});
     }
     world.Quiet(RepairMs(setup));

@@ -58,7 +58,7 @@ GRADED_REAL(RealStore, NoLostWritesWhenProcessesAreKilled,
             "therefore survives SIGKILL of any node.")
 {
     RealTest store(t, RealTestSetup("vclock", /*nodes=*/4));
-    const std::string key = "key" + std::to_string(t.Choose(1000));
+    const std::string key = Format("key{}", t.Choose(1000));
     const std::vector<node_id> owners = OwnersOf(store, key);
     node_id outsider = 1;
 
@@ -125,8 +125,8 @@ GRADED_REAL(RealDottedStore, NoLostWritesWhenProcessesAreKilled,
 
         for (const node_id node : store.Nodes())
             for (int client = 0; client < 2; client++)
-                puts.push_back(store.BeginPut(
-                    node, "x", "v" + std::to_string(values++), read));
+                puts.push_back(
+                    store.BeginPut(node, "x", Format("v{}", values++), read));
         store.Crash(victim);
         for (const int put : puts)
             store.Await(put);

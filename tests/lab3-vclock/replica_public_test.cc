@@ -22,9 +22,9 @@ void ExpectReplicaReplies(Trial &t, const std::string &program)
                       what);
     };
     const auto merge = [&](const VersionSet &set) {
-        const std::string what = "the set after merging " +
-                                 ShowSet(set.Bytes()) + " into " +
-                                 ShowSet(model.Bytes());
+        const std::string what =
+            Format("the set after merging {} into {}", ShowSet(set.Bytes()),
+                   ShowSet(model.Bytes()));
 
         AskMerge(t, &node, /*from=*/2, "x", set.Bytes());
         model.Merge(set);
@@ -162,15 +162,16 @@ void ExpectGetReturnsMerge(Trial &t, const std::string &program,
     t.Guards(HarmOfClock(ClockInContext(served.context), merged.Context()));
     const size_t entries = ClockInContext(served.context).size();
     // An empty context is equivalent to one with an empty clock.
-    t.Expect(served.context == context ||
-                 (served.context.empty() && merged.Context().empty()),
-             "the context of " + get + " is " + ShowContext(key, context),
-             (entries > 0 && entries < merged.Context().size()
-                  ? "the context has only " + std::to_string(entries) +
-                        " of the merged clock's " +
-                        std::to_string(merged.Context().size()) + " entries: "
-                  : "") +
-                 ShowContext(key, served.context));
+    t.Expect(
+        served.context == context ||
+            (served.context.empty() && merged.Context().empty()),
+        Format("the context of {} is {}", get, ShowContext(key, context)),
+        (entries > 0 && entries < merged.Context().size()
+             ? Format(
+                   "the context has only {} of the merged clock's {} entries: ",
+                   entries, merged.Context().size())
+             : "") +
+            ShowContext(key, served.context));
     t.Guards(Harm::None);
     node.Close();
 }
@@ -287,14 +288,11 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
             t.Expect(known[replica].count(value) > 0,
                      "every replica that replies within retry_ms of the get's "
                      "completion receives the merged set",
-                     "node " + std::to_string(replica) + " replied without " +
-                         Quoted(value) +
-                         " and never received that version. The merged set "
-                         "is " +
-                         ShowSet(replies.Bytes()) + ", retry_ms is " +
-                         std::to_string(setup.retry_ms) +
-                         " and give_up_ms is " +
-                         std::to_string(setup.give_up_ms));
+                     Format("node {} replied without {} and never received "
+                            "that version. The merged set is {}, retry_ms is "
+                            "{} and give_up_ms is {}",
+                            replica, Quoted(value), ShowSet(replies.Bytes()),
+                            setup.retry_ms, setup.give_up_ms));
     node.Close();
 }
 
@@ -380,8 +378,7 @@ class StaleCoordinator
             when;
 
         t_.Expect(is_sent, rule,
-                  "node " + std::to_string(stale) + " was not sent " +
-                      Quoted(value_));
+                  Format("node {} was not sent {}", stale, Quoted(value_)));
         t_.Expect(HasValue(AskVersions(t_, &node, fresh, "x")), rule,
                   "the coordinator's own replica still lacks " +
                       Quoted(value_));
@@ -396,7 +393,7 @@ class StaleCoordinator
 
     const std::string &NextValue()
     {
-        return value_ = "missed " + std::to_string(++values_);
+        return value_ = Format("missed {}", ++values_);
     }
     bool HasValue(const std::string &set) const
     {
@@ -434,7 +431,7 @@ GRADED_WORLD(ReadRepair, FollowsEveryGet, /*cases=*/0, /*explored=*/0,
     });
     run([](StaleCoordinator *subject) {
         for (int i = 0; i < 40; i++)
-            (void)subject->node.Get("key" + std::to_string(i));
+            (void)subject->node.Get(Format("key{}", i));
         subject->ExpectRepair("while 40 gets of other keys are in progress");
     });
     run([](StaleCoordinator *subject) {
@@ -442,8 +439,8 @@ GRADED_WORLD(ReadRepair, FollowsEveryGet, /*cases=*/0, /*explored=*/0,
         subject->ExpectRepair("if the previous repair was lost",
                               /*repeats=*/true);
         for (uint64_t repairs = 2; repairs < 70; repairs++)
-            subject->ExpectRepair("after " + std::to_string(repairs) +
-                                  " repairs of the same key");
+            subject->ExpectRepair(
+                Format("after {} repairs of the same key", repairs));
     });
 }
 
@@ -482,9 +479,9 @@ void ExpectWholeSetReplicated(Trial &t)
     Append(&sent, node.Wait(setup.retry_ms));
     for (const auto &[to, merge] :
          Carrying(OfKind(sent, MESSAGE_MERGE, self), MESSAGE_MERGE, "a"))
-        ExpectSameSet(t, merge.versions, model.Bytes(),
-                      "the coordinator sends its whole set to node " +
-                          std::to_string(to));
+        ExpectSameSet(
+            t, merge.versions, model.Bytes(),
+            Format("the coordinator sends its whole set to node {}", to));
     node.Close();
 }
 

@@ -20,8 +20,7 @@ std::string ListItems(const Items &items)
     for (size_t i = 0; i < std::min(items.size(), kMaxListedItems); i++)
         text += (i > 0 ? "; " : "") + items[i];
     if (items.size() > kMaxListedItems)
-        text +=
-            " and " + std::to_string(items.size() - kMaxListedItems) + " more";
+        text += Format(" and {} more", items.size() - kMaxListedItems);
     return text;
 }
 
@@ -48,8 +47,8 @@ std::string ShowNumber(uint64_t number)
             static_cast<int64_t>(number - (uint64_t{2} << (bits - 1)));
 
         if (offset >= -kMaxOffset && offset <= kMaxOffset)
-            return "2^" + std::to_string(bits) + (offset > 0 ? "+" : "") +
-                   (offset != 0 ? std::to_string(offset) : "");
+            return Format("2^{}{}{}", bits, offset > 0 ? "+" : "",
+                          offset != 0 ? std::to_string(offset) : "");
     }
     return std::to_string(number);
 }

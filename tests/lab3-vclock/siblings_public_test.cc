@@ -270,12 +270,12 @@ GRADED_PROPERTY(
     const std::vector<ClockedVersion> all = set.All();
     t.Guards(Harm::Unsafe);
     t.Expect(!all.empty(), "the set holds the new version", "no versions");
-    t.Expect(CounterOf(all[0].clock, node) >= counter,
-             "the new version has counter " + std::to_string(counter) +
-                 " for node " + std::to_string(node),
-             "its clock is " + Show(all[0].clock) +
-                 ", so a replica that holds the older version " +
-                 Show(context) + " would discard it");
+    t.Expect(
+        CounterOf(all[0].clock, node) >= counter,
+        Format("the new version has counter {} for node {}", counter, node),
+        Format("its clock is {}, so a replica that holds the older version {} "
+               "would discard it",
+               Show(all[0].clock), Show(context)));
     t.Guards(Harm::None);
 }
 

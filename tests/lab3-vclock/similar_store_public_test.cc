@@ -233,7 +233,7 @@ void ExpectRepeatedValueForwarded(Trial &t)
     StoreClient client{t, &world, rule, kRelaxedMs, kGetMs};
 
     for (uint64_t i = 0; keys.size() < 3; i++)
-        if (const std::string key = "x" + std::to_string(i);
+        if (const std::string key = Format("x{}", i);
             ReplicasOf(setup, key)[0] == replica)
             keys.push_back(key);
     for (const std::string &key : keys)
@@ -252,8 +252,8 @@ void ExpectRepeatedValueForwarded(Trial &t)
         t.Guards(Harm::Unsafe);
         if (CounterOf(clock, IdOf(replica)) < versions)
             world.Break(rule,
-                        "after " + Count(versions, "put") +
-                            ", the key's clock is " + Show(clock),
+                        Format("after {}, the key's clock is {}",
+                               Count(versions, "put"), Show(clock)),
                         {put, get});
         t.Guards(Harm::None);
     }

@@ -15,10 +15,10 @@ namespace
 void ExpectExactQuorum(Trial &t, bool is_put, uint32_t n, uint32_t needed)
 {
     const uint32_t r = is_put ? n + 1 - needed : needed, w = n + 1 - r;
-    const std::string rule = (is_put ? "a put waits for exactly W = "
-                                     : "a get waits for exactly R = ") +
-                             std::to_string(needed) +
-                             " replicas, including its coordinator";
+    const std::string rule = Format("{}{} replicas, including its coordinator",
+                                    is_put ? "a put waits for exactly W = "
+                                           : "a get waits for exactly R = ",
+                                    needed);
     Setup setup = StoreOf("vclock", /*nodes=*/n, n, r, w);
 
     setup.faults.copy = 1000;

@@ -120,8 +120,8 @@ void ExpectSet(Trial &t, const std::string &seen, const std::string &expected,
     if (text == ShowSet(expected))
         text += seen.size() == expected.size()
                     ? ", but with different clocks or timestamps"
-                    : ", encoded in " + Count(seen.size(), "byte") +
-                          " instead of " + std::to_string(expected.size());
+                    : Format(", encoded in {} instead of {}",
+                             Count(seen.size(), "byte"), expected.size());
     t.Fail(what + ": " + ShowSet(expected), text);
 }
 
@@ -201,9 +201,9 @@ static OwnedMessage ExpectReply(Trial &t, const SentMessages &sent,
                                 node_id from, const OwnedMessage &request)
 {
     const auto describe = [](const OwnedMessage &message) {
-        return Quoted(message_label(message.kind)) + " with operation " +
-               std::to_string(message.operation) + " and key " +
-               Quoted(message.key);
+        return Format("{} with operation {} and key {}",
+                      Quoted(message_label(message.kind)), message.operation,
+                      Quoted(message.key));
     };
 
     if (const auto reply = FindReply(sent, from, request))
@@ -211,8 +211,7 @@ static OwnedMessage ExpectReply(Trial &t, const SentMessages &sent,
     const auto wrong = FindAttemptedReply(sent, from, request);
     t.Fail("a replica replies to " + Quoted(message_label(request.kind)) +
                " with " + describe(*EmptyReplyTo(request)),
-           wrong ? describe(*wrong)
-                 : "no reply to node " + std::to_string(from));
+           wrong ? describe(*wrong) : Format("no reply to node {}", from));
 }
 
 int AskForward(Trial &t, SingleNode *node, node_id from,

@@ -434,7 +434,7 @@ bool OutlastsOtherGets(Trial &t, int count)
     AbandonedGet get(t);
 
     for (int i = 0; i < count; i++)
-        get.Get("key" + std::to_string(i));
+        get.Get(Format("key{}", i));
     const bool is_remembered = get.IsRemembered();
     get.Close();
     return is_remembered;
@@ -521,26 +521,25 @@ GRADED_WORLD(Context, RejectsCorruptContext, /*cases=*/1, /*explored=*/0,
     if (good.size() > 1000)
         world.Break(
             "the context of a single version is at most 1000 bytes long",
-            "the context has " + std::to_string(good.size()) + " bytes");
+            Format("the context has {} bytes", good.size()));
     for (size_t i = 0; i < good.size(); i++) {
         std::string changed = good;
 
         changed[i] = static_cast<char>(changed[i] ^ 1);
-        bad.emplace_back(changed,
-                         "has a flipped bit in byte " + std::to_string(i));
+        bad.emplace_back(changed, Format("has a flipped bit in byte {}", i));
         if (i > 0)
             bad.emplace_back(good.substr(0, i),
-                             "is truncated to " + std::to_string(i) + " bytes");
+                             Format("is truncated to {} bytes", i));
     }
     for (const uint32_t node : {replicas[0], other})
         for (const auto &[context, damage] : bad) {
             const int op = world.PutWith(node, "x", "c", context);
 
             world.Quiet(2 * kSlackMs);
-            ExpectReplyCode(&world, op, DYN_ECORRUPT, rule,
-                            "The put's context " + damage +
-                                ". The valid context is " +
-                                ShowContext("x", good));
+            ExpectReplyCode(
+                &world, op, DYN_ECORRUPT, rule,
+                Format("The put's context {}. The valid context is {}", damage,
+                       ShowContext("x", good)));
         }
     client.ExpectGet(Node(2), "x", {"a"});
     world.Close();
@@ -583,9 +582,9 @@ GRADED_WORLD(Context, MatchesWireFormat, /*cases=*/3, /*explored=*/0,
             }
         if (seen != ContextBytes("x", clock))
             world.Break(rule,
-                        "the context is " + ShowContext("x", seen) +
-                            "; expected " +
-                            ShowContext("x", ContextBytes("x", clock)),
+                        Format("the context is {}; expected {}",
+                               ShowContext("x", seen),
+                               ShowContext("x", ContextBytes("x", clock))),
                         {get});
     }
     world.Close();

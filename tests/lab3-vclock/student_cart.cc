@@ -32,9 +32,9 @@ std::string Show(const Cart &cart)
 
     for (const auto &[item, count] : cart) {
         if (shown++ == 12 && cart.size() > 16)
-            return text + ", ... " + std::to_string(cart.size()) + " items";
-        text += (text.empty() ? "" : ", ") + std::to_string(count) + " of " +
-                ShowText(item);
+            return Format("{}, ... {} items", text, cart.size());
+        text += Format("{}{} of {}", text.empty() ? "" : ", ", count,
+                       ShowText(item));
     }
     return cart.empty() ? "an empty cart" : text;
 }
@@ -171,16 +171,16 @@ int StudentResurfacing(Trial &t, cart_history *history)
         for (size_t k = 0; k < CART_WRITES_MAX; k++)
             if ((write.read >> k & 1) != 0)
                 read += (read.empty() ? "" : ", ") + std::to_string(k);
-        text += "\nwrite " + std::to_string(i) + " has read " +
-                (read.empty() ? "nothing" : read) + ", " +
-                (write.change == CART_ADDS ? "adds"
-                 : write.change == CART_REMOVES
-                     ? "removes"
-                     : "changes (" + std::to_string(write.change) + ")") +
-                " item " + std::to_string(write.item);
+        text += Format("\nwrite {} has read {}, {} item {}", i,
+                       read.empty() ? "nothing" : read,
+                       write.change == CART_ADDS ? "adds"
+                       : write.change == CART_REMOVES
+                           ? "removes"
+                           : Format("changes ({})", write.change),
+                       write.item);
     }
-    t.Host().Answered(std::to_string(history->count) + " writes, removal " +
-                      std::to_string(history->removal) + text);
+    t.Host().Answered(Format("{} writes, removal {}{}", history->count,
+                             history->removal, text));
     ExpectUntouched(t, code, AnswerBool(answer, 1), "cart_resurfacing");
     return code;
 }

@@ -34,11 +34,10 @@ std::string ShowPairs(const std::vector<vclock_pair> &pairs)
 
     for (size_t i = 0; i < pairs.size(); i++) {
         if (i == 12 && pairs.size() > 16)
-            return "<" + text + ", ... " + std::to_string(pairs.size()) +
-                   " entries>";
-        text += (i > 0 ? ", " : "") + std::to_string(pairs[i].node) + ":" +
-                ShowNumber(pairs[i].counter) + " @" +
-                ShowNumber(pairs[i].time_ms);
+            return Format("<{}, ... {} entries>", text, pairs.size());
+        text +=
+            Format("{}{}:{} @{}", i > 0 ? ", " : "", pairs[i].node,
+                   ShowNumber(pairs[i].counter), ShowNumber(pairs[i].time_ms));
     }
     return "<" + text + ">";
 }
@@ -148,7 +147,7 @@ uint64_t StudentClock::Pairs(size_t capacity,
     const uint64_t count = AnswerUint(answer, 0);
 
     *pairs = AnswerPairs(*t_, answer, 1);
-    t_->Host().Answered(std::to_string(count) + ", " + ShowPairs(*pairs));
+    t_->Host().Answered(Format("{}, {}", count, ShowPairs(*pairs)));
     return count;
 }
 
@@ -185,9 +184,8 @@ int StudentClock::Truncate(uint64_t most)
 int StudentHistory(Trial &t, const std::string &function, uint64_t most,
                    vclock_history *history)
 {
-    const json &answer =
-        t.Host().Call(function + "(most " + std::to_string(most) + ")",
-                      function, json::array({0, most}));
+    const json &answer = t.Host().Call(Format("{}(most {})", function, most),
+                                       function, json::array({0, most}));
     const int code = AnswerCode(answer, 0);
     const json &numbers = AnswerArray(answer, 5);
     const size_t writes =
@@ -213,27 +211,23 @@ int StudentHistory(Trial &t, const std::string &function, uint64_t most,
         for (size_t k = 0; k < VCLOCK_WRITES_MAX; k++)
             if ((write.read >> k & 1) != 0)
                 read += (read.empty() ? "" : ", ") + std::to_string(k);
-        text += "\nwrite " + std::to_string(i) + " through node " +
-                std::to_string(write.node) + " at " +
-                std::to_string(write.time_ms) + " ms, has read " +
-                (read.empty() ? "nothing" : read);
+        text +=
+            Format("\nwrite {} through node {} at {} ms, has read {}", i,
+                   write.node, write.time_ms, read.empty() ? "nothing" : read);
     }
-    t.Host().Answered(std::to_string(history->count) + " writes, first " +
-                      std::to_string(history->first) + ", second " +
-                      std::to_string(history->second) + text);
+    t.Host().Answered(Format("{} writes, first {}, second {}{}", history->count,
+                             history->first, history->second, text));
     ExpectUntouched(t, code, AnswerBool(answer, 1), function);
     for (size_t i = 0; i < writes; i++)
         t.Expect(history->writes[i].read >> i == 0,
-                 "write " + std::to_string(i) +
-                     " depends only on earlier writes",
+                 Format("write {} depends only on earlier writes", i),
                  "its `read` mask includes the write itself or a later write");
     t.Expect(history->count <= VCLOCK_WRITES_MAX &&
                  history->first < history->count &&
                  history->second < history->count,
              "at most 32 writes, with `first` and `second` both below `count`",
-             std::to_string(history->count) + " writes, first " +
-                 std::to_string(history->first) + ", second " +
-                 std::to_string(history->second));
+             Format("{} writes, first {}, second {}", history->count,
+                    history->first, history->second));
     return code;
 }
 

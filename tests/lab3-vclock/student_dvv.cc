@@ -13,8 +13,7 @@ using nlohmann::json;
 
 std::string Show(const Dot &dot)
 {
-    return "(" + std::to_string(dot.first) + ", " + ShowNumber(dot.second) +
-           ")";
+    return Format("({}, {})", dot.first, ShowNumber(dot.second));
 }
 
 StudentDvv::StudentDvv(Trial &t) : StudentDvv(t, Unopened{})

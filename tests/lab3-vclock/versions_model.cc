@@ -37,8 +37,8 @@ std::vector<std::string> ItemsOf(const Clock &clock)
     std::vector<std::string> items;
 
     for (const auto &[node, stamp] : clock)
-        items.push_back(std::to_string(node) + ":" + ShowNumber(stamp.counter) +
-                        " @" + ShowNumber(stamp.time_ms));
+        items.push_back(Format("{}:{} @{}", node, ShowNumber(stamp.counter),
+                               ShowNumber(stamp.time_ms)));
     return items;
 }
 
@@ -385,8 +385,8 @@ Clock ExpectTruncates(Trial &t, StudentClock *made, const Clock &clock,
         if (all.count(entry.first) > 0)
             kept.insert(entry);
     ExpectClock(t, *made, all, times(kept) == times(example) ? kept : example,
-                Show(clock) + ", truncated to " + std::to_string(most) +
-                    " with ties broken in any way");
+                Format("{}, truncated to {} with ties broken in any way",
+                       Show(clock), most));
     return kept;
 }
 
@@ -405,10 +405,10 @@ void ExpectClock(Trial &t, const StudentClock &seen, const Clock &all,
     for (const auto &[node, stamp] : expected) {
         const uint64_t counter = seen.Counter(node);
 
-        t.Expect(counter == stamp.counter,
-                 what + ": counter " + std::to_string(stamp.counter) +
-                     " for node " + std::to_string(node),
-                 std::to_string(counter));
+        t.Expect(
+            counter == stamp.counter,
+            Format("{}: counter {} for node {}", what, stamp.counter, node),
+            std::to_string(counter));
     }
 }
 

@@ -61,12 +61,11 @@ void ExpectAllPairsConverge(SyncCluster *cluster,
         cluster->unreachable.erase(from);
         cluster->unreachable.erase(to);
         cluster->Track(from, "x");
-        cluster->ExpectConvergence(
-            "if all nodes except " + std::to_string(from) + " and " +
-            std::to_string(to) +
-            (cluster->only_incoming_links_fail ? " can send but not receive"
-                                               : " are down") +
-            where);
+        cluster->ExpectConvergence(Format(
+            "if all nodes except {} and {} {}{}", from, to,
+            cluster->only_incoming_links_fail ? "can send but not receive"
+                                              : "are down",
+            where));
     };
 
     for (size_t from = 0; from < owners.size(); from++) {
@@ -156,10 +155,8 @@ GRADED_WORLD(AntiEntropy, ConvergesInAnyCluster, /*cases=*/1, /*explored=*/0,
         Setup setup =
             TimedStoreOf(shape.nodes, shape.n, rounds_ms[timing++ % 3]);
         const std::string where =
-            " (" + Count(shape.nodes, "node") +
-            ", N = " + std::to_string(shape.n) +
-            ", sync_ms = " + std::to_string(setup.sync_ms) +
-            ", ten round trips per round)";
+            Format(" ({}, N = {}, sync_ms = {}, ten round trips per round)",
+                   Count(shape.nodes, "node"), shape.n, setup.sync_ms);
         const uint32_t spacing = DrawOneOf(t, {1, 64});
         std::vector<node_id> members;
 
@@ -187,8 +184,8 @@ void ExpectNoSuspects(Trial &t, SyncCluster *cluster, node_id node)
     t.Expect(status.value.contains("suspects:\n"),
              "a healthy peer is never suspected, because detector_asked is "
              "called only for messages that get a reply",
-             "node " + std::to_string(node) +
-                 " suspects its peer, although no message was lost");
+             Format("node {} suspects its peer, although no message was lost",
+                    node));
 }
 
 // Two replicas that are quiet except for one write at a time, so that no later
@@ -261,12 +258,10 @@ class QuietPair
                     cluster_.Run(cluster_.step_ms);
                 if (crashed != 0)
                     cluster_.Node(crashed).CrashAndRestart();
-                cluster_.ExpectConvergence(
-                    "after message " + std::to_string(lost) +
-                    " of a repair was lost" +
-                    (crashed != 0
-                         ? " and node " + std::to_string(crashed) + " restarted"
-                         : ""));
+                cluster_.ExpectConvergence(Format(
+                    "after message {} of a repair was lost{}", lost,
+                    crashed != 0 ? Format(" and node {} restarted", crashed)
+                                 : ""));
             }
     }
 
@@ -295,8 +290,8 @@ class QuietPair
         cluster_.ExpectConvergence("after " + Count(rounds, "idle round"));
         cluster_.Run(10 * round_ms_);
         cluster_.Wipe(behind_);
-        cluster_.ExpectConvergence("after node " + std::to_string(behind_) +
-                                   " has lost its disk");
+        cluster_.ExpectConvergence(
+            Format("after node {} has lost its disk", behind_));
         Update();
         cluster_.faulty_network = [](const SyncCluster::Packet &) {};
         cluster_.Run(rounds * round_ms_);
@@ -304,8 +299,8 @@ class QuietPair
                                    Count(rounds, "round"));
         Update();
         cluster_.Node(ahead_).CrashAndRestart();
-        cluster_.ExpectConvergence("after node " + std::to_string(ahead_) +
-                                   " has restarted");
+        cluster_.ExpectConvergence(
+            Format("after node {} has restarted", ahead_));
     }
 
     void ExpectRepeatedRepairs()
@@ -328,7 +323,7 @@ class QuietPair
   private:
     std::string Value() const
     {
-        return "update " + std::to_string(updates_);
+        return Format("update {}", updates_);
     }
 
     void Update()
@@ -453,9 +448,9 @@ void ExpectManyRangesRefilled(Trial &t)
             std::count(owners.begin(), owners.end(), wiped) > 0)
             shared[key] = SetNumber(1);
     cluster.Write(survivor, shared);
-    cluster.ExpectConvergence(
-        "if node " + std::to_string(wiped) + " has an empty disk, and shares " +
-        Count(shared.size(), "range") + " with its only healthy peer");
+    cluster.ExpectConvergence(Format("if node {} has an empty disk, and shares "
+                                     "{} with its only healthy peer",
+                                     wiped, Count(shared.size(), "range")));
     cluster.Close();
 }
 
@@ -471,8 +466,9 @@ void ExpectIdlePairRefilled(Trial &t)
         cluster.Run(rounds * setup.sync_ms);
         cluster.Wipe(wiped);
         cluster.ExpectConvergence(
-            "each time that node " + std::to_string(wiped) +
-            " loses its disk, after 600 rounds without a write");
+            Format("each time that node {} loses its disk, after 600 rounds "
+                   "without a write",
+                   wiped));
     }
     cluster.Close();
 }
@@ -490,8 +486,7 @@ void ExpectRefillAfterInterruptedRepair(Trial &t)
 
         cluster.unreachable = {wiped};
         cluster.Write(survivor, {{"x", SetOf({{7, last, "a"}})}});
-        cluster.ExpectConvergence("while node " + std::to_string(wiped) +
-                                  " is down");
+        cluster.ExpectConvergence(Format("while node {} is down", wiped));
         cluster.Run(3 * setup.sync_ms);
         for (const node_id node : {survivor, dying})
             cluster.WriteUnchecked(node, {{"y", SetOf({{node, last, "b"}})}});
@@ -504,10 +499,9 @@ void ExpectRefillAfterInterruptedRepair(Trial &t)
         cluster.Run(/*ms=*/2); // delivers the messages in flight
         cluster.unreachable = {dying};
         cluster.Wipe(wiped);
-        cluster.ExpectConvergence("after node " + std::to_string(dying) +
-                                  " died at message " + std::to_string(last) +
-                                  " of a repair, and node " +
-                                  std::to_string(wiped) + " lost its disk");
+        cluster.ExpectConvergence(Format("after node {} died at message {} of "
+                                         "a repair, and node {} lost its disk",
+                                         dying, last, wiped));
     }
     cluster.Close();
 }

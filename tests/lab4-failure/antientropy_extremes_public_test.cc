@@ -38,8 +38,9 @@ GRADED_WORLD(AntiEntropy, FindsSmallDifferencesInLargeSets, /*cases=*/0,
             if (i + 1 == sets.size())
                 cluster.RestartAll();
             cluster.ExpectConvergence(
-                "if their sets have " + std::to_string(sets[i].size()) +
-                " bytes, and differ only in the last counter of the clock");
+                Format("if their sets have {} bytes, and differ only in the "
+                       "last counter of the clock",
+                       sets[i].size()));
         }
     }
     cluster.Close();
@@ -103,9 +104,8 @@ GRADED_WORLD(AntiEntropy, KeepsManyKeysApart, /*cases=*/0, /*explored=*/0,
     // differences.
     for (const node_id node : {1, 2})
         cluster.WriteUnchecked(node, others);
-    cluster.ExpectConvergence("if they differ in " +
-                              std::to_string(stale.size()) + " of " +
-                              std::to_string(keys.size()) + " similar keys");
+    cluster.ExpectConvergence(Format("if they differ in {} of {} similar keys",
+                                     stale.size(), keys.size()));
     cluster.Close();
 }
 

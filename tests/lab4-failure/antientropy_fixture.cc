@@ -146,10 +146,9 @@ void SyncCluster::WriteUnchecked(node_id node, const Sets &sets)
     (void)Node(node).DeliverMany(
         kTestSender, merges,
         "the test sends this node a \"merge\" for " +
-            (sets.size() == 1
-                 ? "\"" + TraceBytes(merges[0].key) +
-                       "\": " + SetText(Slice(merges[0].versions))
-                 : "each of " + std::to_string(sets.size()) + " keys"));
+            (sets.size() == 1 ? Format("\"{}\": {}", TraceBytes(merges[0].key),
+                                       SetText(Slice(merges[0].versions)))
+                              : Format("each of {} keys", sets.size())));
 }
 
 void SyncCluster::Require(const std::string &key, const std::string &set)
@@ -195,7 +194,7 @@ void SyncCluster::Diverge(uint64_t count)
     for (; count > 0; count--, writes_++) {
         const std::string key = writes_ % 2 == 0 && writes_ < loaded_
                                     ? ManyKey(writes_)
-                                    : "new-" + std::to_string(writes_);
+                                    : Format("new-{}", writes_);
 
         stores[OwnersOf(key)[writes_ / 2 % setup_.n]][key] =
             SetOf({{7, 2, "b"}});
@@ -253,8 +252,7 @@ void SyncCluster::Send(node_id from, const SentMessages &sent)
             Fail("anti-entropy sets the highest bit of its operation "
                  "numbers, so that no reply counts towards a client's "
                  "quorum",
-                 "node " + std::to_string(from) + " sent " +
-                     DescribeMessage(message));
+                 Format("node {} sent {}", from, DescribeMessage(message)));
         if (faulty_network)
             faulty_network({from, to, message});
         else
@@ -310,9 +308,8 @@ std::string SyncCluster::TrafficText() const
     std::string text;
 
     for (const auto &[kind, sum] : traffic_)
-        text += (text.empty() ? "" : ", ") + std::to_string(sum.messages) +
-                " \"" + message_label(kind) + "\" (" +
-                std::to_string(sum.bytes) + " bytes)";
+        text += Format("{}{} \"{}\" ({} bytes)", text.empty() ? "" : ", ",
+                       sum.messages, message_label(kind), sum.bytes);
     return "the nodes sent " + (text.empty() ? "no messages" : text);
 }
 
@@ -354,8 +351,8 @@ void SyncCluster::ExpectOnlyOnOwners(const std::string &key)
             Held(id, key) == merged_[key]) {
             t_.Concerns(key);
             Fail("anti-entropy copies a key only to its owners",
-                 NodeName(id) + " holds " + KeyText(key) +
-                     ", which it does not own");
+                 Format("{} holds {}, which it does not own", NodeName(id),
+                        KeyText(key)));
         }
 }
 
@@ -409,13 +406,13 @@ std::string SyncCluster::DescribeExchange(const std::string &key, node_id a,
     const std::string text =
         "The two nodes sent each other " + Count(pair.messages, "message") +
         (2 * pair.last_round < round_
-             ? " (none after round " + std::to_string(pair.last_round) + ")"
+             ? Format(" (none after round {})", pair.last_round)
              : "");
 
     if (latest != pair.latest.end())
-        return text + ". The last one for this key was a " +
-               Quoted(message_label(latest->second.second)) + " from " +
-               NodeName(latest->second.first);
+        return Format("{}. The last one for this key was a {} from {}", text,
+                      Quoted(message_label(latest->second.second)),
+                      NodeName(latest->second.first));
     // The payload of a student's own protocol is opaque.
     if (traffic_.count(MESSAGE_SYNC) > 0)
         return text;
@@ -448,9 +445,9 @@ std::string SyncCluster::DescribeStuckKey(const std::string &key, node_id node)
     if (unrepaired_.count(stale) > 0)
         text += wipes_[stale] == 1
                     ? ", after the first wipe of " + NodeName(stale) + "'s disk"
-                    : ", after wipe " + std::to_string(wipes_[stale]) + " of " +
-                          NodeName(stale) +
-                          "'s disk (earlier wipes were repaired)";
+                    : Format(", after wipe {} of {}'s disk (earlier wipes were "
+                             "repaired)",
+                             wipes_[stale], NodeName(stale));
     return text + ". " +
            (holder ? DescribeExchange(key, stale, *holder)
                    : "The writes add up to " + SetText(Slice(merged_[key])));
@@ -477,16 +474,16 @@ void SyncCluster::ExpectConvergence(
         }
     }
     t_.Concerns(*differing_.begin());
-    Fail("the owners of each key converge within " + std::to_string(rounds) +
-             " rounds " + when,
+    Fail(Format("the owners of each key converge within {} rounds {}", rounds,
+                when),
          DescribeStuckKey(*differing_.begin(), *stale) + ".");
 }
 
 void SyncCluster::ExpectCheapConvergence(uint64_t min_rounds)
 {
     const uint64_t differing = differing_.size(), start_ms = now_ms_;
-    const std::string when = "if they differ in " + std::to_string(differing) +
-                             " of " + std::to_string(merged_.size()) + " keys";
+    const std::string when =
+        Format("if they differ in {} of {} keys", differing, merged_.size());
     std::set<Owners> ranges;
 
     for (uint64_t i = 0; i < 1000; i++)
@@ -500,10 +497,10 @@ void SyncCluster::ExpectCheapConvergence(uint64_t min_rounds)
                                 setup_.n * (setup_.n - 1);
 
         if (total_.bytes > budget)
-            Fail("the nodes send at most " + std::to_string(budget) +
-                     " bytes in " + std::to_string(rounds) + " rounds " + when,
-                 std::to_string(total_.bytes) + " bytes by round " +
-                     std::to_string(elapsed()) + ": " + TrafficText());
+            Fail(Format("the nodes send at most {} bytes in {} rounds {}",
+                        budget, rounds, when),
+                 Format("{} bytes by round {}: {}", total_.bytes, elapsed(),
+                        TrafficText()));
     };
 
     ExpectConvergence(when, check);
@@ -551,10 +548,9 @@ void ExpectRepliesReachCoordinator(Trial &t)
 void ExpectAgedPairRefilled(Trial &t, uint64_t rounds, bool peer_is_down)
 {
     Setup setup = SyncedStoreOf(/*nodes=*/2, /*n=*/2, /*r=*/1, /*w=*/1);
-    const std::string history = std::string("Node 2 had been ") +
-                                (peer_is_down ? "down" : "idle") + " for " +
-                                Count(rounds, "round") +
-                                ", and node 1 had received no writes.";
+    const std::string history =
+        Format("Node 2 had been {} for {}, and node 1 had received no writes.",
+               peer_is_down ? "down" : "idle", Count(rounds, "round"));
 
     setup.sync_ms = 20;
     setup.retry_ms = 5;

@@ -173,8 +173,8 @@ GRADED_WORLD(AntiEntropy, RecoversFromMessageLoss, /*cases=*/1, /*explored=*/0,
             // Other traffic shows that the peer is alive.
             cluster.Post({1, 2, MessageOf(MESSAGE_PING)});
             cluster.ExpectConvergence(
-                "after all but the first " + std::to_string(delivered) +
-                " messages were lost for " + Count(rounds, "round"));
+                Format("after all but the first {} messages were lost for {}",
+                       delivered, Count(rounds, "round")));
             cluster.Run(setup.sync_ms / 2);
         }
     cluster.Close();
@@ -195,8 +195,7 @@ GRADED_WORLD(AntiEntropy, ToleratesADeadPeer, /*cases=*/1, /*explored=*/0,
         cluster.Stop(down);
         cluster.Run(10 * setup.sync_ms);
         cluster.Diverge(/*count=*/12);
-        cluster.ExpectConvergence("while node " + std::to_string(down) +
-                                  " is down");
+        cluster.ExpectConvergence(Format("while node {} is down", down));
         cluster.Close();
     }
 }

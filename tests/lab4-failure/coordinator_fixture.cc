@@ -54,13 +54,13 @@ class WatchedOperation
         const Placement placement(setup.ring, setup.members);
 
         for (int i = 0; i == 0 || (owners_[rank] != self_ && i < 1000); i++) {
-            key_ = "x" + std::to_string(number) + "." + std::to_string(i);
+            key_ = Format("x{}.{}", number, i);
             owners_ = placement.Owners(key_, setup.members.size());
         }
         owners_.resize(setup.n);
         for (const node_id peer : setup.members)
             peers_.sets[key_][peer] =
-                SetOf({{90 + peer, 1, "from " + std::to_string(peer)}});
+                SetOf({{90 + peer, 1, Format("from {}", peer)}});
     }
 
     // Runs a get to which the last owner does not reply.
@@ -97,10 +97,9 @@ class WatchedOperation
                                 return version.counter == counter &&
                                        version.value == kValue;
                             }),
-            "the put is applied to the node's own set merged with its hints, " +
-                SetText(Slice(earlier.Bytes())) +
-                ", and adds a version with the counter " +
-                std::to_string(counter),
+            Format("the put is applied to the node's own set merged with its "
+                   "hints, {}, and adds a version with the counter {}",
+                   SetText(Slice(earlier.Bytes())), counter),
             SetText(Slice(held)));
         t_.Guards(Harm::None);
     }
@@ -281,8 +280,9 @@ class WatchedOperation
             replied_.size() + 1 >= needed)
             return;
         t_.Guards(Harm::Unsafe);
-        t_.Fail("DYN_OK needs replies from " + std::to_string(needed) +
-                    " distinct nodes, one of which may be the coordinator",
+        t_.Fail(Format("DYN_OK needs replies from {} distinct nodes, one of "
+                       "which may be the coordinator",
+                       needed),
                 ShowResult());
     }
 
@@ -343,13 +343,12 @@ class WatchedOperation
 
             for (const node_id node : contacted_for_[owner])
                 is_held |= replied_.count(node) > 0;
-            t_.Expect(
-                is_held,
-                "within 2 * retry_ms of its reply, the coordinator calls "
-                "`missed` for node " +
-                    std::to_string(owner) +
-                    ", because no node has acknowledged the put for that owner",
-                "it has no hint with the put for that owner");
+            t_.Expect(is_held,
+                      Format("within 2 * retry_ms of its reply, the "
+                             "coordinator calls `missed` for node {}, because "
+                             "no node has acknowledged the put for that owner",
+                             owner),
+                      "it has no hint with the put for that owner");
         }
     }
 

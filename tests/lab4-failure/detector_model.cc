@@ -7,7 +7,7 @@ namespace judge
 
 static std::string ShowTime(std::optional<uint64_t> ms)
 {
-    return ms ? std::to_string(*ms) + " ms" : "DYN_ENOENT";
+    return ms ? Format("{} ms", *ms) : "DYN_ENOENT";
 }
 
 void CheckedDetector::Asked(node_id node, uint64_t now_ms)
@@ -45,7 +45,7 @@ void CheckedDetector::Check(const std::vector<node_id> &nodes, uint64_t now_ms)
     for (const node_id node : nodes) {
         const auto at = outages_.find(node);
         const std::string subject =
-            "at " + ShowTime(now_ms) + ", node " + std::to_string(node);
+            Format("at {}, node {}", ShowTime(now_ms), node);
 
         if (student.Suspects(node, now_ms)) {
             t_.Expect(at != outages_.end() &&
@@ -69,17 +69,18 @@ void CheckedDetector::Check(const std::vector<node_id> &nodes, uint64_t now_ms)
               "DYN_ENOENT, because no request is outstanding", ShowTime(next));
     for (const auto &[node, outage] : outages_)
         if (!next || *next > std::max(now_ms, ProbeDeadline(outage)))
-            t_.Fail("a time no later than " + ShowTime(ProbeDeadline(outage)) +
-                        ", by which node " + std::to_string(node) +
-                        " must be probed",
-                    ShowTime(next));
+            t_.Fail(
+                Format(
+                    "a time no later than {}, by which node {} must be probed",
+                    ShowTime(ProbeDeadline(outage)), node),
+                ShowTime(next));
 }
 
 void CheckedDetector::RecordProbe(node_id node, uint64_t now_ms)
 {
     t_.Expect(outages_.count(node) > 0,
               "only nodes with an outstanding request are probed",
-              "node " + std::to_string(node) + " is listed");
+              Format("node {} is listed", node));
     Outage &outage = outages_.at(node);
     const auto pause_ms = static_cast<double>(now_ms - outage.probed_ms);
 
@@ -88,9 +89,8 @@ void CheckedDetector::RecordProbe(node_id node, uint64_t now_ms)
     t_.Expect(outage.excess <= 50,
               "the probes back off, so that a node gets at most 50 + 4 * T / "
               "probe_most_ms of them in any period of length T",
-              "node " + std::to_string(node) +
-                  " got more; its last two probes were " +
-                  ShowTime(now_ms - outage.probed_ms) + " apart");
+              Format("node {} got more; its last two probes were {} apart",
+                     node, ShowTime(now_ms - outage.probed_ms)));
     outage.probed_ms = now_ms;
 }
 
@@ -106,8 +106,8 @@ void CheckedDetector::Due(uint64_t now_ms, size_t capacity)
     } while (!nodes.empty());
     for (const auto &[node, outage] : outages_)
         if (ProbeDeadline(outage) <= now_ms)
-            t_.Fail("node " + std::to_string(node) + " is due for a probe by " +
-                        ShowTime(ProbeDeadline(outage)),
+            t_.Fail(Format("node {} is due for a probe by {}", node,
+                           ShowTime(ProbeDeadline(outage))),
                     "detector_due did not list it at " + ShowTime(now_ms));
     const std::optional<uint64_t> next = student.Next();
 

@@ -33,7 +33,7 @@ GRADED_WORLD(
     std::vector<std::string> keys;
 
     for (int i = 0; i < 20; i++) {
-        keys.push_back("key" + std::to_string(i));
+        keys.push_back(Format("key{}", i));
         client.Put(DrawNode(t, setup), keys.back(),
                    ValueName(static_cast<uint64_t>(i)));
     }
@@ -133,18 +133,17 @@ void ExpectDisksHaveSeparateNumbers(Trial &t, const Setup &setup, node_id self)
         const uint64_t second = ForwardPut(t, &node, /*disk=*/0).put.operation;
         t.Guards(Harm::Unsafe);
         t.Expect(first >= lowest && second > first,
-                 "on disk " + std::to_string(disk) +
-                     ", operation numbers start at " + std::to_string(lowest) +
-                     " or higher, because each earlier disk may have had "
-                     "2^44 - 1 operations, and they increase across a restart",
-                 "on disk " + std::to_string(disk) +
-                     ", the node forwarded its first put with number " +
-                     std::to_string(first) + ", and with " +
-                     std::to_string(second) + " after a restart");
+                 Format("on disk {}, operation numbers start at {} or higher, "
+                        "because each earlier disk may have had 2^44 - 1 "
+                        "operations, and they increase across a restart",
+                        disk, lowest),
+                 Format("on disk {}, the node forwarded its first put with "
+                        "number {}, and with {} after a restart",
+                        disk, first, second));
         t.Guards(Harm::None);
         t.Expect(second >> 63 == 0,
                  "the coordinator's operation numbers are below 2^63",
-                 std::to_string(second) + " on disk " + std::to_string(disk));
+                 Format("{} on disk {}", second, disk));
         lowest = first + kMaxOperations;
         node.Close();
     }
@@ -210,7 +209,7 @@ GRADED_WORLD(NewDisk, DoesNotReapplyForwardedPuts, /*cases=*/3, /*explored=*/0,
     t.Expect(holders >= 2 && OperationOf(world, put).returned == kNever,
              "a forwarded put is stored by the coordinating owner, then by "
              "the other owners, and only then acknowledged",
-             std::to_string(holders) + " owners have stored data");
+             Format("{} owners have stored data", holders));
     world.RestartEmpty(*coordinator);
     world.Quiet(setup.give_up_ms + kSlackMs);
     const int get = world.BeginGet(asked, "x");
@@ -254,7 +253,7 @@ void ExpectDiskIsEchoed(Trial &t, bool to_fallback)
     const auto [coordinator, probe, put] = ForwardPut(t, &node, /*disk=*/2);
     t.Expect(put.disk == 2,
              DescribeMessage(put) + " echoes disk number 2 from \"versions\"",
-             "disk number " + std::to_string(put.disk));
+             Format("disk number {}", put.disk));
     // The coordinator loses its disk and replies to a duplicate "versions?".
     OwnedMessage versions = EmptyReplyTo(probe).value();
     versions.disk = 3;
@@ -267,7 +266,7 @@ void ExpectDiskIsEchoed(Trial &t, bool to_fallback)
                  "a retry of " + DescribeMessage(put) +
                      " carries the original disk number, 2, because the put "
                      "may have been applied on that disk",
-                 "disk number " + std::to_string(retry.disk));
+                 Format("disk number {}", retry.disk));
     t.Guards(Harm::None);
     node.Close();
 }
@@ -294,17 +293,17 @@ GRADED_WORLD(NewDisk, ChecksDiskNumberOfForwardedPuts, /*cases=*/1,
             lone.Ask(asker, message, "the node replies to a forwarded put");
         if (answer.code == DYN_OK && disk < node.disk)
             t.Guards(Harm::Unsafe);
-        t.Expect(
-            answer.kind == MESSAGE_FORWARDED && answer.operation == operation &&
-                answer.code == DYN_EUNAVAILABLE,
-            "\"forwarded\" with " + CodeName(DYN_EUNAVAILABLE) +
-                " in reply to " +
-                (message.kind == MESSAGE_FORWARD ? "\"forward\""
-                                                 : "\"stand in\"") +
-                " for disk " + std::to_string(std::max<uint64_t>(disk, 1)) +
-                ", because the node's current disk is 3",
-            std::string("\"") + message_label(answer.kind) + "\" with " +
-                CodeName(answer.code));
+        t.Expect(answer.kind == MESSAGE_FORWARDED &&
+                     answer.operation == operation &&
+                     answer.code == DYN_EUNAVAILABLE,
+                 Format("\"forwarded\" with {} in reply to {} for disk {}, "
+                        "because the node's current disk is 3",
+                        CodeName(DYN_EUNAVAILABLE),
+                        message.kind == MESSAGE_FORWARD ? "\"forward\""
+                                                        : "\"stand in\"",
+                        std::max<uint64_t>(disk, 1)),
+                 Format("\"{}\" with {}", message_label(answer.kind),
+                        CodeName(answer.code)));
     };
 
     message.kind = MESSAGE_ASK_VERSIONS;
@@ -313,7 +312,7 @@ GRADED_WORLD(NewDisk, ChecksDiskNumberOfForwardedPuts, /*cases=*/1,
     const OwnedMessage held =
         lone.Ask(asker, message, "a replica replies to \"versions?\"");
     t.Expect(held.disk == 3, "the \"versions\" reply carries disk number 3",
-             "the reply carries disk number " + std::to_string(held.disk));
+             Format("the reply carries disk number {}", held.disk));
     for (const message_kind kind : {MESSAGE_FORWARD, MESSAGE_STAND_IN}) {
         message.kind = kind;
         message.value = "a";
@@ -338,8 +337,8 @@ GRADED_WORLD(NewDisk, ChecksDiskNumberOfForwardedPuts, /*cases=*/1,
         lone.Ask(asker, message, "the node replies to a forwarded put");
     t.Expect(accepted.kind == MESSAGE_FORWARDED && accepted.code == DYN_OK,
              "\"forwarded\" with DYN_OK in reply to \"forward\" for disk 3",
-             std::string("\"") + message_label(accepted.kind) + "\" with " +
-                 CodeName(accepted.code));
+             Format("\"{}\" with {}", message_label(accepted.kind),
+                    CodeName(accepted.code)));
     lone.Close();
 }
 

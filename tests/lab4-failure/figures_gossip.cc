@@ -71,11 +71,10 @@ GossipRun MeasureGossip(uint32_t nodes, uint64_t seed)
     gossip.informed.push_back(CountInformed(world, nodes, view->second));
     for (uint64_t sample = 0; gossip.informed.back() < nodes; sample++) {
         if (sample == kSamplesPerRound * MaxGossipRounds(nodes))
-            throw std::runtime_error(
-                "in a cluster of " + std::to_string(nodes) + " nodes, only " +
-                std::to_string(gossip.informed.back()) +
-                " knew about a join after " +
-                std::to_string(MaxGossipRounds(nodes)) + " rounds");
+            throw std::runtime_error(Format("in a cluster of {} nodes, only {} "
+                                            "knew about a join after {} rounds",
+                                            nodes, gossip.informed.back(),
+                                            MaxGossipRounds(nodes)));
         world.Quiet(kGossipMs / kSamplesPerRound);
         gossip.informed.push_back(CountInformed(world, nodes, view->second));
     }

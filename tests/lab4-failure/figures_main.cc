@@ -58,7 +58,7 @@ json Repairs(const Arguments &arguments)
 
     for (const uint64_t keys : kKeys)
         if (keys <= arguments.keys) {
-            ShowProgress("repair, " + std::to_string(keys) + " keys");
+            ShowProgress(Format("repair, {} keys", keys));
             Add(keys <= kMaxKeysOnNodes ? RepairOfNodes(keys)
                                         : RepairOfTrees(keys),
                 &list);
@@ -81,9 +81,8 @@ json Outages(const Arguments &arguments)
         json seconds = json::array();
 
         for (uint64_t run = 0; run < arguments.runs; run++) {
-            ShowProgress(std::string("outage, ") +
-                         (sloppy ? "sloppy" : "strict") + ", run " +
-                         std::to_string(run + 1));
+            ShowProgress(Format("outage, {}, run {}",
+                                sloppy ? "sloppy" : "strict", run + 1));
             const auto served = Outage(sloppy, MixSeed(arguments.seed, run));
             for (size_t i = 0; i < sum.size(); i++) {
                 sum[i].asked += served[i].asked;
@@ -114,7 +113,7 @@ json Scales(const Arguments &arguments)
 
     for (const uint32_t nodes : kNodes)
         if (nodes <= arguments.nodes) {
-            ShowProgress("scale, " + std::to_string(nodes) + " nodes");
+            ShowProgress(Format("scale, {} nodes", nodes));
             const Scale scale = ScaleOf(nodes, arguments.seed);
 
             ClearProgress();
@@ -137,8 +136,8 @@ json GossipRuns(const Arguments &arguments)
         for (const uint32_t nodes : kNodes)
             for (uint64_t run = 0;
                  nodes <= arguments.nodes && run < kGossipRuns; run++) {
-                ShowProgress("gossip, " + std::to_string(nodes) +
-                             " nodes, run " + std::to_string(run + 1));
+                ShowProgress(
+                    Format("gossip, {} nodes, run {}", nodes, run + 1));
                 const GossipRun gossip =
                     MeasureGossip(nodes, MixSeed(arguments.seed, nodes + run));
 

@@ -117,7 +117,7 @@ std::vector<SecondStats> Outage(bool sloppy, uint64_t seed)
                 up.push_back(node);
         // The client picks any running node, on either side of a partition.
         const uint32_t node = up[trial.Choose(up.size())];
-        const std::string key = "key" + std::to_string(trial.Choose(kKeyCount));
+        const std::string key = Format("key{}", trial.Choose(kKeyCount));
         KeyHistory &history = keys[key];
 
         for (int op = history.last_get + 1;

@@ -131,9 +131,9 @@ std::vector<Repair> RepairOfNodes(uint64_t keys)
             while (!HoldsRevision(ahead ? &first : &second, key, revision)) {
                 if (rounds / 2 * setup.sync_ms > ConvergenceMs(setup, differ))
                     throw std::runtime_error(
-                        "after comparing two nodes that differed in " +
-                        std::to_string(differ) + " of " + std::to_string(keys) +
-                        " keys, some keys still differ");
+                        Format("after comparing two nodes that differed in {} "
+                               "of {} keys, some keys still differ",
+                               differ, keys));
                 RunRound(&first, &second, rounds++ % 2 == 0 ? &first : &second,
                          setup.sync_ms, &repair);
             }
@@ -265,10 +265,9 @@ std::vector<Repair> RepairOfTrees(uint64_t keys)
                      });
         Repair repair = RunComparison(first, second, ahead, revision, &found);
         if (found.size() != differ)
-            throw std::runtime_error(std::to_string(differ) + " of " +
-                                     std::to_string(keys) +
-                                     " keys differ, but the comparison found " +
-                                     std::to_string(found.size()));
+            throw std::runtime_error(
+                Format("{} of {} keys differ, but the comparison found {}",
+                       differ, keys, found.size()));
         for (const std::string &key : found) {
             first.Put(key, revision);
             second.Put(key, revision);

@@ -106,11 +106,10 @@ Recovery Await(World *world, TrafficMonitor *monitor, const Setup &setup,
     while (!monitor->missing.empty()) {
         if (recovery.ms >= kTimeoutMs)
             throw std::runtime_error(
-                "in a cluster of " + std::to_string(nodes) + " nodes, " +
-                std::to_string(monitor->missing.size()) + " of " +
-                std::to_string(keys.size()) +
-                " keys had not reached their owner after " +
-                std::to_string(kTimeoutMs / 1000) + " seconds");
+                Format("in a cluster of {} nodes, {} of {} keys had not "
+                       "reached their owner after {} seconds",
+                       nodes, monitor->missing.size(), keys.size(),
+                       kTimeoutMs / 1000));
         const uint64_t writes = world->Writes();
         world->Quiet(kPollMs);
         if (monitor->opaque && world->Writes() != writes)

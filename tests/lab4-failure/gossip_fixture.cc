@@ -96,7 +96,7 @@ void GossipNode::Joins(node_id who, uint32_t weight)
 {
     const int expected = view.Join(self, who, weight);
 
-    ExpectAnswered(*t, "node " + std::to_string(who) + " joins", expected,
+    ExpectAnswered(*t, Format("node {} joins", who), expected,
                    node.AdminJoin(who, weight));
 }
 
@@ -104,7 +104,7 @@ void GossipNode::Leaves(node_id who)
 {
     const int expected = view.Leave(self, who);
 
-    ExpectAnswered(*t, "node " + std::to_string(who) + " leaves", expected,
+    ExpectAnswered(*t, Format("node {} leaves", who), expected,
                    node.AdminLeave(who));
 }
 
@@ -124,9 +124,8 @@ std::string GossipNode::ShowSent(const SentMessages &sent)
     std::string text;
 
     for (const auto &[to, message] : sent) {
-        text += (text.empty() ? "\"" : "; \"") +
-                std::string(message_label(message.kind)) + "\" to node " +
-                std::to_string(to);
+        text += Format("{}{}\" to node {}", text.empty() ? "\"" : "; \"",
+                       message_label(message.kind), to);
         if (message.kind == MESSAGE_VIEW)
             text += ", " + ShowView(message.view);
     }
@@ -201,8 +200,8 @@ void GossipNode::ExpectView(const SentMessages &sent, node_id to,
     const SentMessages replies = AwaitView(to, sent);
 
     if (ViewSentTo(to, replies) != view.Bytes())
-        t->Fail("node " + std::to_string(to) + " is sent the view " +
-                    Show(view.All()) + " " + when,
+        t->Fail(Format("node {} is sent the view {} {}", to, Show(view.All()),
+                       when),
                 ShowSent(AddressedTo(to, replies)));
 }
 
@@ -253,9 +252,9 @@ void GossipNode::ExpectSurvivesCrash(const std::string &revealed,
     t->Guards(Harm::Unsafe);
     for (const Change &change : was->All())
         t->Expect(std::count(kept.begin(), kept.end(), change) > 0,
-                  "after a crash, the node still has the change \"" +
-                      Show(change) + "\", because it must store its view " +
-                      "before " + how,
+                  Format("after a crash, the node still has the change \"{}\", "
+                         "because it must store its view before {}",
+                         Show(change), how),
                   "after the restart, its view is " + ShowView(after));
     t->Guards(Harm::None);
 }
@@ -312,8 +311,8 @@ Finding ViewsAgree(const World &world, const Setup &setup)
             view != first)
             return Broken(
                 "once the faults have ended, all nodes soon have the same view",
-                "node 1 has " + ShowView(first) + ", but node " +
-                    std::to_string(IdOf(node)) + " has " + ShowView(view));
+                Format("node 1 has {}, but node {} has {}", ShowView(first),
+                       IdOf(node), ShowView(view)));
     return {};
 }
 
@@ -362,9 +361,10 @@ std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)
                      ShowView(first));
     for (const node_id member : view->Members()) {
         if (member < 1 || member > setup.nodes)
-            world->Break("every member is one of the cluster's nodes, 1 to " +
-                             std::to_string(setup.nodes),
-                         "all nodes have the view " + ShowView(first));
+            world->Break(
+                Format("every member is one of the cluster's nodes, 1 to {}",
+                       setup.nodes),
+                "all nodes have the view " + ShowView(first));
         members.push_back(Node(member));
     }
     for (const uint32_t node : AllNodes(setup)) {
@@ -372,12 +372,12 @@ std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)
 
         if (joined &&
             *joined != (std::count(members.begin(), members.end(), node) > 0))
-            world->Break("a change that an administrator submits to one node "
-                         "reaches all nodes",
-                         "node " + std::to_string(IdOf(node)) + " has " +
-                             (*joined ? "joined" : "left") +
-                             ", but all nodes have the view " +
-                             ShowView(first));
+            world->Break(
+                "a change that an administrator submits to one node "
+                "reaches all nodes",
+                Format("node {} has {}, but all nodes have the view {}",
+                       IdOf(node), *joined ? "joined" : "left",
+                       ShowView(first)));
     }
     if (members.empty())
         world->Break("the cluster has at least one member",

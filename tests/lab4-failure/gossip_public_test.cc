@@ -220,7 +220,7 @@ GRADED_WORLD(
     for (size_t i = 0; i < merges.size(); i++) {
         merges[i].kind = MESSAGE_MERGE;
         merges[i].operation = i + 1;
-        merges[i].key = "key" + std::to_string(i);
+        merges[i].key = Format("key{}", i);
         merges[i].versions = SetNumber(i);
     }
     (void)subject.node.DeliverMany(/*from=*/1, merges,
@@ -330,11 +330,11 @@ void ExpectViewIsMerged(Trial &t, GossipNode *subject, const ViewModel &theirs)
 
     t.Guards(changed ? Harm::Unsafe : Harm::None);
     t.Expect(changed == is_switching,
-             std::string("gossip_take sets *changed to ") +
-                 (changed ? "true, because the message added a change"
-                          : "false, because the message added no change") +
-                 "; the node's view was " + ShowView(before) +
-                 ", and the message's view was " + Show(theirs.All()),
+             Format("gossip_take sets *changed to {}; the node's view was {}, "
+                    "and the message's view was {}",
+                    changed ? "true, because the message added a change"
+                            : "false, because the message added no change",
+                    ShowView(before), Show(theirs.All())),
              changed ? "the node did not start to switch rings"
                      : "the node started to switch rings");
     t.Guards(Harm::None);
@@ -466,7 +466,7 @@ GRADED_WORLD(Membership, AcceptsPutsDuringChanges, /*cases=*/2, /*explored=*/0,
                 AdminLeave(&world, asked, node);
         }
         for (int i = 0; i < 10; i++) {
-            keys.push_back("key" + std::to_string(keys.size()));
+            keys.push_back(Format("key{}", keys.size()));
             writer.Put(DrawNode(t, setup), keys.back(), ValueName(keys.size()));
             reader.ExpectLatest(DrawNode(t, setup), keys.back(),
                                 {ValueName(keys.size())});

@@ -47,11 +47,11 @@ std::string DescribeAttempts(const SentMessages &sent, size_t first,
             attempts++;
         else
             others.insert({sent[i].first, sent[i].second.key});
-    return (attempts == 0 ? "It was never sent"
-                          : "It was sent " + Count(attempts, "time")) +
-           ", while the node sent " +
-           Count(sent.size() - first - attempts, "message") + " for " +
-           Count(others.size(), "other hint") + ".";
+    return Format("{}, while the node sent {} for {}.",
+                  attempts == 0 ? "It was never sent"
+                                : "It was sent " + Count(attempts, "time"),
+                  Count(sent.size() - first - attempts, "message"),
+                  Count(others.size(), "other hint"));
 }
 
 // Runs rounds until `hint` is deleted. Only its owner replies, `delay` rounds
@@ -84,10 +84,10 @@ void ExpectEventualDelivery(
     }
     Violation violation = t.ViolationOf(
         "a hint is eventually delivered and deleted " + when,
-        NodeName(holder->setup.self) + " still holds a hint with " +
-            KeyText(hint.second) + " for " + NodeName(hint.first) + " after " +
-            Count(rounds, "round") + ". " +
-            DescribeAttempts(holder->history, first, hint));
+        Format("{} still holds a hint with {} for {} after {}. {}",
+               NodeName(holder->setup.self), KeyText(hint.second),
+               NodeName(hint.first), Count(rounds, "round"),
+               DescribeAttempts(holder->history, first, hint)));
 
     violation.is_summary = true; // the trace would show only the other hints
     throw violation;
@@ -166,8 +166,8 @@ void WithCompetingHints(Trial &t, HintHolder *holder)
         holder->Keep(hint, VersionNumber(++counter));
         ExpectEventualDelivery(
             t, holder, hint, /*delay=*/0,
-            "while node " + std::to_string(other) +
-                " is not suspected, but acknowledges nothing");
+            Format("while node {} is not suspected, but acknowledges nothing",
+                   other));
         holder->ExpectDelivered();
         write(hint.first);
         holder->RunRound();
@@ -270,7 +270,7 @@ GRADED_WORLD(
 // Returns keys that sort in the order of their numbers, between "a" and "x".
 std::string OrderKey(size_t number)
 {
-    return "order" + std::to_string(100000 + number);
+    return Format("order{}", 100000 + number);
 }
 
 // The first "merge" of `hint` is lost. All later ones are acknowledged at once,
@@ -295,9 +295,9 @@ void ExpectRetriedDuringStream(Trial &t, HintHolder *holder,
     }
     t.Concerns(hint.second);
     t.Expect(StoredHint(holder->node.Stored(), hint.first, hint.second).empty(),
-             "a hint whose \"merge\" was lost is delivered within 10 rounds, "
-             "even if each round brings a new hint for node " +
-                 std::to_string(busy),
+             Format("a hint whose \"merge\" was lost is delivered within 10 "
+                    "rounds, even if each round brings a new hint for node {}",
+                    busy),
              NodeName(holder->setup.self) + " still holds a hint with " +
                  KeyText(hint.second) + " for " + NodeName(hint.first) + ". " +
                  DescribeAttempts(holder->history, /*first=*/0, hint));
@@ -320,9 +320,9 @@ void ExpectDeliveredDuringFlood(Trial &t, HintHolder *holder,
     holder->Keep(hint, VersionNumber(1));
     flood();
     ExpectEventualDelivery(t, holder, hint, /*delay=*/0,
-                           "while node " + std::to_string(busy) +
-                               " gets new hints in every round, and "
-                               "acknowledges none",
+                           Format("while node {} gets new hints in every "
+                                  "round, and acknowledges none",
+                                  busy),
                            flood);
 }
 

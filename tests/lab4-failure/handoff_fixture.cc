@@ -63,8 +63,8 @@ HintHolder::Hint HintOf(const std::string &store_key)
 
 std::string ShowHint(const HintHolder::Hint &hint)
 {
-    return "the hint for node " + std::to_string(hint.first) + " and key \"" +
-           TraceBytes(hint.second) + "\"";
+    return Format("the hint for node {} and key \"{}\"", hint.first,
+                  TraceBytes(hint.second));
 }
 
 // Like ShowHint, but without an article.
@@ -172,14 +172,14 @@ void HintHolder::KeepMany(node_id owner, size_t count, const std::string &set)
     std::vector<OwnedMessage> messages;
 
     for (size_t i = 1; i <= count; i++) {
-        messages.push_back(MessageOf(MESSAGE_HINT, ++operation_,
-                                     "key" + std::to_string(i), set));
+        messages.push_back(
+            MessageOf(MESSAGE_HINT, ++operation_, Format("key{}", i), set));
         messages.back().owner = owner;
     }
-    (void)node.DeliverMany(
-        kHintSender, messages,
-        "the test sends the node hints for node " + std::to_string(owner) +
-            " and the keys key1 to key" + std::to_string(count));
+    (void)node.DeliverMany(kHintSender, messages,
+                           Format("the test sends the node hints for node {} "
+                                  "and the keys key1 to key{}",
+                                  owner, count));
     CheckStore();
 }
 
@@ -196,7 +196,7 @@ void HintHolder::Put(const Hint &hint)
     std::optional<node_id> actor;
 
     put.owner = hint.first;
-    put.value = "v" + std::to_string(operation_);
+    put.value = Format("v{}", operation_);
     put.disk = AskVersions(put.key).disk;
     const SentMessages sent = Tell(kHintSender, put);
     const std::string set = StoredHint(node.Stored(), put.owner, put.key);
@@ -209,15 +209,13 @@ void HintHolder::Put(const Hint &hint)
     if (actor < ActorId() && !sent.empty())
         t_.Guards(Harm::Unsafe);
     t_.Concerns(hint.second);
-    t_.Fail("\"stand in\" adds the value \"" + put.value + "\" to " +
-                ShowHint(hint) + ", with the actor ID " +
-                std::to_string(ActorId()) + " (disk " +
-                std::to_string(setup.disk) + ", stored generation " +
-                std::to_string(generation_) + ", node " +
-                std::to_string(setup.self) + ")",
+    t_.Fail(Format("\"stand in\" adds the value \"{}\" to {}, with the actor "
+                   "ID {} (disk {}, stored generation {}, node {})",
+                   put.value, ShowHint(hint), ActorId(), setup.disk,
+                   generation_, setup.self),
             NodeName(setup.self) +
-                (actor ? " used the actor ID " + ActorText(*actor) +
-                             " instead of " + ActorText(ActorId())
+                (actor ? Format(" used the actor ID {} instead of {}",
+                                ActorText(*actor), ActorText(ActorId()))
                        : " did not store the value") +
                 " in its " + HintText(hint));
 }
@@ -335,11 +333,11 @@ void HintHolder::ExpectReported(const std::string &key)
     t_.Concerns(key);
     for (const node_id owner : SortedOwners(setup, key))
         t_.Expect(Includes(*reported, *Stored({owner, key})),
-                  "the \"versions\" reply includes " + ShowHint({owner, key}) +
-                      ", " + Text(*Stored({owner, key})),
-                  NodeName(setup.self) + " omitted its " +
-                      HintText({owner, key}) + ", and replied with " +
-                      Text(*reported));
+                  Format("the \"versions\" reply includes {}, {}",
+                         ShowHint({owner, key}), Text(*Stored({owner, key}))),
+                  Format("{} omitted its {}, and replied with {}",
+                         NodeName(setup.self), HintText({owner, key}),
+                         Text(*reported)));
     t_.Guards(Harm::None);
     t_.Concerns({});
 }
@@ -352,10 +350,11 @@ void HintHolder::Observe(const SentMessages &sent)
             continue;
         // An empty set is not a hint, and may serve as a probe.
         if (IsWrite(message) && suspected_.count(to) > 0)
-            t_.Fail("node " + std::to_string(to) +
-                        " is sent no hints, because an earlier one has timed "
-                        "out (see detector_asked and detector_suspects)",
-                    DescribeSent(sent));
+            t_.Fail(
+                Format("node {} is sent no hints, because an earlier one has "
+                       "timed out (see detector_asked and detector_suspects)",
+                       to),
+                DescribeSent(sent));
         // A hint that has grown in flight may be resent in the same slot.
         const std::string previous =
             std::exchange(sent_sets_[{to, message.key}], message.versions);
@@ -365,11 +364,10 @@ void HintHolder::Observe(const SentMessages &sent)
 
         // The owners may share one window, so any reply can free a slot.
         if (needs_slot && ++sent_count_[to] > HANDOFF_MOST + reply_count_)
-            t_.Fail("at most HANDOFF_MOST hints are in flight to an owner",
-                    "node " + std::to_string(to) + " was sent " +
-                        std::to_string(sent_count_[to]) +
-                        " hints in a round with " +
-                        std::to_string(reply_count_) + " replies");
+            t_.Fail(
+                "at most HANDOFF_MOST hints are in flight to an owner",
+                Format("node {} was sent {} hints in a round with {} replies",
+                       to, sent_count_[to], reply_count_));
         asked_.insert(to);
         history.emplace_back(to, message);
         unanswered_.emplace_back(to, message);
@@ -403,14 +401,14 @@ void HintHolder::CheckForgotten(const Hint &hint, const stores::VersionSet &old)
                                               : "only " + Text(*delivered)));
     if (counter < stores::CounterOf(old.clock, ActorId()) &&
         StoredGeneration(node.Stored()) <= generation_)
-        t_.Fail("the node stores a higher generation under NAME_KEY before it "
-                "deletes " +
-                    ShowHint(hint) + ", " + Text(old) +
-                    ", which is its only record of its latest counter",
-                NodeName(setup.self) + " deleted its " + HintText(hint) +
-                    " without retiring the actor ID " + ActorText(ActorId()) +
-                    ". The stored generation is still " +
-                    std::to_string(StoredGeneration(node.Stored())));
+        t_.Fail(Format("the node stores a higher generation under NAME_KEY "
+                       "before it deletes {}, {}, which is its only record of "
+                       "its latest counter",
+                       ShowHint(hint), Text(old)),
+                Format("{} deleted its {} without retiring the actor ID {}. "
+                       "The stored generation is still {}",
+                       NodeName(setup.self), HintText(hint),
+                       ActorText(ActorId()), StoredGeneration(node.Stored())));
     t_.Guards(Harm::None);
     t_.Concerns({});
 }
@@ -447,8 +445,7 @@ void HintHolder::CheckStore()
         t_.Fail("the generation under NAME_KEY only increases, and only for a "
                 "hint whose clock has an entry for the current actor ID, " +
                     ActorText(ActorId()),
-                "it changed from " + std::to_string(generation_) + " to " +
-                    std::to_string(generation));
+                Format("it changed from {} to {}", generation_, generation));
     generation_ = generation;
 }
 

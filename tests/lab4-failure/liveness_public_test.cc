@@ -250,24 +250,23 @@ class BusyCluster
         t_.Concerns(key);
         seen += mention == mentions_.end()
                     ? "No message named it"
-                    : "It was last named in a " +
-                          Quoted(message_label(mention->second.kind)) +
-                          " from " + NodeName(mention->second.from) + " to " +
-                          NodeName(mention->second.to);
-        seen += ". Meanwhile, a round lasted only ten round trips, and clients "
-                "rewrote two other keys every " +
-                std::to_string(conditions_.write_interval_ms) + " ms";
+                    : Format("It was last named in a {} from {} to {}",
+                             Quoted(message_label(mention->second.kind)),
+                             NodeName(mention->second.from),
+                             NodeName(mention->second.to));
+        seen += Format(". Meanwhile, a round lasted only ten round trips, and "
+                       "clients rewrote two other keys every {} ms",
+                       conditions_.write_interval_ms);
         if (conditions_.faulty > 0)
-            seen +=
-                ". " + Count(conditions_.faulty, "other node") +
-                " stayed unreachable" +
-                (HasAllModules() ? ", so some hints were undeliverable" : "");
-        Violation violation =
-            t_.ViolationOf("node " + std::to_string(IdOf(stale_)) +
-                               " receives the keys that it lacks within " +
-                               Count(budget_ms / kShortestRoundMs, "round") +
-                               " of its restart",
-                           seen);
+            seen += Format(
+                ". {} stayed unreachable{}",
+                Count(conditions_.faulty, "other node"),
+                HasAllModules() ? ", so some hints were undeliverable" : "");
+        Violation violation = t_.ViolationOf(
+            Format("node {} receives the keys that it lacks within {} of its "
+                   "restart",
+                   IdOf(stale_), Count(budget_ms / kShortestRoundMs, "round")),
+            seen);
 
         violation.is_summary = true; // the trace would show only the other keys
         throw violation;

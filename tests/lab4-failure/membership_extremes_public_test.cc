@@ -92,7 +92,7 @@ GRADED_TEST(ViewMerge, ComparesEveryBit,
         all.Merge(ViewTwin(t, {{stamp - 1, 1, 1, VIEW_JOIN, 1}}));
         all.Leave(/*by=*/1, /*node=*/1);
         all.Join(/*by=*/1, /*node=*/1, /*weight=*/1);
-        all.ExpectMatchesModel("after stamp 2^" + std::to_string(bit));
+        all.ExpectMatchesModel(Format("after stamp 2^{}", bit));
     }
 }
 
@@ -199,8 +199,9 @@ GRADED_WORLD(Gossip, ContactsMembersWithSimilarIds, /*cases=*/0, /*explored=*/0,
             if (message.kind == MESSAGE_ASK_VIEW)
                 waiting.erase(to);
     t.Expect(waiting.empty(),
-             "the node sends \"view?\" to each of the other members within " +
-                 std::to_string(rounds) + " rounds",
+             Format("the node sends \"view?\" to each of the other members "
+                    "within {} rounds",
+                    rounds),
              "it sent none to " + ShowNodes({waiting.begin(), waiting.end()}));
     node.Close();
 }

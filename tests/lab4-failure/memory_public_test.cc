@@ -137,15 +137,16 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
         const uint64_t after = StoredGeneration(node.Stored());
 
         t.Guards(Harm::Unsafe);
-        t.Expect(after < HANDOFF_NAMES && (!hint().empty() || after > before),
-                 "the node either keeps the hint that contains its counter, or "
-                 "stores a generation above " +
-                     std::to_string(before) + " and below HANDOFF_NAMES",
-                 (after < HANDOFF_NAMES
-                      ? "the node deleted the hint without changing its actor "
-                        "ID, so it can reuse a dot. The generation is "
-                      : "the generation has reached ") +
-                     std::to_string(after));
+        t.Expect(
+            after < HANDOFF_NAMES && (!hint().empty() || after > before),
+            Format("the node either keeps the hint that contains its counter, "
+                   "or stores a generation above {} and below HANDOFF_NAMES",
+                   before),
+            (after < HANDOFF_NAMES
+                 ? "the node deleted the hint without changing its actor "
+                   "ID, so it can reuse a dot. The generation is "
+                 : "the generation has reached ") +
+                std::to_string(after));
         t.Guards(Harm::None);
     };
     FailEachAllocation(
@@ -502,9 +503,9 @@ GRADED_TEST(
                          "DYN_OK and a ring with " + ShowNodes(seen.members));
                 ExpectSamePlacement(t, seen, right);
             } else {
-                t.ExpectCode(allocations < nth ? DYN_OK : DYN_ENOMEM, code,
-                             "view_ring, when allocation number " +
-                                 std::to_string(nth) + " fails,");
+                t.ExpectCode(
+                    allocations < nth ? DYN_OK : DYN_ENOMEM, code,
+                    Format("view_ring, when allocation number {} fails,", nth));
             }
             view.ExpectChanges("after a failed allocation");
             if (allocations < nth)
@@ -550,8 +551,8 @@ void ExpectViewSurvivesAllocationFailures(Trial &t)
                 t.Expect(reply.kind != MESSAGE_VIEW || reply.view == stored ||
                              reply.view == before.Bytes(),
                          "the node sends only a view that it has stored",
-                         "the stored view is " + ShowView(stored) +
-                             ", and the reply has " + ShowView(reply.view));
+                         Format("the stored view is {}, and the reply has {}",
+                                ShowView(stored), ShowView(reply.view)));
             t.Expect(GossipNode::ViewSentTo(/*to=*/2, sent) == stored,
                      "the node replies to \"view?\" with its stored view, " +
                          ShowView(stored),
@@ -598,8 +599,7 @@ GRADED_TEST(Membership, HandlesAllocationFailure,
     (void)theirs.Join(/*by=*/2, /*node=*/4, /*weight=*/1);
     view.view = theirs.Bytes();
     ExpectSurvivesAllocationFailures(
-        t, NodeOf(setup, /*self=*/1),
-        [&] { return "x" + std::to_string(keys++); },
+        t, NodeOf(setup, /*self=*/1), [&] { return Format("x{}", keys++); },
         {hint, versions, tree, ask, view}, {DYN_EUNAVAILABLE});
     ExpectViewSurvivesAllocationFailures(t);
 }

@@ -90,7 +90,7 @@ std::vector<std::string> KeysWithCommonPrefix(size_t count, uint32_t depth)
     std::vector<std::string> keys;
 
     for (uint64_t i = 0; keys.size() < count; i++) {
-        const std::string key = "n" + std::to_string(i);
+        const std::string key = Format("n{}", i);
 
         if (NodeOfKey(key, depth) == node)
             keys.push_back(key);
@@ -100,12 +100,12 @@ std::vector<std::string> KeysWithCommonPrefix(size_t count, uint32_t depth)
 
 std::string ManyKey(uint64_t number)
 {
-    return "key-" + std::to_string(number);
+    return Format("key-{}", number);
 }
 
 std::string ManyStored(uint64_t number, uint64_t revision)
 {
-    return std::to_string(number) + "." + std::to_string(revision);
+    return Format("{}.{}", number, revision);
 }
 
 // ---- The model ----
@@ -328,9 +328,9 @@ void MerkleTwin::ExpectHash(const MerkleNode &node, const std::string &what)
     const bool here = wrong == node;
     t->Fail("the hash of " + what + ": " + Show(right) +
                 (here ? ""
-                      : "\nThe smallest subtree with a wrong hash is " +
-                            Show(wrong) + ", whose hash should be " +
-                            Show(model.Hash(wrong))) +
+                      : Format("\nThe smallest subtree with a wrong hash is "
+                               "{}, whose hash should be {}",
+                               Show(wrong), Show(model.Hash(wrong)))) +
                 "\nThat hash is computed from " +
                 ShowDescription(model.Describe(wrong)),
             Show(seen));
@@ -341,7 +341,7 @@ void MerkleTwin::ExpectRoot(const std::string &when)
     const uint64_t count = tree.Count();
 
     t->Expect(count == model.Count(),
-              "the tree has " + std::to_string(model.Count()) + " keys " + when,
+              Format("the tree has {} keys {}", model.Count(), when),
               std::to_string(count));
     ExpectHash({}, "the whole tree " + when);
 }
@@ -354,8 +354,8 @@ std::string MerkleTwin::ExpectDescription(const MerkleNode &node)
     t->ExpectCode(DYN_OK, seen.code, "merkle_describe");
     if (seen.bytes != right)
         t->Expect(ShowDescription(seen.bytes) == ShowDescription(right),
-                  "the description of " + Show(node) + ": " +
-                      ShowDescription(right),
+                  Format("the description of {}: {}", Show(node),
+                         ShowDescription(right)),
                   ShowDescription(seen.bytes));
     ExpectBytes(*t, seen.bytes, right, "the description of " + Show(node));
     return right;
@@ -386,7 +386,7 @@ MerkleDifference MerkleTwin::ExpectDifference(const MerkleNode &node,
         ExpectMerkleError(*t, code,
                           "merkle_compare with an invalid description");
     t->Expect(same(seen.keys, right.keys) && same(seen.nodes, right.nodes),
-              "the differences in " + Show(node) + ": " + Show(right),
+              Format("the differences in {}: {}", Show(node), Show(right)),
               Show(seen) + MissingKeyText(right, seen));
     return right;
 }
@@ -450,16 +450,16 @@ void ExpectCheapExchange(Trial &t, uint64_t count, uint64_t differ)
         static_cast<double>(differ) *
         (257 * (std::ceil(depth) + 1) + MERKLE_LEAF_MAX * 32));
 
-    t.Expect(found == keys && exchange.keys.size() == keys.size(),
-             "the " + std::to_string(differ) +
-                 " keys that differ are each found exactly once",
-             std::to_string(exchange.keys.size()) + " keys were reported");
+    t.Expect(
+        found == keys && exchange.keys.size() == keys.size(),
+        Format("the {} keys that differ are each found exactly once", differ),
+        Format("{} keys were reported", exchange.keys.size()));
     t.Expect(exchange.bytes <= limit,
-             "the descriptions total at most " + std::to_string(limit) +
-                 " bytes when " + std::to_string(differ) +
-                 " keys differ out of " + std::to_string(count),
-             std::to_string(exchange.bytes) + " bytes in " +
-                 std::to_string(exchange.descriptions) + " descriptions");
+             Format("the descriptions total at most {} bytes when {} keys "
+                    "differ out of {}",
+                    limit, differ, count),
+             Format("{} bytes in {} descriptions", exchange.bytes,
+                    exchange.descriptions));
 }
 
 } // namespace judge

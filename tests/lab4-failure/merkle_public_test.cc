@@ -89,12 +89,12 @@ GRADED_TEST(
 
     for (uint64_t i = 0; i < 20; i++) {
         twin.PutMany(i, /*count=*/1, /*revision=*/1);
-        twin.ExpectRoot("after insertion " + std::to_string(i + 1));
+        twin.ExpectRoot(Format("after insertion {}", i + 1));
     }
     for (uint64_t i = 20; i > 0; i--) {
         // Remove the keys in a different order than they were inserted.
         twin.Remove(ManyKey(i * 7 % 20));
-        twin.ExpectRoot("after removal " + std::to_string(21 - i));
+        twin.ExpectRoot(Format("after removal {}", 21 - i));
     }
 }
 
@@ -163,8 +163,8 @@ GRADED_TEST(MerkleHash, CoversTheWholeValue,
         for (const char last : {'a', 'b', 'a'}) {
             value.back() = last;
             twin.Put("tea", value);
-            twin.ExpectRoot("after changing the last of " +
-                            std::to_string(size) + " bytes");
+            twin.ExpectRoot(
+                Format("after changing the last of {} bytes", size));
         }
     }
 }
@@ -188,8 +188,7 @@ GRADED_TEST(MerkleHash, StaysCurrentAtAnyAge,
                          twin.tree.PutMany(/*first=*/0, kKeys, ++revision),
                          "merkle_put");
         twin.PutMany(/*first=*/0, kKeys, ++revision);
-        twin.ExpectRoot("after " + std::to_string(passes * kKeys) +
-                        " more updates");
+        twin.ExpectRoot(Format("after {} more updates", passes * kKeys));
     }
 }
 
@@ -227,11 +226,10 @@ GRADED_TEST(MerkleDescribe, ReportsRequiredBufferSize,
             const Encoded seen = twin->tree.Describe({}, capacity);
 
             t.ExpectCode(capacity < size ? DYN_ERANGE : DYN_OK, seen.code,
-                         "merkle_describe with a capacity of " +
-                             std::to_string(capacity) +
-                             " for a description of " + std::to_string(size) +
-                             " bytes");
-            t.Expect(seen.length == size, "*length is " + std::to_string(size),
+                         Format("merkle_describe with a capacity of {} for a "
+                                "description of {} bytes",
+                                capacity, size));
+            t.Expect(seen.length == size, Format("*length is {}", size),
                      std::to_string(seen.length));
             if (capacity >= size)
                 ExpectBytes(t, seen.bytes, right, "the description");
@@ -326,8 +324,7 @@ GRADED_TEST(MerkleCompare, RejectsCorruptInput,
         {"whose last hash is one byte short",
          inner.substr(0, inner.size() - 1)}};
     for (size_t size = 0; size < good.size(); size++)
-        bad.push_back({"truncated to " + std::to_string(size) + " of " +
-                           std::to_string(good.size()) + " bytes",
+        bad.push_back({Format("truncated to {} of {} bytes", size, good.size()),
                        good.substr(0, size)});
     bad.push_back({"that has a trailing byte", good + '\0'});
     for (const auto &[what, bytes] : bad)
@@ -400,9 +397,9 @@ GRADED_PROPERTY(
                                           exchange.keys.end());
 
         t.Expect(found == differ && found.size() == exchange.keys.size(),
-                 std::to_string(differ.size()) +
-                     " differing keys are found, each exactly once",
-                 std::to_string(exchange.keys.size()) + " keys were reported");
+                 Format("{} differing keys are found, each exactly once",
+                        differ.size()),
+                 Format("{} keys were reported", exchange.keys.size()));
     }
 }
 
@@ -478,25 +475,24 @@ GRADED_TEST(MerkleCost, UpdatesHashesIncrementally,
     for (const uint64_t more : {10, 90, 900, 29000}) {
         twin.PutMany(count, more, /*revision=*/1);
         count += more;
-        twin.ExpectRoot("after " + std::to_string(count) + " insertions");
+        twin.ExpectRoot(Format("after {} insertions", count));
         for (uint64_t i = 0; i < 9; i++) {
             const uint64_t before = Md5Calls(t), number = i * count / 9;
 
             if (i % 3 == 0)
                 twin.Put(ManyKey(number), ManyStored(number, /*revision=*/2));
             else if (i % 3 == 1)
-                twin.Put("new-" + std::to_string(number), "v");
+                twin.Put(Format("new-{}", number), "v");
             else
                 twin.Remove(ManyKey(number));
             Digest hash;
             t.ExpectCode(DYN_OK, twin.tree.Hash({}, &hash), "merkle_hash");
             const uint64_t calls = Md5Calls(t) - before;
             t.Expect(calls <= MERKLE_MD5_MAX,
-                     "at most " + std::to_string(MERKLE_MD5_MAX) +
-                         " calls to md5 for one update and the following "
-                         "merkle_hash, in a tree of " +
-                         std::to_string(count) + " keys",
-                     std::to_string(calls) + " calls");
+                     Format("at most {} calls to md5 for one update and the "
+                            "following merkle_hash, in a tree of {} keys",
+                            MERKLE_MD5_MAX, count),
+                     Format("{} calls", calls));
             twin.ExpectRoot("after the last update");
         }
     }

@@ -1,7 +1,8 @@
 #include "lab4-failure/outage_model.h"
 
+#include "judge/support/format.h"
+
 #include <algorithm>
-#include <cstdio>
 #include <map>
 #include <set>
 
@@ -12,10 +13,7 @@ namespace
 
 std::string TwoDecimals(double value)
 {
-    char text[32];
-
-    std::snprintf(text, sizeof text, "%.2f", value);
-    return text;
+    return Format("{:.2f}", value);
 }
 
 class OutageSimulation
@@ -139,25 +137,22 @@ class OutageSimulation
     {
         const std::vector<Attempt> &attempts = attempts_[begun_ms];
         std::string text =
-            "The request with begun_ms " + std::to_string(begun_ms) +
-            (attempts.empty() ? " was never sent." : " was sent:");
+            Format("The request with begun_ms {}{}", begun_ms,
+                   attempts.empty() ? " was never sent." : " was sent:");
 
         for (size_t i = 0; i < attempts.size() && i < OUTAGE_NODES; i++) {
             const Attempt &attempt = attempts[i];
 
-            text += "\n  after " + std::to_string(attempt.sent_ms - begun_ms) +
-                    " ms to " +
-                    (attempt.to_owner ? "owner " : "fallback node ") +
-                    std::to_string(attempt.node) +
-                    (attempt.delay_ms
-                         ? ", whose reply took " +
-                               std::to_string(*attempt.delay_ms) + " ms"
-                         : ", which never replied");
+            text += Format(
+                "\n  after {} ms to {}{}{}", attempt.sent_ms - begun_ms,
+                attempt.to_owner ? "owner " : "fallback node ", attempt.node,
+                attempt.delay_ms
+                    ? Format(", whose reply took {} ms", *attempt.delay_ms)
+                    : ", which never replied");
         }
         if (attempts.size() > OUTAGE_NODES)
-            text += "\n  and " +
-                    std::to_string(attempts.size() - OUTAGE_NODES) +
-                    " more times";
+            text +=
+                Format("\n  and {} more times", attempts.size() - OUTAGE_NODES);
         return text;
     }
 
@@ -257,8 +252,8 @@ void OutageScore::Add(const OutageScore &run)
         by_kind[i].lost += run.by_kind[i].lost;
         by_kind[i].cost += run.by_kind[i].cost;
         if (by_kind[i].example.empty() && run.by_kind[i].lost > 0)
-            by_kind[i].example = "It is from run " + std::to_string(runs) +
-                                 ". " + run.by_kind[i].example;
+            by_kind[i].example =
+                Format("It is from run {}. {}", runs, run.by_kind[i].example);
     }
 }
 
@@ -282,36 +277,31 @@ bool OutageScore::Reaches(uint64_t percent) const
 
 std::string OutageScore::Report() const
 {
-    std::string text =
-        TwoDecimals(Percent()) + " % (" + std::to_string(succeeded) + " of " +
-        std::to_string(requests) + " requests) answered, at a total cost of " +
-        TwoDecimals(TotalCost()) +
-        " per request\nMissing copies: " + std::to_string(missing_copies) +
-        "\nBudget used: " + std::to_string(Cost()) + " of " +
-        std::to_string(runs * OUTAGE_BUDGET) + " in all runs, for " +
-        std::to_string(to_owners) + " messages to owners, " +
-        std::to_string(to_fallbacks) + " to fallback nodes and " +
-        std::to_string(probes) + " probes";
+    std::string text = Format(
+        "{} % ({} of {} requests) answered, at a total cost of {} per "
+        "request\nMissing copies: {}\nBudget used: {} of {} in all runs, for "
+        "{} messages to owners, {} to fallback nodes and {} probes",
+        TwoDecimals(Percent()), succeeded, requests, TwoDecimals(TotalCost()),
+        missing_copies, Cost(), runs * OUTAGE_BUDGET, to_owners, to_fallbacks,
+        probes);
     const Losses *worst = &without_outage;
     std::string heading = "\n";
 
     if (exhausted_ms)
-        text += "\nA run exhausted its budget at " +
-                std::to_string(*exhausted_ms) + " ms. In all runs, " +
-                std::to_string(lost_to_budget) +
-                " requests were lost for lack of budget. Other losses:";
+        text += Format("\nA run exhausted its budget at {} ms. In all runs, {} "
+                       "requests were lost for lack of budget. Other losses:",
+                       *exhausted_ms, lost_to_budget);
     for (size_t i = 0; i < kOutageKinds; i++) {
         const Losses &losses = by_kind[i];
         const std::string name = NameOf(static_cast<OutageKind>(i));
 
         if (losses.requests == 0)
             continue;
-        text += "\n  " + name + ":" + std::string(14 - name.size(), ' ') +
-                std::to_string(losses.lost) + " of " +
-                std::to_string(losses.requests) + " requests lost, cost " +
-                TwoDecimals(static_cast<double>(losses.cost) /
-                            static_cast<double>(losses.requests)) +
-                " per request";
+        text += Format("\n  {}:{}{} of {} requests lost, cost {} per request",
+                       name, std::string(14 - name.size(), ' '), losses.lost,
+                       losses.requests,
+                       TwoDecimals(static_cast<double>(losses.cost) /
+                                   static_cast<double>(losses.requests)));
         if (losses.lost > worst->lost) {
             worst = &losses;
             heading = "\nAn example of a loss during " + name + ". ";

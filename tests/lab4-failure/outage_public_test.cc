@@ -40,10 +40,9 @@ void ExpectShare(Trial &t, const OutageScore &score, uint64_t target)
 
     if (score.Reaches(percent))
         return;
-    Violation violation =
-        t.ViolationOf("at least " + std::to_string(percent) +
-                          " % of requests are answered in time",
-                      score.Report());
+    Violation violation = t.ViolationOf(
+        Format("at least {} % of requests are answered in time", percent),
+        score.Report());
 
     violation.is_summary = true;
     throw violation;
@@ -54,8 +53,8 @@ void ReportLosses(Trial &t, const OutageScore &score)
 {
     const auto report = [&](const std::string &name, uint64_t part,
                             uint64_t whole) {
-        t.Measured({name, "of " + std::to_string(whole),
-                    static_cast<double>(part), Metric::kNeither});
+        t.Measured({name, Format("of {}", whole), static_cast<double>(part),
+                    Metric::kNeither});
     };
 
     report("Budget used in all runs", score.Cost(), score.runs * OUTAGE_BUDGET);

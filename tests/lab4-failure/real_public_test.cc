@@ -43,7 +43,7 @@ GRADED_REAL(RealSloppyStore, AcceptsWritesDuringAnOutage,
             "cluster accepts a put and stores it on W disks.")
 {
     RealTest store(t, FailureStore(/*nodes=*/5, /*sloppy=*/true));
-    const std::string key = "key" + std::to_string(t.Choose(1000));
+    const std::string key = Format("key{}", t.Choose(1000));
     const node_id survivor = StartOutage(store, key);
     const std::vector<std::string> values = {store.RandomValue("a")};
     std::vector<node_id> holders, silent;
@@ -80,7 +80,7 @@ GRADED_REAL(
 
     setup.handoff_ms = 5 * kTickMs;
     RealTest store(t, setup);
-    const std::string key = "key" + std::to_string(t.Choose(1000));
+    const std::string key = Format("key{}", t.Choose(1000));
     const node_id survivor = StartOutage(store, key);
     const std::string value = store.RandomValue("a");
     std::vector<node_id> running;
@@ -125,7 +125,7 @@ GRADED_REAL(RealReplicas, ConvergeWithoutReads,
     store.Isolate({first});
     // Write more keys than fit in one leaf of the Merkle tree.
     while (keys.size() < 20) {
-        keys.push_back("key" + std::to_string(keys.size()));
+        keys.push_back(Format("key{}", keys.size()));
         puts.push_back(store.BeginPut(second, keys.back(), "a"));
     }
     for (const int put : puts)

@@ -125,9 +125,9 @@ GRADED_WORLD(SloppyStore, StaysWritableWhileOwnersAreDown, /*cases=*/4,
                                 others = OthersThan(setup, owners);
     const uint32_t down = static_cast<uint32_t>(t.Between(2, 3));
     const uint64_t ms = FailoverMs(setup, down);
-    const std::string rule = "the store stays writable while " +
-                             std::to_string(down) +
-                             " of the 3 owners of a key are down";
+    const std::string rule = Format(
+        "the store stays writable while {} of the 3 owners of a key are down",
+        down);
     StoreClient client{t, &world, rule, ms};
 
     for (uint32_t i = 0; i < down; i++)
@@ -195,19 +195,17 @@ GRADED_WORLD(
         }
     }
     t.Expect(is_contacted,
-             "node " + std::to_string(stand_in) +
-                 " is contacted as the fallback node for node " +
-                 std::to_string(gone) + ", which does not reply",
+             Format("node {} is contacted as the fallback node for node {}, "
+                    "which does not reply",
+                    stand_in, gone),
              "the fallback node was not contacted");
-    const std::string rule = "node " + std::to_string(stand_in) +
-                             " is sent a \"hint\" for node " +
-                             std::to_string(gone);
+    const std::string rule =
+        Format("node {} is sent a \"hint\" for node {}", stand_in, gone);
     t.Expect(!repairs.empty(), rule, "no read repair was sent");
     for (const auto &[to, message] : repairs) {
         t.Expect(message.kind == MESSAGE_HINT && message.owner == gone, rule,
-                 std::string("\"") + message_label(message.kind) +
-                     "\" to node " + std::to_string(to) + ", owner " +
-                     std::to_string(message.owner));
+                 Format("\"{}\" to node {}, owner {}",
+                        message_label(message.kind), to, message.owner));
         ExpectSet(t, message.versions, set, "the set in the \"hint\"");
     }
     lone.Close();

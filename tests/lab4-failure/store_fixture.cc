@@ -42,7 +42,7 @@ ValuesHeld(const NodeSetup &node, const Entries &disk,
 
 std::string KeyNumber(uint64_t number)
 {
-    std::string key = "key" + std::to_string(number);
+    std::string key = Format("key{}", number);
 
     if (number % 4 == 3)
         key.resize(KEY_SIZE_MAX, '.');
@@ -131,8 +131,7 @@ void ExpectRepairedWithin(World *world, uint64_t ms, uint64_t pause_ms,
         RepairFinding finding = check();
 
         if (world->NowUs() >= deadline_us) {
-            finding.text =
-                "after " + std::to_string(ms) + " ms, " + finding.text;
+            finding.text = Format("after {} ms, {}", ms, finding.text);
             StepControl(*world).ExpectRepaired(finding, finding.node);
         }
         return finding;
@@ -225,14 +224,13 @@ OwnedMessage MessageOf(message_kind kind, uint64_t operation,
 
 std::string DescribeMessage(const OwnedMessage &message)
 {
-    std::string text = std::string("\"") + message_label(message.kind) +
-                       "\" (" + DescribeOperationNumber(message.operation);
+    std::string text = Format("\"{}\" ({}", message_label(message.kind),
+                              DescribeOperationNumber(message.operation));
 
     if (message.kind == MESSAGE_ASK_TREE || message.kind == MESSAGE_TREE) {
         text += ", range";
         for (size_t at = 0; at + 4 <= message.range.size(); at += 4)
-            text += " " +
-                    std::to_string(FromBigEndian(message.range.substr(at, 4)));
+            text += Format(" {}", FromBigEndian(message.range.substr(at, 4)));
         text += message.path.empty() ? ", the whole tree" : ", subtree ";
         for (const char digit : message.path.substr(0, 40))
             text +=
@@ -242,7 +240,7 @@ std::string DescribeMessage(const OwnedMessage &message)
     }
     if (message.kind == MESSAGE_HINT || message.kind == MESSAGE_HINTED ||
         message.kind == MESSAGE_STAND_IN)
-        text += ", owner " + std::to_string(message.owner);
+        text += Format(", owner {}", message.owner);
     return text + ")";
 }
 
@@ -252,10 +250,10 @@ std::string DescribeSent(const SentMessages &sent)
     std::string text;
 
     for (size_t i = 0; i < sent.size() && i < kMaxListed; i++)
-        text += (i > 0 ? "; " : "") + DescribeMessage(sent[i].second) +
-                " to node " + std::to_string(sent[i].first);
+        text += Format("{}{} to node {}", i > 0 ? "; " : "",
+                       DescribeMessage(sent[i].second), sent[i].first);
     if (sent.size() > kMaxListed)
-        text += "; and " + std::to_string(sent.size() - kMaxListed) + " more";
+        text += Format("; and {} more", sent.size() - kMaxListed);
     return text.empty() ? "no message" : text;
 }
 
@@ -298,10 +296,9 @@ RepairFinding RemainingHint(node_id holder, const Entries &stored)
         static_cast<node_id>(FromBigEndian(store_key.substr(1, 4)));
 
     return {Broken(rule,
-                   NodeName(holder) + " still holds a hint with " +
-                       KeyText(store_key.substr(5)) + " for " +
-                       NodeName(owner) + " (" +
-                       Count(CountHints(stored), "hint") + " left)",
+                   Format("{} still holds a hint with {} for {} ({} left)",
+                          NodeName(holder), KeyText(store_key.substr(5)),
+                          NodeName(owner), Count(CountHints(stored), "hint")),
                    store_key.substr(5)),
             owner};
 }
@@ -355,8 +352,7 @@ void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms)
 
         if (finding.verdict == Finding::Verdict::Holds)
             return;
-        finding.text =
-            std::to_string(ms) + " ms later, " + std::move(finding.text);
+        finding.text = Format("{} ms later, {}", ms, finding.text);
         if (waited >= ms) {
             // A hint that is delivered but never deleted does no harm.
             if (IsAnyHintUndelivered(*world, setup))

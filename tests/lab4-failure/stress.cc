@@ -80,9 +80,8 @@ void RunJoining(Trial &t)
 int main(int argc, char **argv)
 {
     judge::ParseOptions(&argc, argv);
-    const std::string what = ", " + std::to_string(kNodes) + " nodes, " +
-                             std::to_string(kClients) +
-                             " clients, at most 96 operations";
+    const std::string what = Format(
+        ", {} nodes, {} clients, at most 96 operations", kNodes, kClients);
     const bool sloppy = RunSeeds("sloppy" + what, RunSloppy);
 
     const bool strict = RunSeeds("strict" + what, RunStrict);

@@ -17,7 +17,7 @@ std::string ShowNodes(const std::vector<node_id> &nodes)
 
     for (size_t i = 0; i < nodes.size(); i++) {
         if (i == 20 && nodes.size() > 24)
-            return text + ", ... " + std::to_string(nodes.size()) + " nodes";
+            return Format("{}, ... {} nodes", text, nodes.size());
         text += (i > 0 ? ", " : "") + std::to_string(nodes[i]);
     }
     return nodes.empty() ? "no nodes" : text;
@@ -50,9 +50,8 @@ int StudentDetector::Asked(node_id node, uint64_t now_ms)
 int StudentDetector::AskedMany(node_id node, uint64_t now_ms, uint64_t count)
 {
     const json &answer = t_->Host().Call(
-        "detector_asked(" + Name() + ", node " + std::to_string(node) +
-            ", at " + std::to_string(now_ms) + ")" +
-            (count > 1 ? ", " + std::to_string(count) + " times" : ""),
+        Format("detector_asked({}, node {}, at {}){}", Name(), node, now_ms,
+               count > 1 ? Format(", {} times", count) : ""),
         "detector_asked_many", json::array({handle_, node, now_ms, count}),
         "detector_asked");
     const int code = AnswerCode(answer, 0);
@@ -87,10 +86,10 @@ int StudentDetector::Due(uint64_t now_ms, size_t capacity,
     const bool untouched = AnswerBool(answer, 3);
 
     t_->Host().Answered(code == DYN_OK ? ShowNodes(listed) : CodeText(code));
-    t_->Expect(count <= capacity,
-               "*count does not exceed the capacity, which is " +
-                   std::to_string(capacity),
-               std::to_string(count));
+    t_->Expect(
+        count <= capacity,
+        Format("*count does not exceed the capacity, which is {}", capacity),
+        std::to_string(count));
     ExpectUntouched(*t_, code, untouched, "detector_due");
     if (code == DYN_OK)
         *nodes = listed;

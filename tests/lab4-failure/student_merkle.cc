@@ -41,10 +41,9 @@ std::string Show(const MerkleNode &node)
     const std::string path = Hex(node.path);
 
     if (node.depth > MERKLE_DEPTH_MAX)
-        return "a subtree of depth " + std::to_string(node.depth);
+        return Format("a subtree of depth {}", node.depth);
     if (path.find_first_not_of('0', node.depth) != std::string::npos)
-        return "a subtree of depth " + std::to_string(node.depth) +
-               " and path " + path;
+        return Format("a subtree of depth {} and path {}", node.depth, path);
     return node.depth == 0 ? "the whole tree"
                            : "subtree " + path.substr(0, node.depth);
 }
@@ -92,8 +91,8 @@ std::string ShowDescription(const std::string &bytes)
                 " " + Brief(stored);
         at += 2 + size + 16;
     }
-    return at == bytes.size() ? "'L' and " + std::to_string(bytes[2]) +
-                                    (bytes[2] == 1 ? " key" : " keys") + text
+    return at == bytes.size() ? Format("'L' and {} {}{}", int{bytes[2]},
+                                       bytes[2] == 1 ? "key" : "keys", text)
                               : ShowBytes(bytes);
 }
 
@@ -118,20 +117,19 @@ int StudentMerkle::Put(const std::string &key, const std::string &stored)
 int StudentMerkle::PutMany(uint64_t first, uint64_t count, uint64_t revision)
 {
     const auto put = [&](uint64_t number) {
-        return "'key-" + std::to_string(number) + "', '" +
-               std::to_string(number) + "." + std::to_string(revision) + "'";
+        return Format("'key-{}', '{}.{}'", number, number, revision);
     };
     const json &answer = t_->Host().Call(
-        "merkle_put(" + Name() + ", " + put(first) + ")" +
-            (count > 1 ? ", and so on to " + put(first + count - 1) : ""),
+        Format("merkle_put({}, {}){}", Name(), put(first),
+               count > 1 ? ", and so on to " + put(first + count - 1) : ""),
         "merkle_put_many", json::array({handle_, first, count, revision}),
         "merkle_put");
     const int code = AnswerCode(answer, 0);
 
     t_->Host().Answered(code == DYN_OK
                             ? CodeText(code)
-                            : CodeText(code) + " from call number " +
-                                  std::to_string(AnswerUint(answer, 1)));
+                            : Format("{} from call number {}", CodeText(code),
+                                     AnswerUint(answer, 1)));
     return code;
 }
 
@@ -148,7 +146,7 @@ uint64_t StudentMerkle::Count() const
 int StudentMerkle::Hash(const MerkleNode &node, Digest *hash) const
 {
     const json &answer = t_->Host().Call(
-        "merkle_hash(" + Name() + ", " + Show(node) + ")", "merkle_hash",
+        Format("merkle_hash({}, {})", Name(), Show(node)), "merkle_hash",
         json::array({handle_, node.depth, PathOf(node), 0}));
     const int code = AnswerCode(answer, 0);
     const std::vector<uint8_t> bytes = AnswerBytes(answer, 1);
@@ -192,8 +190,8 @@ int StudentMerkle::Compare(const MerkleNode &node,
                            MerkleDifference *difference) const
 {
     const json &answer =
-        t_->Host().Call("merkle_compare(" + Name() + ", " + Show(node) + ", " +
-                            ShowDescription(description) + ")",
+        t_->Host().Call(Format("merkle_compare({}, {}, {})", Name(), Show(node),
+                               ShowDescription(description)),
                         "merkle_compare",
                         json::array({handle_, node.depth, PathOf(node),
                                      Binary(description), 0}));
@@ -207,7 +205,7 @@ int StudentMerkle::Compare(const MerkleNode &node,
     t_->Expect(listed.size() <= size_t{2} * 16, "node_count is at most 16",
                std::to_string(listed.size() / 2));
     t_->Expect(names.size() <= size_t{2} * MERKLE_LEAF_MAX,
-               "key_count is at most " + std::to_string(2 * MERKLE_LEAF_MAX),
+               Format("key_count is at most {}", 2 * MERKLE_LEAF_MAX),
                std::to_string(names.size()));
     for (size_t i = 0; i + 1 < listed.size(); i += 2) {
         const uint64_t depth = AnswerUint(listed, i);
@@ -230,7 +228,7 @@ int StudentMerkle::Compare(const MerkleNode &node,
     t_->Expect(nodes == seen.nodes.size(), "node_count is at most 16",
                std::to_string(nodes));
     t_->Expect(keys == seen.keys.size(),
-               "key_count is at most " + std::to_string(2 * MERKLE_LEAF_MAX),
+               Format("key_count is at most {}", 2 * MERKLE_LEAF_MAX),
                std::to_string(keys));
     *difference = seen;
     return code;

@@ -17,7 +17,7 @@ namespace
 
 std::string ShowTick(const OutageTick &tick)
 {
-    std::string text = "tick at " + std::to_string(tick.now_ms) + " ms";
+    std::string text = Format("tick at {} ms", tick.now_ms);
     const char *separator = ", replies from ";
 
     for (const OutageTick::Reply &reply : tick.replies)
@@ -31,9 +31,9 @@ std::string ShowMessages(const OutageTick &tick, const OutageMessages &messages)
 
     for (size_t i = 0; i < messages.sends.size(); i++)
         if (!messages.sends[i].empty())
-            text += "; request of " +
-                    std::to_string(tick.requests[i].begun_ms) + " ms to " +
-                    ShowNodes(messages.sends[i]);
+            text +=
+                Format("; request of {} ms to {}", tick.requests[i].begun_ms,
+                       ShowNodes(messages.sends[i]));
     if (!messages.probes.empty())
         text += "; probes to " + ShowNodes(messages.probes);
     return text.empty() ? "no messages" : text.substr(2);
@@ -118,17 +118,15 @@ std::vector<node_id> StudentOutage::ReadChosen(const json &answer, size_t *at,
     };
 
     if (count > OUTAGE_NODES)
-        fail(" sets *count to a number from 0 to " +
-                 std::to_string(OUTAGE_NODES),
+        fail(Format(" sets *count to a number from 0 to {}", OUTAGE_NODES),
              count == SIZE_MAX ? "*count was not set"
-                               : "*count is " + std::to_string(count));
+                               : Format("*count is {}", count));
     nodes.resize(count);
     for (node_id &node : nodes)
         node = static_cast<node_id>(AnswerUint(answer, (*at)++));
     for (const node_id node : nodes)
         if (node >= OUTAGE_NODES)
-            fail(" chooses node IDs from 0 to " +
-                     std::to_string(OUTAGE_NODES - 1),
+            fail(Format(" chooses node IDs from 0 to {}", OUTAGE_NODES - 1),
                  ShowNodes(nodes));
     return nodes;
 }

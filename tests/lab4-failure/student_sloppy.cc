@@ -17,7 +17,7 @@ std::string ShowTargets(const std::vector<target> &targets)
     for (const target &target : targets) {
         text += (text.empty() ? "" : ", ") + std::to_string(target.node);
         if (target.owner != target.node)
-            text += " for " + std::to_string(target.owner);
+            text += Format(" for {}", target.owner);
     }
     return text.empty() ? "no targets" : text;
 }
@@ -35,9 +35,9 @@ int SloppyTargets(Trial &t, const std::vector<node_id> &list,
                  (suspected[i] ? " (suspected)" : "");
     }
     const json &answer = t.Host().Call(
-        "sloppy_targets(" + (null == 1 ? "NULL" : "[" + nodes + "]") + ", " +
-            (null == 2 ? "NULL, " : "") + "n " + std::to_string(n) +
-            (null == 3 ? ", NULL)" : ")"),
+        Format("sloppy_targets({}, {}n {}{}",
+               null == 1 ? "NULL" : "[" + nodes + "]",
+               null == 2 ? "NULL, " : "", n, null == 3 ? ", NULL)" : ")"),
         "sloppy_targets", json::array({list, flags, list.size(), n, null}));
     const int code = AnswerCode(answer, 0);
     const std::vector<uint32_t> numbers = AnswerNodes(answer, 1);
@@ -46,8 +46,8 @@ int SloppyTargets(Trial &t, const std::vector<node_id> &list,
     for (size_t i = 0; i + 1 < numbers.size(); i += 2)
         found.push_back({numbers[i], numbers[i + 1]});
     t.Host().Answered(code == DYN_OK ? ShowTargets(found) : CodeText(code));
-    t.Expect(code != DYN_OK || found.size() == n,
-             std::to_string(n) + " targets", std::to_string(found.size()));
+    t.Expect(code != DYN_OK || found.size() == n, Format("{} targets", n),
+             std::to_string(found.size()));
     if (code == DYN_OK)
         *targets = found;
     return code;

@@ -25,13 +25,13 @@ json ConfigOf(const ring_config &config)
 
 std::string ShowConfig(const ring_config &config)
 {
-    std::string text = "strategy " + std::to_string(StrategyOf(config));
+    std::string text = Format("strategy {}", StrategyOf(config));
 
     if (StrategyOf(config) != RING_PARTITIONS)
-        text += ", T " + std::to_string(config.tokens);
+        text += Format(", T {}", config.tokens);
     if (StrategyOf(config) != RING_TOKENS)
-        text += ", Q " + std::to_string(config.partitions);
-    return text + ", seed " + std::to_string(config.seed);
+        text += Format(", Q {}", config.partitions);
+    return Format("{}, seed {}", text, config.seed);
 }
 
 // Parses the host's reply, which has the form [code, created, members, places,
@@ -75,23 +75,22 @@ std::string ShowEncoding(const std::string &bytes)
                            static_cast<uint32_t>(number(at + 16, 1)),
                            static_cast<uint32_t>(number(at + 17, 4))});
     }
-    return std::to_string(bytes.size()) + " bytes " + Show(changes);
+    return Format("{} bytes {}", bytes.size(), Show(changes));
 }
 
 } // namespace
 
 std::string Show(const Change &change)
 {
-    const std::string head = std::to_string(change.stamp) + " by " +
-                             std::to_string(change.by) + ": " +
-                             std::to_string(change.node);
-    const std::string weight = ", weight " + std::to_string(change.weight);
+    const std::string head =
+        Format("{} by {}: {}", change.stamp, change.by, change.node);
+    const std::string weight = Format(", weight {}", change.weight);
 
     if (change.kind == VIEW_JOIN)
         return head + " joins" + weight;
     if (change.kind == VIEW_LEAVE)
         return head + " leaves" + (change.weight != 0 ? weight : "");
-    return head + ", kind " + std::to_string(change.kind) + weight;
+    return Format("{}, kind {}{}", head, change.kind, weight);
 }
 
 std::string Show(const Changes &changes)
@@ -103,7 +102,7 @@ std::string Show(const Changes &changes)
     for (size_t i = 0; i < changes.size(); i++) {
         if (i == kFirst && changes.size() > kMaxChanges) {
             i = changes.size() - kLast;
-            text += "; (" + std::to_string(i - kFirst) + " more)";
+            text += Format("; ({} more)", i - kFirst);
         }
         text += (i > 0 ? "; " : "") + Show(changes[i]);
     }
@@ -194,7 +193,7 @@ Changes StudentView::AllChanges(size_t count) const
     Changes changes;
     const uint64_t seen = ListChanges(count + 4, &changes);
 
-    t_->Expect(seen <= count + 4, std::to_string(count) + " changes",
+    t_->Expect(seen <= count + 4, Format("{} changes", count),
                std::to_string(seen));
     return changes;
 }
@@ -204,7 +203,7 @@ std::vector<node_id> StudentView::AllMembers(size_t count) const
     std::vector<node_id> nodes;
     const uint64_t seen = ListMembers(count + 4, &nodes);
 
-    t_->Expect(seen <= count + 4, std::to_string(count) + " members",
+    t_->Expect(seen <= count + 4, Format("{} members", count),
                std::to_string(seen));
     std::sort(nodes.begin(), nodes.end());
     return nodes;
@@ -239,7 +238,7 @@ int StudentView::Ring(const ring_config &config, SeenRing *placement,
     for (const json &number : ConfigOf(config))
         arguments.push_back(number);
     const json answer =
-        t_->Host().Call("view_ring(" + Name() + ", " + ShowConfig(config) + ")",
+        t_->Host().Call(Format("view_ring({}, {})", Name(), ShowConfig(config)),
                         "view_ring", arguments);
 
     if (allocations != nullptr)
@@ -259,8 +258,7 @@ SeenRing RingOf(Trial &t, const ring_config &config, const Changes &changes)
         for (const uint32_t number : {change.kind, change.node, change.weight})
             fields.push_back(number);
         text += change.kind == VIEW_JOIN
-                    ? ", ring_join(" + node + ", weight " +
-                          std::to_string(change.weight) + ")"
+                    ? Format(", ring_join({}, weight {})", node, change.weight)
                     : ", ring_leave(" + node + ")";
     }
     arguments.push_back(fields);

@@ -45,9 +45,9 @@ void ExpectSameChanges(Trial &t, const Changes &seen, const Changes &right,
         return same < changes.size() ? Show(changes[same]) : "none";
     };
     const std::string where = right.size() > 8
-                                  ? "\nThe first difference is at index " +
-                                        std::to_string(same) + ": expected " +
-                                        at(right) + ", but got " + at(seen)
+                                  ? Format("\nThe first difference is at index "
+                                           "{}: expected {}, but got {}",
+                                           same, at(right), at(seen))
                                   : "";
 
     if (seen != right)
@@ -66,9 +66,9 @@ std::string ShowWeights(const std::string &encoding)
     if (encoding.size() < head || (encoding.size() - head) / each < count)
         return ShowBytes(encoding);
     for (size_t at = head; at < head + count * each; at += each)
-        text += (at > head ? ", " : "") +
-                std::to_string(ReadNumber(encoding, at, 4)) + " weight " +
-                std::to_string(ReadNumber(encoding, at + 4, 4));
+        text += Format("{}{} weight {}", at > head ? ", " : "",
+                       ReadNumber(encoding, at, 4),
+                       ReadNumber(encoding, at + 4, 4));
     return text.empty() ? "no nodes" : text;
 }
 
@@ -97,11 +97,12 @@ void ExpectSamePlacement(Trial &t, const SeenRing &seen, const SeenRing &right)
              "the ring's members and weights: " + weights,
              ShowWeights(seen.encoding));
     if (ours != right.places.end() && theirs != seen.places.end())
-        t.Fail("in the ring built from these joins and leaves in this order, "
-               "the first node at or after " +
-                   std::to_string(ours - right.places.begin()) +
-                   "/64 of the way around is node " + std::to_string(*ours),
-               "node " + std::to_string(*theirs));
+        t.Fail(
+            Format(
+                "in the ring built from these joins and leaves in this order, "
+                "the first node at or after {}/64 of the way around is node {}",
+                ours - right.places.begin(), *ours),
+            Format("node {}", *theirs));
     ExpectBytes(t, seen.encoding, right.encoding,
                 "the output of ring_encode for the ring");
 }
@@ -288,13 +289,14 @@ void ViewTwin::ExpectMatchesModel(const std::string &when) const
 
     ExpectChanges(when);
     ExpectBytes(*t, view.Bytes(), right,
-                "the encoding of " + view.Name() + " " + when);
+                Format("the encoding of {} {}", view.Name(), when));
     t->ExpectCode(DYN_OK, view.Hash(&hash), "view_hash");
-    t->Expect(hash == expected_hash,
-              "view_hash returns the MD5 of all " +
-                  std::to_string(right.size()) +
-                  " bytes of the view's encoding",
-              "a different hash");
+    t->Expect(
+        hash == expected_hash,
+        Format(
+            "view_hash returns the MD5 of all {} bytes of the view's encoding",
+            right.size()),
+        "a different hash");
 }
 
 void ViewTwin::ExpectRing(const ring_config &config) const

@@ -51,12 +51,12 @@ bool CheckedAdmission::Take(uint64_t now_us)
     const uint32_t slices = Slices(now_us);
     const uint64_t attempt = ++attempts_[period_];
 
-    t_.Expect(
-        admitted == (attempt <= slices),
-        "admission_take admits as many slices as this period has, which is " +
-            std::to_string(slices),
-        "call " + std::to_string(attempt) + " of the period was " +
-            (admitted ? "admitted" : "refused"));
+    t_.Expect(admitted == (attempt <= slices),
+              Format("admission_take admits as many slices as this period has, "
+                     "which is {}",
+                     slices),
+              Format("call {} of the period was {}", attempt,
+                     admitted ? "admitted" : "refused"));
     return admitted;
 }
 
@@ -79,15 +79,14 @@ uint32_t CheckedAdmission::Slices(uint64_t now_us)
         Step();
     period_ = PeriodOf(now_us);
     t_.Expect(slices >= min_ && slices <= max_,
-              "period " + std::to_string(period_) + " has " +
-                  std::to_string(min_) + " .. " + std::to_string(max_) +
-                  " slices" + previous_ + "; the percentile of the window is " +
-                  ShowUs(PercentileOfLast(config_.window)) +
-                  ", against a threshold of " + ShowUs(config_.threshold_us),
+              Format("period {} has {} .. {} slices{}; the percentile of the "
+                     "window is {}, against a threshold of {}",
+                     period_, min_, max_, previous_,
+                     ShowUs(PercentileOfLast(config_.window)),
+                     ShowUs(config_.threshold_us)),
               std::to_string(slices));
     min_ = max_ = slices;
-    previous_ = ", after " + std::to_string(slices) + " in period " +
-                std::to_string(period_);
+    previous_ = Format(", after {} in period {}", slices, period_);
     return slices;
 }
 

@@ -146,8 +146,8 @@ GRADED_TEST(AdmissionFairness, PreventsStarvation,
 
             starved = admitted ? 0 : starved + 1;
             t.Expect(starved <= patience,
-                     "at most " + std::to_string(patience) +
-                         " consecutive periods with no slices",
+                     Format("at most {} consecutive periods with no slices",
+                            patience),
                      std::to_string(starved));
         }
     }
@@ -209,16 +209,15 @@ GRADED_TEST(AdmissionFeedback, ProtectsForegroundLatency,
     const uint64_t all_us = disk_config.requests * disk_config.every_us;
 
     t.Expect(with.done_us > 0 && with.done_us <= all_us,
-             "all " + std::to_string(disk_config.slices) +
-                 " slices finish within " + std::to_string(all_us / 1000000) +
-                 " s",
+             Format("all {} slices finish within {} s", disk_config.slices,
+                    all_us / 1000000),
              with.done_us == 0 ? "some slices never started"
-                               : std::to_string(with.done_us) + " us");
+                               : Format("{} us", with.done_us));
     t.Expect(with.Percentile(950000) * 2 <= without.Percentile(950000),
-             "a 95th percentile latency that is at most half of the value "
-             "without admission control, which is " +
-                 std::to_string(without.Percentile(950000)) + " us",
-             std::to_string(with.Percentile(950000)) + " us");
+             Format("a 95th percentile latency that is at most half of the "
+                    "value without admission control, which is {} us",
+                    without.Percentile(950000)),
+             Format("{} us", with.Percentile(950000)));
 }
 
 GRADED_PROPERTY(Admission, RandomOperations, 60,

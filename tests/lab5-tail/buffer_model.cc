@@ -34,8 +34,8 @@ void CheckedBuffer::Put(const std::string &key, const std::string &value,
         return;
     }
     call("buffer_put", put);
-    t_.Expect(number == puts_.size(), "put " + std::to_string(puts_.size()),
-              "put " + std::to_string(number));
+    t_.Expect(number == puts_.size(), Format("put {}", puts_.size()),
+              Format("put {}", number));
     puts_.push_back({key, durable});
     latest_[key] = value;
 }
@@ -69,8 +69,8 @@ void CheckedBuffer::ExpectFairOrder(const std::string &key)
         if (put.stage == kDirty && put.key != key &&
             urgent.count(put.key) >= urgent.count(key) &&
             ++put.waited > 4 * capacity_)
-            t_.Fail("a dirty object waits for at most " +
-                        std::to_string(4 * capacity_) + " other writes",
+            t_.Fail(Format("a dirty object waits for at most {} other writes",
+                           4 * capacity_),
                     ShowValue(put.key) + " is still waiting");
 }
 
@@ -87,7 +87,7 @@ bool CheckedBuffer::Next()
         return false;
     }
     const std::string result =
-        "write " + ShowValue(object.key) + " = " + ShowValue(object.value);
+        Format("write {} = {}", ShowValue(object.key), ShowValue(object.value));
 
     t_.Expect(!writing_, "DYN_ENOENT, because a write is in progress", result);
     t_.Expect(dirty.count(object.key) > 0, "only dirty objects are written",
@@ -125,10 +125,10 @@ bool CheckedBuffer::Answer()
         t_.Expect(ready_.erase(*put) > 0,
                   "a durable put is acknowledged only once, after its value or "
                   "a later one is on disk",
-                  "put " + std::to_string(*put));
+                  Format("put {}", *put));
     else if (!ready_.empty())
-        t_.Fail("a durable put that is ready, such as put " +
-                    std::to_string(*ready_.begin()),
+        t_.Fail(Format("a durable put that is ready, such as put {}",
+                       *ready_.begin()),
                 "DYN_ENOENT");
     return put.has_value();
 }
@@ -140,9 +140,9 @@ void CheckedBuffer::AtRisk() const
         KeysWith([](const LoggedPut &put) { return !put.durable; }).size();
 
     t_.Expect(count == right,
-              std::to_string(right) +
-                  ", the number of objects with an acknowledged put that is "
-                  "not on disk yet",
+              Format("{}, the number of objects with an acknowledged put that "
+                     "is not on disk yet",
+                     right),
               std::to_string(count));
 }
 

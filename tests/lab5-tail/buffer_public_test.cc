@@ -232,7 +232,7 @@ GRADED_TEST(BufferCrash, LosesNothingUnderLoad,
 {
     BufferedNode node(t, /*capacity=*/300);
     const std::string prefix(300, 'k'), large(70000, 'v');
-    const auto key = [](int i) { return "key " + std::to_string(i % 310); };
+    const auto key = [](int i) { return Format("key {}", i % 310); };
 
     node.Put(prefix + "1", large + "1", /*durable=*/true);
     node.Put(prefix + "2", large + "2");

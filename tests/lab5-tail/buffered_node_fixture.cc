@@ -93,7 +93,7 @@ bool BufferedNode::Acknowledge()
         return false;
     t_.Expect(puts_.count(*number) > 0,
               "buffer_answer returns the number of an accepted put",
-              "put " + std::to_string(*number));
+              Format("put {}", *number));
     waiting_.erase(*number);
     const auto &[key, count] = puts_[*number];
     Key &state = keys_[key];
@@ -130,8 +130,7 @@ void BufferedNode::Drain()
                        "once nothing is left to write, the disk holds");
     if (!waiting_.empty())
         t_.Fail("every durable put is eventually acknowledged",
-                "put " + std::to_string(*waiting_.begin()) +
-                    " is still waiting");
+                Format("put {} is still waiting", *waiting_.begin()));
 }
 
 } // namespace judge

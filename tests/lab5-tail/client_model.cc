@@ -62,10 +62,10 @@ uint64_t CheckedClient::Next() const
     t_.Expect(
         std::max(at_us, now_us_) >= earliest &&
             at_us <= std::max(latest, now_us_),
-        "the next poll is due between " + ShowUs(earliest) + " and " +
-            ShowUs(latest) + "; the last poll was sent at " +
-            ShowUs(*last_poll_us_) +
-            (poll_in_flight_ ? " and is unanswered" : " and was answered"),
+        Format("the next poll is due between {} and {}; the last poll was sent "
+               "at {} {}",
+               ShowUs(earliest), ShowUs(latest), ShowUs(*last_poll_us_),
+               poll_in_flight_ ? "and is unanswered" : "and was answered"),
         ShowUs(at_us));
     return at_us;
 }
@@ -150,7 +150,7 @@ StartedGet CheckedClient::Start(uint32_t partition)
     for (LoggedGet &earlier : gets_) {
         if (earlier.number == get.number)
             t_.Fail("a number that no earlier get has had",
-                    "get " + std::to_string(get.number));
+                    Format("get {}", get.number));
         if (earlier.partition == partition) {
             earlier.binding = false;
             get.binding = get.binding && !earlier.open;
@@ -285,13 +285,13 @@ CoordinationLatencies CompareCoordination(Trial &t, uint64_t gets)
         }
         t.ExpectCode(DYN_OK, client.Get(partition, &get), "client_get");
         t.Expect(get.nodes.size() == n, "client_get returns all 3 replicas",
-                 std::to_string(get.nodes.size()) + " nodes");
+                 Format("{} nodes", get.nodes.size()));
         for (const uint32_t node : get.nodes) {
             // The host is untrusted, so validate the node before using it as an
             // index.
             t.Expect(node < nodes,
                      "client_get returns only members, which are nodes 0 to 4",
-                     "node " + std::to_string(node));
+                     Format("node {}", node));
             answers.emplace_back(2 * hop_us + service_us[node], node);
         }
         std::sort(answers.begin(), answers.end());
@@ -303,8 +303,8 @@ CoordinationLatencies CompareCoordination(Trial &t, uint64_t gets)
                 by_client.push_back(answers[a].first);
         }
         t.Expect(over, "the get completes once R replicas have replied",
-                 "the get is still in progress after " +
-                     std::to_string(answers.size()) + " replies");
+                 Format("the get is still in progress after {} replies",
+                        answers.size()));
         // With server-driven coordination, the get first goes to a random node,
         // which then queries the replicas.
         const uint64_t coordinator = rng() % nodes;

@@ -337,10 +337,10 @@ GRADED_TEST(
     const auto compare = [&t](const std::string &what, uint64_t client_us,
                               uint64_t server_us) {
         t.Expect(client_us * 2 < server_us,
-                 what + " below " + std::to_string(server_us / 2) +
-                     " us, which is half of the " + std::to_string(server_us) +
-                     " us measured through a load balancer",
-                 std::to_string(client_us) + " us");
+                 Format("{} below {} us, which is half of the {} us measured "
+                        "through a load balancer",
+                        what, server_us / 2, server_us),
+                 Format("{} us", client_us));
     };
 
     compare("a mean latency", mean(latencies.by_client),

@@ -10,8 +10,7 @@ namespace
 
 std::string Pages(uint32_t calls)
 {
-    return "pages with " + std::to_string(calls) +
-           (calls == 1 ? " call" : " calls");
+    return Format("pages with {} {}", calls, calls == 1 ? "call" : "calls");
 }
 
 } // namespace
@@ -26,11 +25,10 @@ void ExpectPagesOver(const HistogramTwin &call, uint32_t calls, uint64_t us)
     t.ExpectCode(DYN_OK, call.seen.FanoutOver(calls, us, &share),
                  "fanout_over");
     t.Expect(std::fabs(share - right) <= right * 1e-3,
-             "a fraction of " + ShowReal(right, 10) + " of " + Pages(calls) +
-                 " take longer than " + std::to_string(us) +
-                 " us, because the probability that a single call takes that "
-                 "long is " +
-                 ShowReal(slow_calls, 6),
+             Format("a fraction of {} of {} take longer than {} us, because "
+                    "the probability that a single call takes that long is {}",
+                    ShowReal(right, 10), Pages(calls), us,
+                    ShowReal(slow_calls, 6)),
              ShowReal(share, 10));
 }
 
@@ -52,7 +50,7 @@ void ExpectPagePercentile(const HistogramTwin &call, uint32_t calls,
              ShowShare(per_million) + " of " + Pages(calls) + " take at most " +
                  (min_us == max_us ? "" : ShowUs(min_us) + " .. ") +
                  ShowUs(max_us) + ", to within 1 %",
-             std::to_string(us) + " us");
+             Format("{} us", us));
 }
 
 void ExpectBudget(Trial &t, uint32_t calls, uint32_t per_million)
@@ -64,9 +62,8 @@ void ExpectBudget(Trial &t, uint32_t calls, uint32_t per_million)
     t.ExpectCode(DYN_OK, StudentBudget(t, calls, per_million, &slow),
                  "fanout_budget");
     t.Expect(std::fabs(slow - right) <= 1 + right * 1e-3,
-             "about " + ShowReal(right, 6) +
-                 " slow calls per million, which make " +
-                 ShowShare(per_million) + " of " + Pages(calls) + " slow",
+             Format("about {} slow calls per million, which make {} of {} slow",
+                    ShowReal(right, 6), ShowShare(per_million), Pages(calls)),
              std::to_string(slow));
 }
 

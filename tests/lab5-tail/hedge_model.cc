@@ -47,10 +47,9 @@ void CheckedHedge::ExpectNoneDueBefore(uint64_t at_us,
     for (size_t i = 0; i < reads_.size() && min_credit_ >= kHedgeCost; i++)
         if (const Read &read = reads_[i];
             read.must_hedge && std::max(read.latest_us, now_us_) < at_us)
-            t_.Fail("a hedged request is due by " + ShowUs(read.latest_us) +
-                        ", when the delay of read " + std::to_string(i) +
-                        " has expired; the credit is at least " +
-                        std::to_string(min_credit_),
+            t_.Fail(Format("a hedged request is due by {}, when the delay of "
+                           "read {} has expired; the credit is at least {}",
+                           ShowUs(read.latest_us), i, min_credit_),
                     result);
 }
 
@@ -63,8 +62,8 @@ uint64_t CheckedHedge::Begin(uint64_t now_us,
 
     Advance(now_us);
     call("hedge_begin", [&] { return seen.Begin(now_us, replicas, &number); });
-    t_.Expect(number == reads_.size(), "read " + std::to_string(reads_.size()),
-              "read " + std::to_string(number));
+    t_.Expect(number == reads_.size(), Format("read {}", reads_.size()),
+              Format("read {}", number));
     for (size_t age = 0; age <= HEDGE_LEARNED && age < delays_.size(); age++)
         AllowDelay(read, first_.Count() - age);
     reads_.push_back(read);
@@ -91,9 +90,9 @@ bool CheckedHedge::Due(uint64_t now_us)
                     "DYN_ENOENT");
         return false;
     }
-    const std::string result = "a hedged request to replica " +
-                               std::to_string(request.replica) + " for read " +
-                               std::to_string(request.read);
+    const std::string result =
+        Format("a hedged request to replica {} for read {}", request.replica,
+               request.read);
 
     t_.Expect(request.read < reads_.size() && reads_[request.read].may_hedge,
               "a read is hedged at most once, and only if it has a second "
@@ -109,10 +108,10 @@ bool CheckedHedge::Due(uint64_t now_us)
         "the read is not hedged during its delay, which lasts at least until " +
             ShowUs(read.earliest_us),
         result);
-    t_.Expect(max_credit_ >= kHedgeCost,
-              "DYN_ENOENT, because the credit is at most " +
-                  std::to_string(max_credit_),
-              result);
+    t_.Expect(
+        max_credit_ >= kHedgeCost,
+        Format("DYN_ENOENT, because the credit is at most {}", max_credit_),
+        result);
     read.may_hedge = read.must_hedge = false;
     read.in_flight.insert(request.replica);
     min_credit_ -= std::min(min_credit_, kHedgeCost);
@@ -197,10 +196,10 @@ void CheckedHedge::ExpectCoordinator(uint32_t replica) const
 {
     const std::optional<uint32_t> chosen = seen.Coordinator();
 
-    t_.Expect(chosen == replica,
-              "replica " + std::to_string(replica) +
-                  ", which has just sent a read's first reply",
-              chosen ? "replica " + std::to_string(*chosen) : "DYN_ENOENT");
+    t_.Expect(
+        chosen == replica,
+        Format("replica {}, which has just sent a read's first reply", replica),
+        chosen ? Format("replica {}", *chosen) : "DYN_ENOENT");
 }
 
 // ---- Simulated workloads ----
@@ -283,8 +282,8 @@ class HedgeSimulation
                 hedge_->Begin(now_, {first, (first + 1) % 3, (first + 2) % 3},
                               &read),
                 "hedge_begin");
-        t_.Expect(read == begun_, "read " + std::to_string(begun_),
-                  "read " + std::to_string(read));
+        t_.Expect(read == begun_, Format("read {}", begun_),
+                  Format("read {}", read));
         in_flight_.emplace(now_ + workload_.service(begun_, first, now_),
                            begun_, first);
         begun_++;
@@ -301,18 +300,18 @@ class HedgeSimulation
                 break;
             t_.Expect(due->read < begun_ && !answered_[due->read],
                       "hedge_due returns a read that has no reply yet",
-                      "read " + std::to_string(due->read));
+                      Format("read {}", due->read));
             // The host is untrusted, so validate the replica before using it as
             // an index.
             t_.Expect(due->replica < 3 && due->replica != due->read % 3,
                       "the request goes to one of the read's other replicas",
-                      "replica " + std::to_string(due->replica));
+                      Format("replica {}", due->replica));
             asked++;
             result_.hedges++;
             t_.Expect(result_.hedges <= workload_.reads,
                       "each read sends at most one hedged request",
-                      std::to_string(result_.hedges) + " hedged requests for " +
-                          std::to_string(workload_.reads) + " reads");
+                      Format("{} hedged requests for {} reads", result_.hedges,
+                             workload_.reads));
             in_flight_.emplace(
                 now_ + workload_.service(due->read, due->replica, now_),
                 due->read, due->replica);

@@ -217,8 +217,7 @@ void ExpectWithinBudget(Trial &t, const WorkloadResult &result, uint32_t budget)
     const uint64_t allowed = (reads * budget + HEDGE_CREDIT) / 1000;
 
     t.Expect(result.hedges <= allowed,
-             "at most " + std::to_string(allowed) + " hedged requests for " +
-                 std::to_string(reads) + " reads",
+             Format("at most {} hedged requests for {} reads", allowed, reads),
              std::to_string(result.hedges));
 }
 
@@ -248,11 +247,10 @@ GRADED_TEST(HedgeTail, ReducesTailLatency,
 
     ExpectWithinBudget(t, with, /*budget=*/100);
     t.Expect(quick * 5 <= slow,
-             "a 99.9th percentile latency of at most " +
-                 std::to_string(slow / 5) + " us, which is a fifth of the " +
-                 std::to_string(slow) + " us measured without hedging",
-             std::to_string(quick) + " us, with " +
-                 std::to_string(with.hedges) + " hedged requests");
+             Format("a 99.9th percentile latency of at most {} us, which is a "
+                    "fifth of the {} us measured without hedging",
+                    slow / 5, slow),
+             Format("{} us, with {} hedged requests", quick, with.hedges));
 }
 
 // The replicas are overloaded, so each extra request delays all later requests.

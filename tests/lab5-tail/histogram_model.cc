@@ -153,15 +153,15 @@ static std::string ShowHistogram(const std::string &bytes, size_t from)
         return std::to_string(
             FromBigEndian(std::string_view(bytes).substr(at, size)));
     };
-    std::string text = std::to_string(bytes.size()) + " bytes";
+    std::string text = Format("{} bytes", bytes.size());
     size_t at = from < 20 ? 20 : from - from % 10;
 
     if (bytes.size() < 20)
         return text;
-    text += ": minimum " + number(0, 8) + " us, maximum " + number(8, 8) +
-            " us, " + number(16, 4) + " buckets" + (at > 20 ? ", ..." : "");
+    text += Format(": minimum {} us, maximum {} us, {} buckets{}", number(0, 8),
+                   number(8, 8), number(16, 4), at > 20 ? ", ..." : "");
     for (int shown = 0; shown < 6 && at + 10 <= bytes.size(); shown++, at += 10)
-        text += ", " + number(at + 2, 8) + " in bucket " + number(at, 2);
+        text += Format(", {} in bucket {}", number(at + 2, 8), number(at, 2));
     return text + (at < bytes.size() ? ", ..." : "");
 }
 
@@ -175,8 +175,8 @@ void ExpectEncoding(Trial &t, const std::string &seen,
 
     if (seen != expected)
         t.Fail(what + ": " + ShowHistogram(expected, same),
-               ShowHistogram(seen, same) + "\nFirst difference at offset " +
-                   std::to_string(same));
+               Format("{}\nFirst difference at offset {}",
+                      ShowHistogram(seen, same), same));
 }
 
 bool IsNear(uint64_t seen, uint64_t expected)
@@ -223,7 +223,7 @@ void HistogramTwin::ExpectCount(const std::string &when) const
     const uint64_t count = seen.Count();
 
     t->Expect(count == model.Count(),
-              "the count is " + std::to_string(model.Count()) + " " + when,
+              Format("the count is {} {}", model.Count(), when),
               std::to_string(count));
 }
 
@@ -234,21 +234,21 @@ void HistogramTwin::ExpectPercentile(uint32_t per_million) const
     t->ExpectCode(DYN_OK, seen.Percentile(per_million, &us),
                   "histogram_percentile");
     const uint64_t right = model.Percentile(per_million);
-    const std::string name = "the " + ShowShare(per_million) + " quantile of " +
-                             std::to_string(model.Count()) + " requests";
+    const std::string name = Format("the {} quantile of {} requests",
+                                    ShowShare(per_million), model.Count());
     if (per_million == 0 || per_million == 1000000)
-        t->Expect(us == right,
-                  std::string(per_million == 0 ? "the exact minimum"
-                                               : "the exact maximum") +
-                      " latency, " + std::to_string(right) + " us",
-                  std::to_string(us) + " us");
-    t->Expect(
-        IsNear(us, right),
-        name + " is " + std::to_string(right) +
-            (right < 100
-                 ? " us exactly, because 1 % of that is less than 1 us"
-                 : " us, plus or minus " + std::to_string(right / 100) + " us"),
-        std::to_string(us) + " us");
+        t->Expect(
+            us == right,
+            Format("{} latency, {} us",
+                   per_million == 0 ? "the exact minimum" : "the exact maximum",
+                   right),
+            Format("{} us", us));
+    t->Expect(IsNear(us, right),
+              Format("{} is {}{}", name, right,
+                     right < 100
+                         ? " us exactly, because 1 % of that is less than 1 us"
+                         : Format(" us, plus or minus {} us", right / 100)),
+              Format("{} us", us));
 }
 
 void HistogramTwin::ExpectPercentiles(const std::vector<uint32_t> &shares) const
@@ -276,11 +276,12 @@ void HistogramTwin::ExpectOver(uint64_t us) const
     const uint64_t over = seen.Over(us), right = model.Over(us);
     const uint64_t bucket = BucketOf(us);
 
-    t->Expect(over == right,
-              std::to_string(right) + " requests are in buckets above bucket " +
-                  std::to_string(bucket) + ", which ends at " +
-                  std::to_string(BucketMax(bucket)) + " us",
-              std::to_string(over));
+    t->Expect(
+        over == right,
+        Format(
+            "{} requests are in buckets above bucket {}, which ends at {} us",
+            right, bucket, BucketMax(bucket)),
+        std::to_string(over));
 }
 
 void HistogramTwin::ExpectMatchesModel(const std::string &when) const
@@ -308,10 +309,10 @@ void ExpectTimes(Trial &t, const StudentHistogram &seen,
 {
     const uint64_t count = seen.Count();
 
-    t.Expect(count == right.Count(),
-             std::to_string(right.Count()) + " samples in " + what +
-                 ", measured " + interval,
-             std::to_string(count));
+    t.Expect(
+        count == right.Count(),
+        Format("{} samples in {}, measured {}", right.Count(), what, interval),
+        std::to_string(count));
     if (count == 0)
         return;
     for (const uint32_t share : {0u, 500000u, 990000u, 1000000u}) {
@@ -325,9 +326,9 @@ void ExpectTimes(Trial &t, const StudentHistogram &seen,
         t.ExpectCode(DYN_OK, seen.Percentile(share, &us),
                      "histogram_percentile");
         t.Expect(IsNear(us, exact),
-                 which + " of " + what + " (measured " + interval + ") is " +
-                     std::to_string(exact) + " us, to within 1 %",
-                 std::to_string(us) + " us");
+                 Format("{} of {} (measured {}) is {} us, to within 1 %", which,
+                        what, interval, exact),
+                 Format("{} us", us));
     }
 }
 

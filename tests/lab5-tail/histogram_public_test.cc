@@ -20,10 +20,9 @@ void ExpectBucket(Trial &t, uint64_t us)
         t.ExpectCode(DYN_OK, DYN_ETODO, "histogram_bucket");
     }
     t.Expect(seen == right,
-             "bucket " + std::to_string(right) + ", which covers " +
-                 std::to_string(BucketMin(right)) + " .. " +
-                 std::to_string(BucketMax(right)) + " us",
-             "bucket " + std::to_string(seen));
+             Format("bucket {}, which covers {} .. {} us", right,
+                    BucketMin(right), BucketMax(right)),
+             Format("bucket {}", seen));
 }
 
 void ExpectBounds(Trial &t, uint64_t bucket)
@@ -33,9 +32,8 @@ void ExpectBounds(Trial &t, uint64_t bucket)
     t.ExpectCode(DYN_OK, StudentBounds(t, bucket, &min_us, &max_us),
                  "histogram_bounds");
     t.Expect(min_us == BucketMin(bucket) && max_us == BucketMax(bucket),
-             std::to_string(BucketMin(bucket)) + " .. " +
-                 std::to_string(BucketMax(bucket)) + " us",
-             std::to_string(min_us) + " .. " + std::to_string(max_us) + " us");
+             Format("{} .. {} us", BucketMin(bucket), BucketMax(bucket)),
+             Format("{} .. {} us", min_us, max_us));
 }
 
 GRADED_TEST(HistogramBuckets, ExactBelow128,

@@ -44,17 +44,16 @@ bool CheckedLoad::Due(uint64_t now_us)
     now_us_ = now_us;
     if (!call.Found("load_due", [&] { return seen.Due(now_us, &sent); })) {
         t_.Expect(!CanSend(now_us),
-                  "request " + std::to_string(sent_us_.size()) +
-                      " is sent as soon as it is due (at " +
-                      ShowUs(DueTime(sent_us_.size())) +
-                      ") and a connection is free",
+                  Format("request {} is sent as soon as it is due (at {}) and "
+                         "a connection is free",
+                         sent_us_.size(), ShowUs(DueTime(sent_us_.size()))),
                   "nothing to send (DYN_ENOENT)");
         return false;
     }
     if (const char *rule = Forbids(sent))
-        t_.Fail(rule, "request " + std::to_string(sent.request) + " (due at " +
-                          ShowUs(DueTime(sent.request)) + ") on connection " +
-                          std::to_string(sent.connection));
+        t_.Fail(rule,
+                Format("request {} (due at {}) on connection {}", sent.request,
+                       ShowUs(DueTime(sent.request)), sent.connection));
     sent_us_.push_back(now_us);
     in_flight_.push_back(sent);
     return true;
@@ -69,17 +68,16 @@ void CheckedLoad::SendAll(uint64_t now_us)
 void CheckedLoad::Next() const
 {
     const std::optional<uint64_t> at_us = seen.Next();
-    const std::string text =
-        at_us ? std::to_string(*at_us) + " us" : "DYN_ENOENT";
+    const std::string text = at_us ? Format("{} us", *at_us) : "DYN_ENOENT";
 
     if (CanSend(UINT64_MAX)) {
         const uint64_t due_us = DueTime(sent_us_.size());
 
-        t_.Expect(at_us &&
-                      std::max(*at_us, now_us_) == std::max(due_us, now_us_),
-                  "load_next reports the due time of the next request, " +
-                      std::to_string(due_us) + " us",
-                  text);
+        t_.Expect(
+            at_us && std::max(*at_us, now_us_) == std::max(due_us, now_us_),
+            Format("load_next reports the due time of the next request, {} us",
+                   due_us),
+            text);
     } else {
         t_.Expect(!at_us,
                   "DYN_ENOENT, because no connection is free or all "
@@ -111,9 +109,8 @@ void CheckedLoad::Late(uint64_t now_us) const
         if (IsOverdue(sent_us_.size() + right + bit - 1, now_us))
             right += bit;
     t_.Expect(late == right,
-              std::to_string(right) +
-                  ", the number of unsent requests that are due by " +
-                  std::to_string(now_us) + " us",
+              Format("{}, the number of unsent requests that are due by {} us",
+                     right, now_us),
               std::to_string(late));
 }
 

@@ -235,7 +235,7 @@ GRADED_TEST(
     });
     // The last puts overwrite objects, one of which is being written.
     for (uint64_t i = 0; i < kEnoughToGrow + 2; i++) {
-        key = "key " + std::to_string(i % kEnoughToGrow);
+        key = Format("key {}", i % kEnoughToGrow);
         for (const bool durable : {false, true})
             buffer.Put(key, std::to_string(i), durable);
         buffer.Next();

@@ -33,18 +33,16 @@ std::optional<StartedGet> QuorumReader::Get(uint32_t partition)
     const std::set<uint32_t> replicas(first, first + newest_->n);
     for (const uint32_t node : begun.nodes)
         if (replicas.count(node) == 0)
-            FailStale("the get queries only the replicas of partition " +
-                          std::to_string(partition) +
-                          " in the newest view, which has stamp " +
-                          std::to_string(newest_->stamp) + ": " +
-                          ShowNodes({first, first + newest_->n}),
+            FailStale(Format("the get queries only the replicas of partition "
+                             "{} in the newest view, which has stamp {}: {}",
+                             partition, newest_->stamp,
+                             ShowNodes({first, first + newest_->n})),
                       ShowNodes(begun.nodes));
     t_.Expect(!begun.nodes.empty(), "the get queries its replicas", "no nodes");
     if (gets_.count(begun.get) > 0)
         FailStale("a new number for this get, so that it cannot take the "
                   "replies to an earlier get for its own",
-                  "get " + std::to_string(begun.get) +
-                      ", which has been used before");
+                  Format("get {}, which has been used before", begun.get));
     gets_[begun.get] = {{begun.nodes.begin(), begun.nodes.end()}, {}};
     return begun;
 }
@@ -63,11 +61,11 @@ void QuorumReader::Answer(uint64_t get, uint32_t node)
     if (replies.queried.count(node) > 0)
         replies.replied.insert(node);
     if (over && replies.open && replies.replied.size() < r_)
-        FailStale("get " + std::to_string(get) + " completes only when " +
-                      std::to_string(r_) +
-                      " different replicas that it queried have replied",
-                  "*over is true, but the number of such replies is " +
-                      std::to_string(replies.replied.size()));
+        FailStale(Format("get {} completes only when {} different replicas "
+                         "that it queried have replied",
+                         get, r_),
+                  Format("*over is true, but the number of such replies is {}",
+                         replies.replied.size()));
     replies.open = replies.open && !over;
 }
 

@@ -32,8 +32,7 @@ uint64_t Exponential(double mean, uint64_t random)
 
 std::string ShowMs(uint64_t us)
 {
-    return std::to_string(us / 1000) + "." + std::to_string(us / 100 % 10) +
-           " ms";
+    return Format("{}.{} ms", us / 1000, us / 100 % 10);
 }
 
 RaceStore::RaceStore(Trial &t, uint32_t nodes, uint32_t replicas)
@@ -187,13 +186,13 @@ class RaceSimulation
 
         if (!wakes && next_get_us == UINT64_MAX && next_reply_us == UINT64_MAX)
             t_.Fail("every get is eventually sent to a node",
-                    "get " + std::to_string(gets_.begin()->first) +
-                        " has not been sent, and race_next reports no "
-                        "wake-up time");
+                    Format("get {} has not been sent, and race_next reports no "
+                           "wake-up time",
+                           gets_.begin()->first));
         t_.Expect(!wakes || *next_us_ <= now_ + 60 * 1000 * 1000,
                   "race_next reports a time at most one minute away",
-                  "at " + std::to_string(now_) + " us, race_next reported " +
-                      std::to_string(next_us_.value_or(0)) + " us");
+                  Format("at {} us, race_next reported {} us", now_,
+                         next_us_.value_or(0)));
         now_ = std::max(now_, wakes ? *next_us_
                                     : std::min(next_get_us, next_reply_us));
         if (wakes)
@@ -224,11 +223,11 @@ class RaceSimulation
             *requests.next_us <= now_)
             t_.Fail("after a wake-up that sends nothing, race_next reports a "
                     "time in the future",
-                    std::to_string(*requests.next_us) +
-                        " us, so the client would spin forever");
+                    Format("{} us, so the client would spin forever",
+                           *requests.next_us));
         if (requests.asks.empty() && ++idle_wakeups_ > 50000)
             t_.Fail("at most 50,000 wake-ups send nothing",
-                    "another one at " + std::to_string(now_) + " us");
+                    Format("another one at {} us", now_));
         Take(requests);
     }
 
@@ -278,7 +277,7 @@ class RaceSimulation
     void Ask(uint64_t number, uint32_t node)
     {
         const auto get = gets_.find(number);
-        const std::string name = "get " + std::to_string(number);
+        const std::string name = Format("get {}", number);
 
         t_.Expect(get != gets_.end() && get->second.answers == 0,
                   "race_ask returns a get that has started and has no reply "
@@ -288,12 +287,12 @@ class RaceSimulation
         std::vector<Asked> &asked = get->second.asked;
         t_.Expect(std::count(nodes.begin(), nodes.end(), node) > 0,
                   name + " is sent to one of its replicas: " + AnyOf(nodes),
-                  "node " + std::to_string(node));
+                  Format("node {}", node));
         t_.Expect(
             std::none_of(asked.begin(), asked.end(),
                          [node](const Asked &a) { return a.node == node; }),
             name + " is sent to each node at most once",
-            "node " + std::to_string(node) + " again");
+            Format("node {} again", node));
         asked.push_back({node, now_, busy_.at(node)++});
         result_.requests++;
         in_flight_.emplace(store_.ReplyTime(number, node, now_), number, node);
@@ -302,17 +301,16 @@ class RaceSimulation
     // Explains the latency of a get that has just received its first reply.
     std::string DescribeGet(uint64_t number, const Get &get) const
     {
-        std::string text = "get " + std::to_string(number) + " took " +
-                           ShowMs(now_ - get.begun_us) + ". It started at " +
-                           ShowMs(get.begun_us);
+        std::string text =
+            Format("get {} took {}. It started at {}", number,
+                   ShowMs(now_ - get.begun_us), ShowMs(get.begun_us));
 
         for (const Asked &asked : get.asked) {
             const uint64_t paused_us =
                 store_.PausedUs(asked.node, asked.at_us, now_);
 
-            text += " and queried node " + std::to_string(asked.node) + " at " +
-                    ShowMs(asked.at_us) + " (queue length " +
-                    std::to_string(asked.queued);
+            text += Format(" and queried node {} at {} (queue length {}",
+                           asked.node, ShowMs(asked.at_us), asked.queued);
             if (paused_us > 0)
                 text += ", paused for " + ShowMs(paused_us);
             text += ")";

@@ -115,11 +115,10 @@ GRADED_RACE(Race, MeetsTailLatencyTarget,
 
     t.Expect(TailCostUs(seen) <= max_us,
              "a tail cost of at most " + ShowMs(max_us),
-             ShowMs(TailCostUs(seen)) + ", from a 99.9th percentile of " +
-                 ShowMs(seen.Percentile(999000)) + " and " +
-                 std::to_string(seen.requests) + " requests for " +
-                 std::to_string(seen.latencies_us.size()) +
-                 " gets. Slowest get: " + seen.slowest);
+             Format("{}, from a 99.9th percentile of {} and {} requests for {} "
+                    "gets. Slowest get: {}",
+                    ShowMs(TailCostUs(seen)), ShowMs(seen.Percentile(999000)),
+                    seen.requests, seen.latencies_us.size(), seen.slowest));
 }
 
 GRADED_RACE(
@@ -138,11 +137,10 @@ GRADED_RACE(
                 Metric::kMost});
     ReportOtherMetrics(t, seen);
     t.Expect(rate(seen) >= min_rate,
-             "at least " + std::to_string(min_rate) +
-                 " gets per second complete within 25 ms; a client that "
-                 "queries only the first replica achieves " +
-                 std::to_string(rate(baseline)),
-             std::to_string(rate(seen)) + ". Slowest get: " + seen.slowest);
+             Format("at least {} gets per second complete within 25 ms; a "
+                    "client that queries only the first replica achieves {}",
+                    min_rate, rate(baseline)),
+             Format("{}. Slowest get: {}", rate(seen), seen.slowest));
 }
 
 } // namespace

@@ -61,9 +61,9 @@ class Nodes
             const auto answer = connections_.at(request.node).Wait();
 
             if (!answer || answer->kind == RespReply::Kind::Error)
-                throw InfraError("the built-in program on node " +
-                                 std::to_string(request.node) +
-                                 " failed to serve a request");
+                throw InfraError(Format(
+                    "the built-in program on node {} failed to serve a request",
+                    request.node));
             replies.push_back(request);
         }
         return replies;
@@ -105,7 +105,7 @@ constexpr uint64_t kPauseUs = 200 * kMs, kResumeUs = 700 * kMs;
 
 std::string KeyOf(uint64_t request)
 {
-    return "request" + std::to_string(request);
+    return Format("request{}", request);
 }
 
 // Runs the load to completion, pausing and resuming the node along the way.
@@ -153,7 +153,7 @@ GRADED_REAL(RealLoad, SendsAndCountsEveryRequestOnce,
             throw InfraError("node 1 has exited");
         t.Expect(stored->text == "sent",
                  "the node has received all 100 requests",
-                 "the node never received request " + std::to_string(request));
+                 Format("the node never received request {}", request));
     }
     for (const bool service : {false, true}) {
         const uint64_t count =
@@ -162,7 +162,7 @@ GRADED_REAL(RealLoad, SendsAndCountsEveryRequestOnce,
         t.Expect(count == kLoad.requests,
                  std::string(service ? "load_service" : "load_latency") +
                      " has 100 requests",
-                 std::to_string(count) + " requests");
+                 Format("{} requests", count));
     }
 }
 
@@ -230,7 +230,7 @@ GRADED_REAL(
     };
 
     for (const node_id paused : nodes.cluster.Nodes()) {
-        const std::string name = "node " + std::to_string(paused);
+        const std::string name = Format("node {}", paused);
         node_id coordinator = 0;
 
         nodes.cluster.Pause(paused);
@@ -242,8 +242,7 @@ GRADED_REAL(
         t.Expect(coordinator != paused && coordinator >= 1 && coordinator <= 3,
                  "the next put goes to a running replica, since " + name +
                      " is paused",
-                 "client_coordinator chose node " +
-                     std::to_string(coordinator));
+                 Format("client_coordinator chose node {}", coordinator));
         nodes.cluster.Resume(paused);
     }
     nodes.cluster.Pause(1);
@@ -278,9 +277,8 @@ GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
         const uint64_t count = hedge.Latency().Count();
 
         t.Expect(count == reads,
-                 "hedge_latency has " + std::to_string(reads) + " reads " +
-                     when,
-                 std::to_string(count) + " reads");
+                 Format("hedge_latency has {} reads {}", reads, when),
+                 Format("{} reads", count));
     };
 
     nodes.cluster.Pause(1);
@@ -297,14 +295,14 @@ GRADED_REAL(RealHedge, BypassesAPausedReplicaWithinItsBudget,
                      "hedge_due returned a 21st hedged request");
             t.Expect(second->replica == 2,
                      "the hedged request goes to replica 2",
-                     "replica " + std::to_string(second->replica));
+                     Format("replica {}", second->replica));
             nodes.Send(2, second->read, {"GET", "cart"});
         }
         collect();
     }
     t.Expect(hedged_requests >= 9,
              "the budget of about 10 hedged requests is used",
-             std::to_string(hedged_requests) + " hedged requests");
+             Format("{} hedged requests", hedged_requests));
     expect_complete(hedged_requests, "while node 1 is paused");
     nodes.cluster.Resume(1);
     collect();
@@ -323,11 +321,11 @@ GRADED_REAL(RealShop, LosesNoItems,
     const ItemFindings &items = record.items;
     const size_t changes = record.replies.size();
 
-    t.Expect(20 * (items.added + items.removed) >= 19 * changes,
-             "at least 95 % of the changes succeed, however long they take",
-             std::to_string(items.added + items.removed) + " of " +
-                 std::to_string(changes) +
-                 " succeeded. Repeat a failed get or put on another node");
+    t.Expect(
+        20 * (items.added + items.removed) >= 19 * changes,
+        "at least 95 % of the changes succeed, however long they take",
+        Format("{} of {} succeeded. Repeat a failed get or put on another node",
+               items.added + items.removed, changes));
     t.Guards(Harm::LostWrite);
     t.Expect(items.lost.requests.empty(), "no acknowledged item is lost",
              items.lost.example);

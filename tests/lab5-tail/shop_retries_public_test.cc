@@ -52,7 +52,7 @@ void ExpectRetriesToSubside(Trial &t, shop_action action, StoreFault fault,
 
     WarmUpAndExpectRetry(shop);
     for (uint32_t key = 0; key < kKeys; key += is_page ? 2 : 1) {
-        const std::string item = "tea100-" + std::to_string(10001 + key);
+        const std::string item = Format("tea100-{}", 10001 + key);
 
         if (action == SHOP_REMOVE)
             shop.Complete(shop.Submit(kOther, SHOP_ADD, key, item));

@@ -261,7 +261,7 @@ GRADED_TEST(Shop, ShowsEveryChangeWithinASecond,
 
         // These keys include carts, wish lists and gift lists.
         for (uint32_t key = 1; key + 1 < SHOP_PARTITIONS; key += 5) {
-            items[key] = "rug100-" + std::to_string(10000 + key);
+            items[key] = Format("rug100-{}", 10000 + key);
             shop.Complete(shop.Submit(kOther, action, key, items[key]));
         }
         shop.ServeUntil(kMaxCacheMs + 100, Never);
@@ -294,15 +294,14 @@ GRADED_TEST(Shop, ReconcilesSiblings,
     WarmUpAndExpectRetry(shop);
     for (size_t i = 0; i < kChanges; i++) {
         shop.Complete(shop.Submit(kTested, i % 2 == 0 ? SHOP_ADD : SHOP_REMOVE,
-                                  0,
-                                  "tea100-" + std::to_string(10001 + i / 2)));
+                                  0, Format("tea100-{}", 10001 + i / 2)));
         // A shop may also reconcile when it shows a page, or in the background.
         shop.Complete(shop.Submit(kTested, SHOP_VIEW, 0));
         shop.ServeUntil(100, Never);
     }
     t.Expect(shop.SiblingCount(0) <= kMaxSiblings,
-             "after " + Count(kChanges, "change") + ", a cart has at most " +
-                 Count(kMaxSiblings, "sibling"),
+             Format("after {}, a cart has at most {}",
+                    Count(kChanges, "change"), Count(kMaxSiblings, "sibling")),
              "it has " + Count(shop.SiblingCount(0), "sibling") +
                  ". To replace them, put the merged cart with the context of "
                  "the get that returned them");
@@ -379,11 +378,11 @@ void ExpectLimitedRetries(Trial &t, shop_action action)
     shop.FailFor(9000, fails);
     const size_t calls = shop.FailFor(1000, fails);
 
-    shop.Expect(calls <= kMaxCallsPerSecond, 0,
-                std::string("after nine seconds, one ") +
-                    (is_page ? "page" : "change") + " causes at most " +
-                    Count(kMaxCallsPerSecond, "call") + " per second",
-                "it caused " + Count(calls, "call") + " in the tenth second");
+    shop.Expect(
+        calls <= kMaxCallsPerSecond, 0,
+        Format("after nine seconds, one {} causes at most {} per second",
+               is_page ? "page" : "change", Count(kMaxCallsPerSecond, "call")),
+        "it caused " + Count(calls, "call") + " in the tenth second");
     shop.Close();
 }
 

@@ -13,14 +13,11 @@ using nlohmann::json;
 int StudentAdmission::OpenWith(const admission_config &config)
 {
     return Make(
-        "admission_open(" + Name() + ", period " +
-            std::to_string(config.period_us) + " us, start " +
-            std::to_string(config.begin_us) + " us, window " +
-            std::to_string(config.window) + ", " +
-            ShowShare(config.per_million) + " of requests within " +
-            std::to_string(config.threshold_us) + " us, at most " +
-            std::to_string(config.most) + " slices, patience " +
-            std::to_string(config.patience) + ")",
+        Format("admission_open({}, period {} us, start {} us, window {}, {} of "
+               "requests within {} us, at most {} slices, patience {})",
+               Name(), config.period_us, config.begin_us, config.window,
+               ShowShare(config.per_million), config.threshold_us, config.most,
+               config.patience),
         "admission_open",
         json::array({handle_, 0, config.begin_us, config.period_us,
                      config.window, config.per_million, config.threshold_us,

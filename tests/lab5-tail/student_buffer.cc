@@ -85,12 +85,12 @@ int StudentBuffer::Written()
 
     t_->Host().Answered(CodeText(code));
     if (writing_)
-        t_->Expect(
-            object.key == writing_->key && object.value == writing_->value,
-            "the key and value from buffer_next stay unchanged until "
-            "buffer_written: " +
-                ShowValue(writing_->key) + " = " + ShowValue(writing_->value),
-            ShowValue(object.key) + " = " + ShowValue(object.value));
+        t_->Expect(object.key == writing_->key &&
+                       object.value == writing_->value,
+                   Format("the key and value from buffer_next stay unchanged "
+                          "until buffer_written: {} = {}",
+                          ShowValue(writing_->key), ShowValue(writing_->value)),
+                   ShowValue(object.key) + " = " + ShowValue(object.value));
     if (code == DYN_OK)
         writing_.reset();
     return code;

@@ -17,9 +17,8 @@ std::string ShowNodes(const std::vector<uint32_t> &nodes)
     if (nodes.empty())
         return "no nodes";
     if (nodes.size() > 8)
-        return std::to_string(nodes.size()) + " nodes from " +
-               std::to_string(nodes.front()) + " to " +
-               std::to_string(nodes.back());
+        return Format("{} nodes from {} to {}", nodes.size(), nodes.front(),
+                      nodes.back());
     for (size_t i = 0; i < nodes.size(); i++) {
         if (i > 0)
             text += i + 1 == nodes.size() ? " and " : ", ";
@@ -33,10 +32,9 @@ namespace
 
 std::string ShowView(const StoreView &view)
 {
-    std::string text = "stamp " + std::to_string(view.stamp) + ", " +
-                       ShowNodes(view.nodes) + ", " +
-                       std::to_string(view.partitions) + " partitions with " +
-                       std::to_string(view.n) + " replicas each";
+    std::string text =
+        Format("stamp {}, {}, {} partitions with {} replicas each", view.stamp,
+               ShowNodes(view.nodes), view.partitions, view.n);
 
     if (view.partitions > 4 || view.n > 4 ||
         view.replicas.size() != size_t{view.partitions} * view.n)
@@ -102,7 +100,7 @@ uint64_t StudentClient::Next() const
 
 int StudentClient::Learn(const StoreView &view)
 {
-    return Code("client_learn(" + Name() + ", " + ShowView(view) + ")",
+    return Code(Format("client_learn({}, {})", Name(), ShowView(view)),
                 "client_learn",
                 json::array({handle_, 0, view.stamp, view.nodes,
                              view.partitions, view.n, view.replicas}));
@@ -121,8 +119,8 @@ int StudentClient::Get(uint32_t partition, StartedGet *begun)
     const StartedGet seen = {AnswerUint(answer, 1), AnswerNodes(answer, 2)};
     const uint64_t untouched = AnswerUint(answer, 3);
 
-    t_->Host().Answered(code == DYN_OK ? "get " + std::to_string(seen.get) +
-                                             ", query " + ShowNodes(seen.nodes)
+    t_->Host().Answered(code == DYN_OK ? Format("get {}, query {}", seen.get,
+                                                ShowNodes(seen.nodes))
                                        : CodeText(code));
     ExpectBothUntouched(*t_, code, untouched, "client_get");
     if (code == DYN_OK)

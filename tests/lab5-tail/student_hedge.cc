@@ -43,9 +43,8 @@ int StudentHedge::Begin(uint64_t now_us, const std::vector<uint32_t> &replicas,
                         uint64_t *read)
 {
     const json &answer = t_->Host().Call(
-        "hedge_begin(" + Name() + ", replicas " +
-            ShowList(replicas, replicas.size()) + ", at " + ShowUs(now_us) +
-            ")",
+        Format("hedge_begin({}, replicas {}, at {})", Name(),
+               ShowList(replicas, replicas.size()), ShowUs(now_us)),
         "hedge_begin", json::array({handle_, now_us, replicas, 0}));
 
     return OneNumber(*t_, answer, "hedge_begin", read, {"read ", ""});
@@ -60,10 +59,9 @@ int StudentHedge::Due(uint64_t now_us, HedgedRequest *request)
                                 static_cast<uint32_t>(AnswerUint(answer, 2))};
     const uint64_t untouched = AnswerUint(answer, 3);
 
-    t_->Host().Answered(code == DYN_OK
-                            ? "query replica " + std::to_string(seen.replica) +
-                                  " for read " + std::to_string(seen.read)
-                            : CodeText(code));
+    t_->Host().Answered(code == DYN_OK ? Format("query replica {} for read {}",
+                                                seen.replica, seen.read)
+                                       : CodeText(code));
     ExpectBothUntouched(*t_, code, untouched, "hedge_due");
     if (code == DYN_OK)
         *request = seen;

@@ -3,7 +3,6 @@
 #include "judge/api/common_checks.h"
 #include "judge/calls/host_reply.h"
 
-#include <cstdio>
 #include <nlohmann/json.hpp>
 
 namespace judge
@@ -13,15 +12,15 @@ using nlohmann::json;
 
 std::string ShowUs(uint64_t us)
 {
-    return std::to_string(us) + " us";
+    return Format("{} us", us);
 }
 
 std::string ShowShare(uint32_t per_million)
 {
     std::string text = std::to_string(per_million % 10000);
 
-    text = std::to_string(per_million / 10000) + "." +
-           std::string(4 - text.size(), '0') + text;
+    text = Format("{}.{}{}", per_million / 10000,
+                  std::string(4 - text.size(), '0'), text);
     while (text.back() == '0')
         text.pop_back();
     if (text.back() == '.')
@@ -31,10 +30,7 @@ std::string ShowShare(uint32_t per_million)
 
 std::string ShowReal(double number, int digits)
 {
-    char text[40];
-
-    std::snprintf(text, sizeof text, "%.*g", digits, number);
-    return text;
+    return Format("{:.{}g}", number, digits);
 }
 
 std::string ShowTimes(const std::vector<Recorded> &times)
@@ -43,12 +39,11 @@ std::string ShowTimes(const std::vector<Recorded> &times)
 
     for (size_t i = 0; i < times.size(); i++) {
         if (i == 20 && times.size() > 24)
-            return "[" + text + ", ... " + std::to_string(times.size()) +
-                   " in total]";
+            return Format("[{}, ... {} in total]", text, times.size());
         text += i > 0 ? ", " : "";
         if (times[i].second != 1)
-            text += std::to_string(times[i].second) + " x ";
-        text += std::to_string(times[i].first) + " us";
+            text += Format("{} x ", times[i].second);
+        text += Format("{} us", times[i].first);
     }
     return "[" + text + "]";
 }
@@ -124,9 +119,9 @@ int StudentHistogram::RecordAll(const std::vector<Recorded> &times)
         numbers.push_back(us);
         numbers.push_back(requests);
     }
-    return Code("histogram_record(" + Name() + ", each of " + ShowTimes(times) +
-                    ")",
-                "histogram_record_all", json::array({handle_, numbers}));
+    return Code(
+        Format("histogram_record({}, each of {})", Name(), ShowTimes(times)),
+        "histogram_record_all", json::array({handle_, numbers}));
 }
 
 uint64_t StudentHistogram::Count() const
@@ -217,8 +212,7 @@ int StudentBounds(Trial &t, uint64_t bucket, uint64_t *least_us,
     const uint64_t min_us = AnswerUint(answer, 1),
                    max_us = AnswerUint(answer, 2);
 
-    t.Host().Answered(code == DYN_OK ? std::to_string(min_us) + " .. " +
-                                           std::to_string(max_us) + " us"
+    t.Host().Answered(code == DYN_OK ? Format("{} .. {} us", min_us, max_us)
                                      : CodeText(code));
     ExpectUntouched(t, code, AnswerBool(answer, 3), "histogram_bounds");
     if (code == DYN_OK) {

@@ -44,10 +44,9 @@ int StudentLoad::Due(uint64_t now_us, Departure *request)
                             static_cast<uint32_t>(AnswerUint(answer, 2))};
     const uint64_t untouched = AnswerUint(answer, 3);
 
-    t_->Host().Answered(
-        code == DYN_OK ? "request " + std::to_string(seen.request) +
-                             " on connection " + std::to_string(seen.connection)
-                       : CodeText(code));
+    t_->Host().Answered(code == DYN_OK ? Format("request {} on connection {}",
+                                                seen.request, seen.connection)
+                                       : CodeText(code));
     ExpectBothUntouched(*t_, code, untouched, "load_due");
     if (code == DYN_OK)
         *request = seen;

@@ -17,7 +17,7 @@ namespace
 // Returns the end of a step's text, including the closing parenthesis.
 std::string AtTime(uint64_t now_us)
 {
-    return ", at " + std::to_string(now_us) + " us)";
+    return Format(", at {} us)", now_us);
 }
 
 std::string ShowRequests(const StudentRace::Requests &requests)
@@ -25,15 +25,14 @@ std::string ShowRequests(const StudentRace::Requests &requests)
     std::string text;
 
     for (const StudentRace::Requests::Ask &ask : requests.asks)
-        text += (text.empty() ? "query node " : ", node ") +
-                std::to_string(ask.node) + " for get " +
-                std::to_string(ask.get);
+        text +=
+            Format("{}{} for get {}", text.empty() ? "query node " : ", node ",
+                   ask.node, ask.get);
     if (text.empty())
         text = "no queries";
-    return text +
-           (requests.next_us
-                ? "; wake up at " + std::to_string(*requests.next_us) + " us"
-                : "");
+    return text + (requests.next_us
+                       ? Format("; wake up at {} us", *requests.next_us)
+                       : "");
 }
 
 } // namespace
@@ -68,8 +67,8 @@ StudentRace::Requests StudentRace::Report(const std::string &text, int event,
     t_->Expect(ask != DYN_OK,
                "race_ask returns DYN_ENOENT once there are no more nodes to "
                "query",
-               "race_ask returned a node " +
-                   std::to_string(requests.asks.size()) + " times in a row");
+               Format("race_ask returned a node {} times in a row",
+                      requests.asks.size()));
     t_->ExpectCode(DYN_ENOENT, ask, "race_ask either succeeds or");
     if (next != DYN_OK)
         t_->ExpectCode(DYN_ENOENT, next, "race_next either succeeds or");
@@ -79,17 +78,16 @@ StudentRace::Requests StudentRace::Report(const std::string &text, int event,
 StudentRace::Requests StudentRace::Begin(uint64_t now_us, uint64_t get,
                                          const std::vector<uint32_t> &nodes)
 {
-    return Report("race_begin(" + Name() + ", get " + std::to_string(get) +
-                      ", nodes " + ShowList(nodes, nodes.size()) +
-                      AtTime(now_us),
+    return Report(Format("race_begin({}, get {}, nodes {}{}", Name(), get,
+                         ShowList(nodes, nodes.size()), AtTime(now_us)),
                   1, now_us, get, nodes);
 }
 
 StudentRace::Requests StudentRace::Answered(uint64_t now_us, uint64_t get,
                                             uint32_t node)
 {
-    return Report("race_answered(" + Name() + ", get " + std::to_string(get) +
-                      ", from node " + std::to_string(node) + AtTime(now_us),
+    return Report(Format("race_answered({}, get {}, from node {}{}", Name(),
+                         get, node, AtTime(now_us)),
                   2, now_us, get, {node});
 }
 

@@ -46,7 +46,7 @@ void RunWorld(Trial &t)
 
         for (int i = 0; i < 50; i++) {
             const bool is_put = t.Choose(2) == 1;
-            const std::string key = "key" + std::to_string(t.Choose(8));
+            const std::string key = Format("key{}", t.Choose(8));
             const auto node = static_cast<uint32_t>(t.Choose(5));
 
             operations.push_back(
@@ -97,8 +97,8 @@ std::string Mix(uint64_t seed)
     for (const auto &[name, number] : count)
         total += number;
     for (const auto &[name, number] : count)
-        text += (text.empty() ? "" : ", ") +
-                std::to_string(int(100 * number / total + 0.5)) + " % " + name;
+        text += Format("{}{} % {}", text.empty() ? "" : ", ",
+                       int(100 * number / total + 0.5), name);
     return text;
 }
 

@@ -26,9 +26,9 @@ inline void Await(const std::string &what,
 
     while (!condition()) {
         if (TimeoutClock::now() > deadline)
-            throw InfraError("timed out after " +
-                             std::to_string(limit.count()) +
-                             " ms while waiting until " + what);
+            throw InfraError(
+                Format("timed out after {} ms while waiting until {}",
+                       limit.count(), what));
         poll(nullptr, 0, 1);
     }
 }

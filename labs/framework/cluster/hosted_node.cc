@@ -131,9 +131,9 @@ class HostedProgram
         if (ProcessTreeCpuSeconds(getpid()) > kCpuLimitS)
             throw Violation{
                 ViolationKind::Hang, "",
-                "the node's handlers used more than " +
-                    std::to_string(kCpuLimitS) +
-                    " seconds of CPU time, so the node was stopped"};
+                Format("the node's handlers used more than {} seconds of CPU "
+                       "time, so the node was stopped",
+                       kCpuLimitS)};
     }
 
   private:
@@ -198,11 +198,12 @@ class HostedProgram
             return true;
         if (!(effect.to == kRuntimeSender && sender == kRuntimeSender) &&
             std::count(members.begin(), members.end(), effect.to) == 0)
-            throw Violation{ViolationKind::Expectation,
-                            "messages are sent only to members of the cluster",
-                            "the node sent a message to node " +
-                                std::to_string(effect.to) +
-                                ", which does not exist"};
+            throw Violation{
+                ViolationKind::Expectation,
+                "messages are sent only to members of the cluster",
+                Format(
+                    "the node sent a message to node {}, which does not exist",
+                    effect.to)};
         // message.h specifies that malformed messages are dropped.
         return message_decode(&message, effect.bytes) == DYN_OK;
     }

@@ -104,11 +104,11 @@ std::string DescribeExit(int status)
         {SIGTRAP, "TRAP"}, {SIGXCPU, "XCPU"}, {SIGXFSZ, "XFSZ"}};
 
     if (!WIFSIGNALED(status))
-        return "exited with status " + std::to_string(WEXITSTATUS(status));
+        return Format("exited with status {}", WEXITSTATUS(status));
     for (const auto &[number, name] : names)
         if (number == WTERMSIG(status))
             return std::string("was killed by SIG") + name;
-    return "was killed by signal " + std::to_string(WTERMSIG(status));
+    return Format("was killed by signal {}", WTERMSIG(status));
 }
 
 NodeProcess::NodeProcess(std::vector<std::string> argv,
@@ -128,8 +128,8 @@ NodeProcess::NodeProcess(std::vector<std::string> argv,
                         : open(log_.c_str(),
                                O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (out < 0)
-        throw InfraError("cannot open the log file " + log_.string() + ": " +
-                         std::strerror(errno));
+        throw InfraError(Format("cannot open the log file {}: {}",
+                                log_.string(), std::strerror(errno)));
     if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) != 0) {
         close(out);
         throw InfraError(
@@ -239,13 +239,12 @@ void NodeProcess::SendLine(const std::string &line)
 
 void NodeProcess::SendPeerAddress(node_id peer, uint16_t port)
 {
-    SendLine("peer " + std::to_string(peer) + " 127.0.0.1 " +
-             std::to_string(port) + "\n");
+    SendLine(Format("peer {} 127.0.0.1 {}\n", peer, port));
 }
 
 void NodeProcess::SendClock(uint64_t now_ms)
 {
-    SendLine("clock " + std::to_string(now_ms) + "\n");
+    SendLine(Format("clock {}\n", now_ms));
 }
 
 std::vector<pid_t> NodeProcess::Processes() const

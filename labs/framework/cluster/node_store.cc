@@ -26,8 +26,8 @@ constexpr char kReplicaPrefix = 'k';
 void Check(int error, const std::filesystem::path &folder)
 {
     if (error != 0)
-        throw InfraError("cannot read the store in " + folder.string() + ": " +
-                         mdb_strerror(error));
+        throw InfraError(Format("cannot read the store in {}: {}",
+                                folder.string(), mdb_strerror(error)));
 }
 
 std::string Bytes(const MDB_val &value)

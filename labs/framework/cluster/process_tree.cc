@@ -1,5 +1,7 @@
 #include "cluster/process_tree.h"
 
+#include "judge/support/format.h"
+
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
@@ -22,7 +24,7 @@ struct Process {
 bool Read(pid_t pid, Process *process)
 {
     std::string line;
-    std::getline(std::ifstream("/proc/" + std::to_string(pid) + "/stat"), line);
+    std::getline(std::ifstream(Format("/proc/{}/stat", pid)), line);
     // The command name may contain any character, including ')'.
     const size_t end = line.rfind(')');
 

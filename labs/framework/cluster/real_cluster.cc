@@ -44,7 +44,7 @@ std::string FileText(const fs::path &path)
 std::string Option(std::string name, uint64_t value)
 {
     std::replace(name.begin(), name.end(), '_', '-');
-    return "--" + name + "=" + std::to_string(value);
+    return Format("--{}={}", name, value);
 }
 
 } // namespace
@@ -73,7 +73,7 @@ struct RealCluster::State {
         const auto at = members.find(node);
 
         if (at == members.end())
-            throw InfraError("there is no node " + std::to_string(node));
+            throw InfraError(Format("there is no node {}", node));
         return at->second;
     }
 
@@ -82,7 +82,7 @@ struct RealCluster::State {
         Member &member = At(node);
 
         if (!member.process)
-            throw InfraError("node " + std::to_string(node) + " is not up");
+            throw InfraError(Format("node {} is not up", node));
         return *member.process;
     }
 
@@ -96,20 +96,18 @@ struct RealCluster::State {
 
     fs::path File(node_id node, const std::string &suffix)
     {
-        return workspace.value().Path() /
-               ("node-" + std::to_string(node) + suffix);
+        return workspace.value().Path() / Format("node-{}{}", node, suffix);
     }
 
     fs::path TraceFile(node_id node, int start)
     {
-        return File(node, "." + std::to_string(start) + ".jsonl");
+        return File(node, Format(".{}.jsonl", start));
     }
 
     fs::path StoreFolder(node_id node)
     {
-        return setup.data.empty()
-                   ? File(node, ".store")
-                   : setup.data / ("node-" + std::to_string(node));
+        return setup.data.empty() ? File(node, ".store")
+                                  : setup.data / Format("node-{}", node);
     }
 
     bool IsRunning(node_id node)
@@ -193,8 +191,7 @@ void RealCluster::State::AwaitStarted(node_id node)
     try {
         Process(node).AwaitPorts();
     } catch (Violation &violation) {
-        violation.seen =
-            "in node " + std::to_string(node) + ": " + violation.seen;
+        violation.seen = Format("in node {}: {}", node, violation.seen);
         At(node).process.reset();
         throw;
     } catch (const InfraError &) {
@@ -367,16 +364,15 @@ void RealCluster::Stop(node_id node)
         Resume(node);
     const int status = process.Stop();
     if (status != 0)
-        throw InfraError(
-            "node " + std::to_string(node) +
-            " did not shut down cleanly: " + process.DescribeExitAndLog());
+        throw InfraError(Format("node {} did not shut down cleanly: {}", node,
+                                process.DescribeExitAndLog()));
     state_->Remove(node);
 }
 
 void RealCluster::Restart(node_id node)
 {
     if (IsUp(node))
-        throw InfraError("node " + std::to_string(node) + " is already up");
+        throw InfraError(Format("node {} is already up", node));
     state_->Start(node);
     state_->AwaitStarted(node);
     state_->ExchangeAddresses(node);
@@ -423,7 +419,7 @@ std::optional<NodeFailure> RealCluster::Reap(node_id node)
     if (!IsUp(node))
         return std::nullopt;
     NodeProcess &process = state_->Process(node);
-    const std::string name = "node " + std::to_string(node);
+    const std::string name = Format("node {}", node);
     std::optional<NodeFailure> failure = process.Failure();
 
     if (failure && failure->fault == Fault::Student)
@@ -604,9 +600,9 @@ std::optional<RespReply> RealCluster::Ask(node_id node,
             break;
         } else if (TimeoutClock::now() > deadline) {
             client.reset();
-            throw InfraError("node " + std::to_string(node) +
-                             " has not replied to " + words[0] +
-                             " for a minute; is the machine overloaded?");
+            throw InfraError(Format("node {} has not replied to {} for a "
+                                    "minute; is the machine overloaded?",
+                                    node, words[0]));
         }
     }
     client.reset();
@@ -683,13 +679,12 @@ void RealCluster::TraceEvent(const std::string &json, const std::string &call,
 
 fs::path WitnessFile(const fs::path &data, node_id node)
 {
-    return data / ("node-" + std::to_string(node) + ".witness");
+    return data / Format("node-{}.witness", node);
 }
 
 std::string CallName(node_id node, uint16_t port, uint64_t number)
 {
-    return std::to_string(node) + ":" + std::to_string(port) + "." +
-           std::to_string(number);
+    return Format("{}:{}.{}", node, port, number);
 }
 
 } // namespace judge

@@ -68,7 +68,7 @@ std::string RespReply::Show() const
     case Kind::Nil:
         return "(nil)";
     case Kind::Number:
-        return "(integer) " + std::to_string(number);
+        return Format("(integer) {}", number);
     case Kind::Array:
         for (const RespReply &element : elements)
             all += (all.empty() ? "" : ", ") + element.Show();

@@ -74,7 +74,7 @@ void AddNode(const std::string &text, std::vector<TimedEvent> *events)
 
 std::string MessageName(node_id sender, uint64_t number)
 {
-    return std::to_string(sender) + "." + std::to_string(number);
+    return Format("{}.{}", sender, number);
 }
 
 Json Event(const ProxyEvent &event)

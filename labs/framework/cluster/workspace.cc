@@ -98,9 +98,9 @@ Workspace::Workspace()
         std::string name = Prefix().string() + "XXXXXX";
 
         if (mkdtemp(name.data()) == nullptr)
-            throw InfraError("cannot create the folder " + name + ": " +
-                             std::strerror(errno) +
-                             "; set TMPDIR to another folder");
+            throw InfraError(Format(
+                "cannot create the folder {}: {}; set TMPDIR to another folder",
+                name, std::strerror(errno)));
         path_ = name;
         lock_ = Lock(path_);
     }

@@ -1,5 +1,7 @@
 #include "consistency/anomaly.h"
 
+#include "judge/support/format.h"
+
 #include <algorithm>
 
 namespace judge
@@ -40,9 +42,9 @@ Finding StaleOrLost(const std::string &rule, const KeyHistory &key,
     if (later < 2)
         return finding;
     finding.pattern = "lost write";
-    finding.text += ". None of the " + Count(later, "get") +
-                    " invoked after the acknowledgement returned " +
-                    Quoted(newer.value) + " or a newer value";
+    finding.text += Format(". None of the {} invoked after the acknowledgement "
+                           "returned {} or a newer value",
+                           Count(later, "get"), Quoted(newer.value));
     return finding;
 }
 

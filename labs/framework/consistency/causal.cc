@@ -77,12 +77,11 @@ class Ancestry
         if (found == gets.end() || !Succeeded(*found->second) ||
             found->second->key != put.key ||
             found->second->returned >= put.invoked)
-            throw InfraError("invalid history: " + Name(put) +
-                             " has the context of op " +
-                             std::to_string(*put.context_of) +
-                             ", which is not an earlier successful get of "
-                             "the same key; record the get that each context "
-                             "came from");
+            throw InfraError(
+                Format("invalid history: {} has the context of op {}, which is "
+                       "not an earlier successful get of the same key; record "
+                       "the get that each context came from",
+                       Name(put), *put.context_of));
         return *found->second;
     }
 
@@ -120,8 +119,8 @@ std::string ContextText(const Operation &put,
     if (!put.context_of)
         return Name(put) + " carried no context";
     const Operation &get = *gets.at(*put.context_of);
-    return Name(put) + " carried the context of " + Numbered(get) +
-           ", which had returned " + Outcome(get);
+    return Format("{} carried the context of {}, which had returned {}",
+                  Name(put), Numbered(get), Outcome(get));
 }
 
 class CausalChecker
@@ -217,11 +216,11 @@ class CausalChecker
             const Operation &put = ancestry_.Put(*ancestry_.IndexOf(value));
             return Finding{Verdict::Broken,
                            kAtMostOnce,
-                           DescribeOperation(get) + " returned " +
-                               Outcome(get) + " at " + At(get.returned) + ": " +
-                               Quoted(value) + " appears more than once, but " +
-                               DescribeOperation(put) +
-                               " was the only put of that value",
+                           Format("{} returned {} at {}: {} appears more than "
+                                  "once, but {} was the only put of that value",
+                                  DescribeOperation(get), Outcome(get),
+                                  At(get.returned), Quoted(value),
+                                  DescribeOperation(put)),
                            {get.id, put.id},
                            get.returned,
                            "doubled write"};
@@ -309,9 +308,9 @@ class CausalChecker
             }
             AddContext(put, &finding.operations);
             if (count > kContextsShownMax)
-                finding.text += ". The clients of the other " +
-                                std::to_string(count - kContextsShownMax) +
-                                " values had not read it either";
+                finding.text += Format(". The clients of the other {} values "
+                                       "had not read it either",
+                                       count - kContextsShownMax);
             return finding;
         }
         return std::nullopt;

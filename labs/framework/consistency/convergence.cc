@@ -1,5 +1,6 @@
 #include "consistency/convergence.h"
 
+#include "judge/support/format.h"
 #include "trace/reader.h"
 
 #include <optional>
@@ -33,7 +34,7 @@ std::string FirstDifference(const std::string &a, const std::string &b)
 
     while (at < a.size() && at < b.size() && a[at] == b[at])
         at++;
-    return " (the first difference is at byte " + std::to_string(at) + ")";
+    return Format(" (the first difference is at byte {})", at);
 }
 
 std::string Difference(const std::string &key, const Holders &holders)
@@ -80,10 +81,10 @@ Finding Converged(const std::map<uint32_t, Content> &stores,
                 holders[held ? std::optional(found->second) : std::nullopt]
                     .push_back(node);
             } else if (unknown.empty()) {
-                unknown = "Key " + Quoted(key) + ": the contents of replica " +
-                          Nodes({node}) +
-                          " are unknown; pass that node's store to the "
-                          "checker";
+                unknown =
+                    Format("Key {}: the contents of replica {} are unknown; "
+                           "pass that node's store to the checker",
+                           Quoted(key), Nodes({node}));
             }
         }
         if (holders.size() <= 1)
@@ -95,9 +96,9 @@ Finding Converged(const std::map<uint32_t, Content> &stores,
         finding.verdict = Finding::Verdict::Broken;
     }
     if (!others.empty())
-        finding.text += "; " + Count(others.size(), "other key") + " differ" +
-                        (others.size() == 1 ? "s" : "") +
-                        " too: " + Listed(others);
+        finding.text +=
+            Format("; {} differ{} too: {}", Count(others.size(), "other key"),
+                   others.size() == 1 ? "s" : "", Listed(others));
     if (finding.verdict == Finding::Verdict::Holds && !unknown.empty()) {
         finding.verdict = Finding::Verdict::Undecided;
         finding.text = unknown;

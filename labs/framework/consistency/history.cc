@@ -1,6 +1,7 @@
 #include "consistency/history.h"
 
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 #include "judge/support/printable.h"
 #include "trace/format.h"
 
@@ -66,7 +67,7 @@ std::string Quoted(const std::string &bytes)
     for (const char c : Printable(Utf8Prefix(bytes, kQuotedBytesMax)))
         text += c == '\n' ? "\\x0a" : c == '\t' ? "\\x09" : std::string(1, c);
     if (bytes.size() > kQuotedBytesMax)
-        text += "...(" + std::to_string(bytes.size()) + " bytes)";
+        text += Format("...({} bytes)", bytes.size());
     return text + "\"";
 }
 
@@ -89,11 +90,11 @@ std::string Name(const Operation &operation)
 
 std::string DescribeOperation(const Operation &operation)
 {
-    return Name(operation) +
-           (operation.client < 0
-                ? " by the test"
-                : " by client " + std::to_string(operation.client)) +
-           " at n" + std::to_string(operation.node);
+    return Format("{}{} at n{}", Name(operation),
+                  operation.client < 0
+                      ? " by the test"
+                      : Format(" by client {}", operation.client),
+                  operation.node);
 }
 
 std::string Outcome(const Operation &get)
@@ -107,7 +108,7 @@ std::string Outcome(const Operation &get)
 
 std::string Count(size_t number, const char *noun)
 {
-    return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
+    return Format("{} {}{}", number, noun, number == 1 ? "" : "s");
 }
 
 std::string Listed(const std::vector<std::string> &words, size_t max_shown)
@@ -122,7 +123,7 @@ std::string Listed(const std::vector<std::string> &words, size_t max_shown)
         text += words[i];
     }
     if (more > 0)
-        text += " and " + std::to_string(more) + " more";
+        text += Format(" and {} more", more);
     return text;
 }
 

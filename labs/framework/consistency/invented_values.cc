@@ -1,6 +1,7 @@
 #include "consistency/invented_values.h"
 
 #include "consistency/key_history.h"
+#include "judge/support/format.h"
 
 namespace judge
 {
@@ -17,8 +18,8 @@ std::string PutUnderOtherKey(const std::map<std::string, KeyHistory> &keys,
 {
     for (const auto &[name, key] : keys)
         for (const Operation *put : key.PutsOf(value))
-            return "; however, " + Name(*put) + " wrote it to key " +
-                   Quoted(name);
+            return Format("; however, {} wrote it to key {}", Name(*put),
+                          Quoted(name));
     return "";
 }
 

@@ -109,23 +109,23 @@ std::optional<Finding> SeveralValues(const std::string &rule,
 {
     if (get.values.size() <= 1)
         return std::nullopt;
-    return Finding{Finding::Verdict::Broken,
-                   rule,
-                   DescribeOperation(get) + " returned " +
-                       Count(get.values.size(), "value") + " at " +
-                       At(get.returned) + ": " + Outcome(get) +
-                       ", but a register holds only one value",
-                   {get.id},
-                   get.returned,
-                   "several values"};
+    return Finding{
+        Finding::Verdict::Broken,
+        rule,
+        Format("{} returned {} at {}: {}, but a register holds only one value",
+               DescribeOperation(get), Count(get.values.size(), "value"),
+               At(get.returned), Outcome(get)),
+        {get.id},
+        get.returned,
+        "several values"};
 }
 
 std::optional<Finding> Invented(const std::string &rule, const KeyHistory &key,
                                 const Operation &get, const std::string &value)
 {
     const auto &puts = key.PutsOf(value);
-    std::string text = DescribeOperation(get) + " returned " + Quoted(value) +
-                       " at " + At(get.returned);
+    std::string text = Format("{} returned {} at {}", DescribeOperation(get),
+                              Quoted(value), At(get.returned));
 
     if (!puts.empty() && puts.front()->invoked < get.returned)
         return std::nullopt;

@@ -4,6 +4,7 @@
 #include "consistency/conflict.h"
 #include "consistency/key_history.h"
 #include "consistency/order_search.h"
+#include "judge/support/format.h"
 
 #include <algorithm>
 #include <map>
@@ -116,7 +117,7 @@ std::string Interval(const Operation &operation)
 
     if (!Succeeded(operation))
         return " (from " + from + " onwards, outcome unknown)";
-    return " (" + from + " to " + At(operation.returned) + ")";
+    return Format(" ({} to {})", from, At(operation.returned));
 }
 
 // Lists a small set of conflicting operations. Used to explain a violation that
@@ -152,12 +153,11 @@ Finding ExplainConflict(const Register &all, const Operation &get,
         if (part.originals[i] != &get)
             finding.operations.push_back(part.originals[i]->id);
     }
-    finding.text =
-        "When " + DescribeOperation(get) + " returned " + Outcome(get) +
-        " at " + At(get.returned) +
-        ", the history stopped being linearizable. There is no valid order " +
-        "even for these " + std::to_string(words.size()) +
-        " operations: " + Listed(words, kListedMax);
+    finding.text = Format(
+        "When {} returned {} at {}, the history stopped being linearizable. "
+        "There is no valid order even for these {} operations: {}",
+        DescribeOperation(get), Outcome(get), At(get.returned), words.size(),
+        Listed(words, kListedMax));
     return finding;
 }
 
@@ -181,11 +181,11 @@ Finding Undecided(const std::string &name, size_t count, uint64_t steps)
 {
     return {Finding::Verdict::Undecided,
             kLinearizable,
-            "Key " + Quoted(name) + ": after " + Count(steps, "step") +
-                ", the search has not determined whether its " +
-                Count(count, "operation") +
-                " are linearizable, because too many of them overlap; use "
-                "more keys, fewer clients or a higher step limit",
+            Format("Key {}: after {}, the search has not determined whether "
+                   "its {} are linearizable, because too many of them overlap; "
+                   "use more keys, fewer clients or a higher step limit",
+                   Quoted(name), Count(steps, "step"),
+                   Count(count, "operation")),
             {},
             {},
             ""};

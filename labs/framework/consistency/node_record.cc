@@ -1,5 +1,7 @@
 #include "consistency/node_record.h"
 
+#include "judge/support/format.h"
+
 #include <algorithm>
 #include <cstdlib>
 #include <iterator>
@@ -20,7 +22,7 @@ TraceVersion VersionOf(const TraceEvent &event)
 
 std::string Shown(const TraceVersion &version)
 {
-    return std::to_string(version.first) + "." + std::to_string(version.second);
+    return Format("{}.{}", version.first, version.second);
 }
 
 void DiskRecord::Change(uint64_t at)

@@ -1,6 +1,7 @@
 #include "consistency/quorum_sizes.h"
 
 #include "consistency/node_record.h"
+#include "judge/support/format.h"
 
 #include <algorithm>
 #include <tuple>
@@ -238,7 +239,7 @@ class QuorumChecker
             const std::optional<TraceVersion> &version,
             const std::vector<const TraceEvent *> &false_claims) const
     {
-        std::string text = "but W is " + std::to_string(setting_.w);
+        std::string text = Format("but W is {}", setting_.w);
 
         if (!version)
             return text +
@@ -251,11 +252,11 @@ class QuorumChecker
         for (const TraceEvent *response : false_claims)
             if (holders.count(*response->n) == 0 &&
                 named.insert(*response->n).second)
-                text += "; " + NodeName(*response->n) + " sent \"" +
-                        response->label.value_or("") + "\" at #" +
-                        std::to_string(response->number) +
-                        " without having stored anything durably since it "
-                        "learned of that version";
+                text +=
+                    Format("; {} sent \"{}\" at #{} without having stored "
+                           "anything durably since it learned of that version",
+                           NodeName(*response->n), response->label.value_or(""),
+                           response->number);
         return text;
     }
 
@@ -274,22 +275,23 @@ class QuorumChecker
             if (response->number > since)
                 counted.insert(response->n.value_or(0));
             else if (arrived > since && old.insert(response->number).second)
-                late += "; the \"" + response->label.value_or("") +
-                        "\" reply from " + NodeName(response->n.value_or(0)) +
-                        " that arrived at #" + std::to_string(arrived) +
-                        " does not count, because it was sent at #" +
-                        std::to_string(response->number) +
-                        ", before the get arrived";
+                late += Format(
+                    "; the \"{}\" reply from {} that arrived at #{} does not "
+                    "count, because it was sent at #{}, before the get arrived",
+                    response->label.value_or(""),
+                    NodeName(response->n.value_or(0)), arrived,
+                    response->number);
         }
         if (IsReplica(key, self))
             counted.insert(self);
         if (counted.size() < setting_.r)
             Break(client_request, reply,
-                  "but R is " + std::to_string(setting_.r) +
-                      " and, since the get arrived, it had read from at most " +
-                      Count(counted.size(), "replica") + Nodes(counted) +
-                      (counted.count(self) > 0 ? ", including itself" : "") +
-                      late);
+                  Format("but R is {} and, since the get arrived, it had read "
+                         "from at most {}{}{}{}",
+                         setting_.r, Count(counted.size(), "replica"),
+                         Nodes(counted),
+                         counted.count(self) > 0 ? ", including itself" : "",
+                         late));
     }
 
     static std::string Nodes(const std::set<uint64_t> &nodes)
@@ -308,14 +310,13 @@ class QuorumChecker
         const uint64_t op = reply.op.value_or(0);
         const uint64_t node = client_request.request->n.value_or(0);
         // Strings from a trace are already escaped.
-        std::string text = NodeName(node) + " replied to op " +
-                           std::to_string(op) + " (" + (put ? "put " : "get ") +
-                           client_request.invoke->key.value_or("");
+        std::string text = Format("{} replied to op {} ({}{}", NodeName(node),
+                                  op, put ? "put " : "get ",
+                                  client_request.invoke->key.value_or(""));
 
         if (put)
             text += " \"" + client_request.invoke->value.value_or("") + "\"";
-        text +=
-            ") with DYN_OK at #" + std::to_string(reply.number) + ", " + why;
+        text += Format(") with DYN_OK at #{}, {}", reply.number, why);
         broken_ = Finding{Finding::Verdict::Broken,
                           kQuorumSizes,
                           text,

@@ -2,6 +2,7 @@
 
 #include "consistency/key_history.h"
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 
 #include <algorithm>
 
@@ -48,10 +49,10 @@ Finding Failed(const Operation &get)
 {
     return {Finding::Verdict::Broken,
             "a get that does not overlap a put succeeds",
-            DescribeOperation(get) + " was invoked at " + At(get.invoked) +
-                " and failed with " + dyn_error_name(get.code) + " at " +
-                At(get.returned) +
-                ", although no put of that key was in progress",
+            Format("{} was invoked at {} and failed with {} at {}, although no "
+                   "put of that key was in progress",
+                   DescribeOperation(get), At(get.invoked),
+                   dyn_error_name(get.code), At(get.returned)),
             {get.id},
             get.returned,
             "unanswered read"};

@@ -1,5 +1,6 @@
 #include "consistency/value_tracking.h"
 
+#include "judge/support/format.h"
 #include "judge/support/printable.h"
 #include "trace/escapes.h"
 #include "trace/event_text.h"
@@ -108,23 +109,23 @@ std::string ExplainMissingValue(const Trace &trace, uint64_t op, uint64_t until)
 
         for (const uint64_t node : history.holders)
             names.push_back(NodeName(node));
-        return "At " + At(until) + " " + Listed(names) + " held " + value +
-               " or a descendant";
+        return Format("At {} {} held {} or a descendant", At(until),
+                      Listed(names), value);
     }
     if (!history.drops.empty()) {
         const ValueDrop &drop = history.drops.back();
         const TraceEvent &last = trace.events[drop.event];
 
-        return NodeName(*last.n) + " was the last node to hold " +
-               quoted(drop.value) + ", as " + drop.version + ", until " +
-               HowValueWasLost(last);
+        return Format("{} was the last node to hold {}, as {}, until {}",
+                      NodeName(*last.n), quoted(drop.value), drop.version,
+                      HowValueWasLost(last));
     }
     const auto kept = SetAtReply(trace, links, op);
 
     return !kept ? ""
-                 : "No node ever stored " + value + ": when " +
-                       NodeName(*history.put.n) +
-                       " acknowledged the put, its store held " + Short(*kept);
+                 : Format("No node ever stored {}: when {} acknowledged the "
+                          "put, its store held {}",
+                          value, NodeName(*history.put.n), Short(*kept));
 }
 
 std::string ExplainObsoleteValue(const Trace &trace, uint64_t op,
@@ -151,9 +152,9 @@ std::string ExplainObsoleteValue(const Trace &trace, uint64_t op,
             return "";
         any_set_stored = true;
         if (HasValueOf(*set, first) && HasValueOf(*set, second))
-            return NodeName(*event.n) +
-                   " was the first node to hold both values, " +
-                   Short(set->text) + ", at " + At(event.number);
+            return Format(
+                "{} was the first node to hold both values, {}, at {}",
+                NodeName(*event.n), Short(set->text), At(event.number));
     }
     return any_set_stored
                ? "No node had stored both values; they were first combined "

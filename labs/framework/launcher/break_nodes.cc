@@ -31,13 +31,11 @@ void RunFor(ChaosSetup *setup, uint64_t minutes)
                           reported = start](const std::string &text) mutable {
         const std::chrono::duration<double, std::ratio<60>> elapsed =
             Clock::now() - start;
-        char when[32];
 
         if (Clock::now() - reported < std::chrono::seconds(20))
             return;
         reported = Clock::now();
-        std::snprintf(when, sizeof when, "%6.1f min: ", elapsed.count());
-        report(when + text);
+        report(Format("{:6.1f} min: {}", elapsed.count(), text));
     };
 }
 
@@ -59,11 +57,10 @@ RealSetup ChaosCluster(const LaunchOptions &options)
             " does not provide the guarantees that break-nodes checks; use " +
             FormatOption("program", program.plain_clocks ? "dvv" : "register"));
     if (program.is_declared && program.guarantee != checked)
-        throw UsageError(std::string("this command checks the guarantee '") +
-                         guarantee_names[checked] + "', which " +
-                         setup.program +
-                         " does not declare; inject faults by hand with make "
-                         "cluster instead");
+        throw UsageError(
+            Format("this command checks the guarantee '{}', which {} does not "
+                   "declare; inject faults by hand with make cluster instead",
+                   guarantee_names[checked], setup.program));
     setup.node = LinkedNodeOf(options, setup.program);
     setup.wrap = options.wrap;
     setup.retry_ms = 50;
@@ -101,8 +98,8 @@ std::string RingOptions(const RealSetup &setup)
 int Report(const ChaosResult &result, const std::string &trace_file)
 {
     if (StopSignal() != 0) {
-        Print("interrupted after " + std::to_string(result.cycles) +
-              " cycles\n" + result.resource_table);
+        Print(Format("interrupted after {} cycles\n{}", result.cycles,
+                     result.resource_table));
         return 128 + StopSignal();
     }
     Print(result.Show() + "\n");
@@ -133,12 +130,11 @@ int BreakNodes(const LaunchOptions &options)
         Print("  " + text + "\n");
     };
     setup.should_abort = [] { return StopSignal() != 0; };
-    Print("make break-nodes PROGRAM=" + setup.cluster.program +
-          " SEED=" + std::to_string(setup.seed) +
-          (minutes != 0 ? " MINUTES=" + std::to_string(minutes)
-                        : " CYCLES=" + std::to_string(setup.cycles)) +
-          " NODES=" + std::to_string(setup.cluster.nodes) +
-          RingOptions(setup.cluster) + "\n");
+    Print(Format("make break-nodes PROGRAM={} SEED={}{} NODES={}{}\n",
+                 setup.cluster.program, setup.seed,
+                 minutes != 0 ? Format(" MINUTES={}", minutes)
+                              : Format(" CYCLES={}", setup.cycles),
+                 setup.cluster.nodes, RingOptions(setup.cluster)));
     if (minutes != 0)
         RunFor(&setup, minutes);
     try {

@@ -43,8 +43,8 @@ std::string OtherFolder()
 
 [[noreturn]] void CannotUse(const fs::path &path, const std::string &reason)
 {
-    throw UsageError(path.string() + " cannot be used: " + reason + "; try " +
-                     OtherFolder());
+    throw UsageError(Format("{} cannot be used: {}; try {}", path.string(),
+                            reason, OtherFolder()));
 }
 
 void SyncFolder(const fs::path &path)
@@ -171,9 +171,9 @@ void DataFolder::Lock()
     if (lock_ >= 0 && flock(lock_, LOCK_EX | LOCK_NB) == 0)
         return;
     if (errno == EWOULDBLOCK)
-        throw UsageError("a cluster is already running on " +
-                         setup_.data.string() + "; stop it, or use " +
-                         OtherFolder());
+        throw UsageError(
+            Format("a cluster is already running on {}; stop it, or use {}",
+                   setup_.data.string(), OtherFolder()));
     CannotUse(setup_.data, std::strerror(errno));
 }
 
@@ -208,12 +208,12 @@ void DataFolder::CheckNotALiveCopy()
     std::string recorded, recorded_change;
 
     statx(lock_, "", AT_EMPTY_PATH, STATX_INO | STATX_BTIME, &status);
-    const std::string identity = std::to_string(status.stx_ino) + "-" +
-                                 std::to_string(status.stx_btime.tv_sec) + "." +
-                                 std::to_string(status.stx_btime.tv_nsec);
+    const std::string identity =
+        Format("{}-{}.{}", status.stx_ino, status.stx_btime.tv_sec,
+               status.stx_btime.tv_nsec);
     stat((setup_.data / "cluster.name").c_str(), &name);
-    const std::string change = std::to_string(name.st_ctim.tv_sec) + "." +
-                               std::to_string(name.st_ctim.tv_nsec);
+    const std::string change =
+        Format("{}.{}", name.st_ctim.tv_sec, name.st_ctim.tv_nsec);
     std::ifstream(path) >> recorded >> recorded_change;
     if (!was_empty_ && !recorded.empty() &&
         (recorded != identity ||
@@ -243,10 +243,8 @@ void DataFolder::LoadName()
 
     if (!fs::exists(path)) {
         std::random_device random;
-        char line[20];
 
-        std::snprintf(line, sizeof line, "%08x%08x\n", random(), random());
-        ReplaceFile(path, line);
+        ReplaceFile(path, Format("{:08x}{:08x}\n", random(), random()));
     }
     std::ifstream(path) >> name_;
     if (!cluster_name_is_valid(name_.c_str()))
@@ -286,9 +284,9 @@ void DataFolder::Load()
                          " is damaged; restore it, or use " + OtherFolder());
     }
     if (found != FixedSettings(setup_))
-        throw UsageError(setup_.data.string() +
-                         " contains the data of a cluster with " + options +
-                         "; use the same options, or " + OtherFolder());
+        throw UsageError(Format("{} contains the data of a cluster with {}; "
+                                "use the same options, or {}",
+                                setup_.data.string(), options, OtherFolder()));
     started_ = true;
 }
 
@@ -298,11 +296,11 @@ void DataFolder::CheckWithoutSettings() const
     const node_id nodes = *NodesIn(setup_.data).rbegin();
 
     if (nodes != setup_.nodes)
-        throw UsageError(
-            settings_file_.string() +
-            " is missing, and the stores belong to a cluster with " +
-            FormatOption("nodes", std::to_string(nodes)) +
-            "; use the same options, or " + OtherFolder());
+        throw UsageError(Format("{} is missing, and the stores belong to a "
+                                "cluster with {}; use the same options, or {}",
+                                settings_file_.string(),
+                                FormatOption("nodes", std::to_string(nodes)),
+                                OtherFolder()));
     std::fprintf(stderr,
                  "warning: %s is missing; assuming that the stores were "
                  "created with %s %s\n",
@@ -322,7 +320,7 @@ void DataFolder::Save() const
 
 fs::path DataFolder::StoreOf(node_id node) const
 {
-    return setup_.data / ("node-" + std::to_string(node));
+    return setup_.data / Format("node-{}", node);
 }
 
 // LMDB treats an empty file as a new store.
@@ -355,11 +353,11 @@ uint32_t DataFolder::PrepareStart(node_id node)
         return disk;
     }
     if (!requested && !setup_.HasHints())
-        throw UsageError("its store in " + StoreOf(node).string() +
-                         " is gone, and the program " + setup_.program +
-                         " would lose acknowledged writes if the node rejoined "
-                         "without it. Put the store back, or delete " +
-                         setup_.data.string() + " to start an empty cluster");
+        throw UsageError(Format(
+            "its store in {} is gone, and the program {} would lose "
+            "acknowledged writes if the node rejoined without it. Put the "
+            "store back, or delete {} to start an empty cluster",
+            StoreOf(node).string(), setup_.program, setup_.data.string()));
     disks_[node] = disk + 1;
     Save();
     return disk + 1;

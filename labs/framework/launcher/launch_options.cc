@@ -158,11 +158,10 @@ std::vector<uint32_t> WeightsOf(const LaunchOptions &options, uint32_t nodes)
         weights.push_back(uint32_t(weight));
     }
     if (!valid || weights.size() != nodes)
-        throw UsageError(
-            FormatOption("weights") + " must list a number from 1 to " +
-            std::to_string(RING_WEIGHT_MAX) + " for each of the " +
-            std::to_string(nodes) + " nodes, separated by commas, not " +
-            QuoteWord(options.Text("weights")));
+        throw UsageError(Format("{} must list a number from 1 to {} for each "
+                                "of the {} nodes, separated by commas, not {}",
+                                FormatOption("weights"), RING_WEIGHT_MAX, nodes,
+                                QuoteWord(options.Text("weights"))));
     if (weights == std::vector<uint32_t>(nodes, 1))
         return {};
     return weights;
@@ -216,9 +215,9 @@ void ConfigureRing(const LaunchOptions &options, RealSetup *setup)
         throw UsageError("strategy 3 has no tokens; omit " +
                          FormatOption("tokens"));
     if (options.Has("partitions") && ring.strategy == RING_TOKENS)
-        throw UsageError("strategy 1 has no partitions; add " +
-                         FormatOption("strategy", "2") + " or " +
-                         FormatOption("strategy", "3"));
+        throw UsageError(Format("strategy 1 has no partitions; add {} or {}",
+                                FormatOption("strategy", "2"),
+                                FormatOption("strategy", "3")));
     ring.tokens =
         ConfigValue(options, "tokens", ring.tokens, 1, RING_TOKENS_MAX);
     ring.partitions = ConfigValue(options, "partitions", ring.partitions, 1,
@@ -237,10 +236,9 @@ void ConfigureRing(const LaunchOptions &options, RealSetup *setup)
     const uint64_t total = std::accumulate(weights.begin(), weights.end(), 0u);
 
     if (has_tokens && total * ring.tokens > RING_TOKENS_MAX)
-        throw UsageError("the ring would have more than " +
-                         std::to_string(RING_TOKENS_MAX) + " tokens; reduce " +
-                         FormatOption("tokens") + " or " +
-                         FormatOption("weights"));
+        throw UsageError(Format(
+            "the ring would have more than {} tokens; reduce {} or {}",
+            RING_TOKENS_MAX, FormatOption("tokens"), FormatOption("weights")));
     CheckLimits(*setup, weights);
 }
 
@@ -276,9 +274,9 @@ uint64_t LaunchOptions::Number(const std::string &name, uint64_t fallback,
     const auto number = Has(name) ? ReadNumber(Text(name)) : fallback;
 
     if (!number || *number < min || *number > max)
-        throw UsageError(FormatOption(name) + " must be between " +
-                         std::to_string(min) + " and " + std::to_string(max) +
-                         ", not " + QuoteWord(Text(name)));
+        throw UsageError(Format("{} must be between {} and {}, not {}",
+                                FormatOption(name), min, max,
+                                QuoteWord(Text(name))));
     return *number;
 }
 
@@ -411,10 +409,10 @@ RealSetup ClusterOf(const LaunchOptions &options)
         ConfigValue(options, "nodes", 5, 1, kMaxClusterNodes);
 
     if (options.Has("first") && !setup.HasHints())
-        throw UsageError(FormatOption("first") + " requires " +
-                         FormatOption("program", "dynamo") +
-                         ", because the other programs have a fixed "
-                         "membership");
+        throw UsageError(Format("{} requires {}, because the other programs "
+                                "have a fixed membership",
+                                FormatOption("first"),
+                                FormatOption("program", "dynamo")));
     if (Speaks(setup.program, PROTOCOL_RING) && options.Text("n", "1") != "1")
         throw UsageError("lab 1's store does not replicate, so " +
                          FormatOption("n") + " must be 1");
@@ -428,10 +426,9 @@ RealSetup ClusterOf(const LaunchOptions &options)
         ConfigValue(completed, #name, usual, least, most);
 #include "dynamo/config.def"
     if (options.Has("first") && first < n)
-        throw UsageError(FormatOption("first") + " must be between " +
-                         FormatOption("n") + " (" + std::to_string(n) +
-                         ") and " + FormatOption("nodes") + " (" +
-                         std::to_string(member_count) + ")");
+        throw UsageError(Format("{} must be between {} ({}) and {} ({})",
+                                FormatOption("first"), FormatOption("n"), n,
+                                FormatOption("nodes"), member_count));
     ConfigureRing(options, &setup);
     return setup;
 }
@@ -458,15 +455,15 @@ std::string ClusterLine(const RealSetup &setup)
     const ConfigValues defaults;
     const bool has_quorums = !Speaks(setup.program, PROTOCOL_OWN);
     const std::set<std::string> quorums = {"n", "r", "w"};
-    std::string line = "cluster program " + setup.program + " nodes " +
-                       std::to_string(setup.nodes);
+    std::string line =
+        Format("cluster program {} nodes {}", setup.program, setup.nodes);
 
 #define CONFIG_VALUE(name, least, most, usual, text)                           \
     if (quorums.count(#name) > 0 ? has_quorums : setup.name != defaults.name)  \
         line += " " #name " " + std::to_string(setup.name);
 #include "dynamo/config.def"
     for (const auto &[name, value] : RingSettings(setup))
-        line += " " + name + " " + value;
+        line += Format(" {} {}", name, value);
     return line;
 }
 
@@ -474,8 +471,7 @@ std::string QuorumText(const RealSetup &setup, const std::string &prefix)
 {
     if (Speaks(setup.program, PROTOCOL_OWN))
         return "";
-    return prefix + "N=" + std::to_string(setup.n) +
-           " R=" + std::to_string(setup.r) + " W=" + std::to_string(setup.w);
+    return Format("{}N={} R={} W={}", prefix, setup.n, setup.r, setup.w);
 }
 
 std::string LabOf(const std::string &program)

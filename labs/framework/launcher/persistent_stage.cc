@@ -47,10 +47,10 @@ void CheckPortsAreFree(const RealSetup &setup)
     for (uint32_t i = 0; i < setup.nodes; i++)
         if (const int error =
                 ProbePort(static_cast<uint16_t>(setup.first_port + i)))
-            throw UsageError("port " + std::to_string(setup.first_port + i) +
-                             " for node " + std::to_string(i + 1) +
-                             " is not available: " + std::strerror(error) +
-                             "; use " + FormatOption("port", "another port"));
+            throw UsageError(
+                Format("port {} for node {} is not available: {}; use {}",
+                       setup.first_port + i, i + 1, std::strerror(error),
+                       FormatOption("port", "another port")));
 }
 
 PersistentStage::PersistentStage(const RealSetup &setup, DataFolder &folder,
@@ -70,10 +70,10 @@ PersistentStage::PersistentStage(const RealSetup &setup, DataFolder &folder,
             text.erase(text.find_last_not_of(".\n") + 1);
             if (!folder.WasEmpty())
                 text +=
-                    ".\nNo node started with the data of an earlier run in " +
-                    setup.data.string() +
-                    ". To keep that data and start empty, use " +
-                    FormatOption("data", "another folder");
+                    Format(".\nNo node started with the data of an earlier run "
+                           "in {}. To keep that data and start empty, use {}",
+                           setup.data.string(),
+                           FormatOption("data", "another folder"));
             throw UsageError(text);
         }
     }
@@ -102,8 +102,7 @@ bool PersistentStage::Stop()
 
 std::string PersistentStage::TryStart(node_id node)
 {
-    const std::string prefix =
-        "node " + std::to_string(node) + " did not start";
+    const std::string prefix = Format("node {} did not start", node);
 
     try {
         Cluster().SetDisk(node, folder_.PrepareStart(node));
@@ -111,13 +110,13 @@ std::string PersistentStage::TryStart(node_id node)
         CheckCoordinator(*this, node);
         return "";
     } catch (const UsageError &error) {
-        return prefix + ": " + error.what() + ".\n";
+        return Format("{}: {}.\n", prefix, error.what());
     } catch (const Violation &violation) {
         if (IsUp(node))
             Cluster().Crash(node);
         return prefix + ".\n" + DescribeFailure(violation);
     } catch (const InfraError &error) {
-        return prefix + ": " + error.what() + "\n";
+        return Format("{}: {}\n", prefix, error.what());
     }
 }
 

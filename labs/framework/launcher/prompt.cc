@@ -132,10 +132,9 @@ class Prompt
             return &real_.emplace(
                 setup_, *folder_,
                 [this](node_id node, const std::string &lines) {
-                    editor_.PrintAbove(lines + "Node " + std::to_string(node) +
-                                       " is down. 'restart " +
-                                       std::to_string(node) +
-                                       "' starts it again.\n");
+                    editor_.PrintAbove(Format(
+                        "{}Node {} is down. 'restart {}' starts it again.\n",
+                        lines, node, node));
                 });
         } catch (const UsageError &error) {
             if (folder_->WasEmpty())
@@ -155,10 +154,9 @@ class Prompt
     void PrintBanner() const
     {
         const std::string access =
-            IsSimulated()
-                ? "Time passes only during commands"
-                : "Redis ports: " + std::to_string(setup_.first_port) + " to " +
-                      std::to_string(setup_.first_port + setup_.nodes - 1);
+            IsSimulated() ? "Time passes only during commands"
+                          : Format("Redis ports: {} to {}", setup_.first_port,
+                                   setup_.first_port + setup_.nodes - 1);
 
         Print("Your store (" + setup_.program + ") is running on " +
               Count(setup_.nodes, IsSimulated() ? "simulated node" : "node") +

@@ -93,8 +93,8 @@ int RunScenario(const LaunchOptions &options)
     CheckScript(script, NodeOf(simulated, 1), !real);
     UseHostOf(options, setup.program);
     CheckWeights(NodeOf(simulated, 1));
-    Print(cluster.line + (real ? "   # real processes" : "   # simulated") +
-          ", SEED=" + std::to_string(seed) + "\n");
+    Print(Format("{}{}, SEED={}\n", cluster.line,
+                 real ? "   # real processes" : "   # simulated", seed));
     setup.traced = setup.stepped = true;
     setup.budget_mb = 128;
     setup.trace_mb = 8;

@@ -61,8 +61,7 @@ RunningCode::RunningCode(LaunchOptions options, const std::string &program)
     if (host != options.hosts.end() && !command_.empty()) {
         host_ = host->second;
         // Crash reports recognise a host's stack frames by the suffix "host".
-        link_ = host_.parent_path() /
-                ("running-" + std::to_string(getpid()) + "-host");
+        link_ = host_.parent_path() / Format("running-{}-host", getpid());
         if (LinkHost())
             host->second = link_;
         else

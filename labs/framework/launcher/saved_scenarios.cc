@@ -88,8 +88,8 @@ std::string DescribeScenarioResult(const LaunchOptions &options,
         return "ok      " + path + " (shows a limitation of the protocol)\n";
     if (result.skipped_steps == 0)
         return "ok      " + path + "\n";
-    return "ok      " + path + " (" + Count(result.skipped_steps, "step") +
-           " did not apply)\n";
+    return Format("ok      {} ({} did not apply)\n", path,
+                  Count(result.skipped_steps, "step"));
 }
 
 } // namespace

@@ -125,7 +125,7 @@ class SessionReplay
 
             left_ms -= ms;
             now_us_ += ms * kMicrosPerMs;
-            Append(ParseNemesis("wait " + std::to_string(ms), "").lines[0]);
+            Append(ParseNemesis(Format("wait {}", ms), "").lines[0]);
         }
     }
 

@@ -51,15 +51,16 @@ ScenarioCluster::ScenarioCluster(LaunchOptions options, const Nemesis &script)
                              "omit " +
                              FormatOption(RingSettings(real)[0].first));
         ApplyReplaySetting(name, value, &simulated, &choices);
-        line += " " + name + " " + value;
+        line += Format(" {} {}", name, value);
     }
 }
 
 SimulatedRun::SimulatedRun(
     const LaunchOptions &options, const ScenarioCluster &cluster,
     const std::function<void(const std::string &)> &print)
-try : trial(PrepareTrial(options, cluster)), stage(trial, cluster.simulated),
-    interpreter(stage, {print, ThrowIfInterrupted}, cluster.seed) {
+try
+    : trial(PrepareTrial(options, cluster)), stage(trial, cluster.simulated),
+      interpreter(stage, {print, ThrowIfInterrupted}, cluster.seed) {
     if (stage.IsUp(1))
         CheckCoordinator(stage, 1);
 } catch (const Violation &violation) {

@@ -22,28 +22,27 @@ std::string Banner(RealCluster &cluster)
 {
     const RealSetup &setup = cluster.Setup();
     const auto client = [&](node_id node) {
-        return "redis-cli -p " + std::to_string(setup.first_port + node - 1);
+        return Format("redis-cli -p {}", setup.first_port + node - 1);
     };
     const std::string indent(25, ' ');
-    std::string text = std::to_string(setup.nodes) + " nodes running " +
-                       setup.program + QuorumText(setup, ", ") +
-                       ", stores in " + setup.data.string() + "\n";
+    std::string text =
+        Format("{} nodes running {}{}, stores in {}\n", setup.nodes,
+               setup.program, QuorumText(setup, ", "), setup.data.string());
 
     for (const node_id node : cluster.Nodes())
         text +=
-            "  node " + std::to_string(node) + "   " + client(node) + "   " +
-            (cluster.IsUp(node) ? "process " + std::to_string(cluster.Pid(node))
-                                : "down") +
-            "\n";
+            Format("  node {}   {}   {}\n", node, client(node),
+                   cluster.IsUp(node) ? Format("process {}", cluster.Pid(node))
+                                      : "down");
     text += "Any node serves any key: " + client(1) + " SET tea green\n" +
             indent + client(setup.nodes) + " GET tea\n";
     if (setup.HasContexts())
         text += "All versions:            " + client(1) + " DYN.GET tea\n";
     if (setup.first > 0)
-        text += "The first " + std::to_string(setup.first) +
-                " nodes are the initial members. To add another node, run:\n" +
-                indent + client(1) + " DYN.JOIN " +
-                std::to_string(setup.nodes) + "\n";
+        text += Format("The first {} nodes are the initial members. To add "
+                       "another node, run:\n"
+                       "{}{} DYN.JOIN {}\n",
+                       setup.first, indent, client(1), setup.nodes);
     return text + "Killed nodes are restarted. Ctrl-C ends all nodes and "
                   "keeps their data.\n";
 }
@@ -90,17 +89,16 @@ std::optional<int> Supervise(const LaunchOptions &options,
             Outage &outage = outages[node];
 
             if (!outage.restart_us) {
-                Print(outage.reason + "; restarting it in " +
-                      NemesisMs(outage.delay_us / 1000) + " s\n");
+                Print(Format("{}; restarting it in {} s\n", outage.reason,
+                             NemesisMs(outage.delay_us / 1000)));
                 outage.restart_us = stage.NowUs() + outage.delay_us;
             } else if (stage.NowUs() >= *outage.restart_us) {
                 stage.Restart(node);
             }
             if (stage.IsUp(node)) {
                 outages.erase(node);
-                Print("node " + std::to_string(node) +
-                      " is up again, process " +
-                      std::to_string(stage.Cluster().Pid(node)) + "\n");
+                Print(Format("node {} is up again, process {}\n", node,
+                             stage.Cluster().Pid(node)));
             }
         }
         stage.Advance(kWatchIntervalMs);

@@ -1,5 +1,7 @@
 #include "runner/cpu_affinity.h"
 
+#include "judge/support/format.h"
+
 #include <cstddef>
 #include <cstring>
 #include <sched.h>
@@ -42,7 +44,7 @@ void PinToOneCore(const std::string &name)
         const int next = (current + i) % CPU_SETSIZE;
 
         if (!CPU_ISSET(next, &allowed) ||
-            !ClaimSocketName(name + "-core-" + std::to_string(next)))
+            !ClaimSocketName(Format("{}-core-{}", name, next)))
             continue;
         CPU_ZERO(&core);
         CPU_SET(next, &core);

@@ -185,10 +185,8 @@ class Progress
         if (!enabled_ || now < next_)
             return;
         const std::string text =
-            again
-                ? "run " + std::to_string(number) + " failed; shrinking it ..."
-                : "run " + std::to_string(number) + " of at most " +
-                      std::to_string(cases_) + " ...";
+            again ? Format("run {} failed; shrinking it ...", number)
+                  : Format("run {} of at most {} ...", number, cases_);
         std::fprintf(stderr, "\r  %-*s", kColumns - 2, text.c_str());
         shown_ = true;
         next_ = now + std::chrono::milliseconds(200);
@@ -234,10 +232,9 @@ RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
                                           "--explore",
                                           "--gtest_filter=" + test,
                                           "--lab=" + options.lab,
-                                          "--seed=" +
-                                              std::to_string(options.seed),
-                                          "--first=" + std::to_string(first),
-                                          "--cases=" + std::to_string(cases),
+                                          Format("--seed={}", options.seed),
+                                          Format("--first={}", first),
+                                          Format("--cases={}", cases),
                                           "--nemesis=" + options.nemesis,
                                           "--host=none"};
     std::vector<char *> argv;
@@ -250,8 +247,8 @@ RunExplorer(const std::string &test, uint64_t first, uint64_t cases,
 
     if (options.direct.empty() || pipe2(ends, O_CLOEXEC) != 0)
         return std::nullopt;
-    arguments.push_back("--shrink-s=" +
-                        std::to_string(shrinks ? options.shrink_s : 0));
+    arguments.push_back(
+        Format("--shrink-s={}", shrinks ? options.shrink_s : 0));
     for (std::string &word : arguments)
         argv.push_back(word.data());
     argv.push_back(nullptr);
@@ -332,7 +329,7 @@ void ExploreInProcess(TrialBody body, Cases *cases)
     SeenEndStates ends;
 
     while (cases->Next()) {
-        ReportToJudge("at " + std::to_string(cases->Number()) + "\n");
+        ReportToJudge(Format("at {}\n", cases->Number()));
         const uint64_t earlier_events = events;
         const auto failure =
             RunOnce(body, cases->TheChoices(), &ends, &taken, &events);
@@ -350,7 +347,7 @@ void ExploreInProcess(TrialBody body, Cases *cases)
             [&](std::vector<uint64_t> &candidate) {
                 if (elapsed() > std::chrono::seconds(TheOptions().shrink_s))
                     return false;
-                ReportToJudge("at " + std::to_string(cases->Number()) + "\n");
+                ReportToJudge(Format("at {}\n", cases->Number()));
                 const auto again = RunOnce(body, Choices(candidate), nullptr,
                                            &candidate, &events, budget);
 
@@ -358,15 +355,14 @@ void ExploreInProcess(TrialBody body, Cases *cases)
                        again->harm == failure->harm &&
                        again->expected == failure->expected;
             });
-        std::string line = "found " + std::to_string(cases->Number()) + " " +
-                           std::to_string(steps) + " " +
-                           std::to_string(elapsed().count());
+        std::string line =
+            Format("found {} {} {}", cases->Number(), steps, elapsed().count());
         for (const uint64_t choice : best)
-            line += " " + std::to_string(choice);
+            line += Format(" {}", choice);
         ReportToJudge(line + "\n");
         return;
     }
-    ReportToJudge("none " + std::to_string(events) + "\n");
+    ReportToJudge(Format("none {}\n", events));
 }
 
 } // namespace judge

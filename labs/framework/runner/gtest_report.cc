@@ -5,7 +5,6 @@
 #include "judge/support/printable.h"
 #include "runner/output/verdict_printer.h"
 
-#include <cstdio>
 #include <cstdlib>
 #include <gtest/gtest.h>
 #include <map>
@@ -28,17 +27,14 @@ std::string EscapeForReport(const std::string &raw)
 
     for (size_t i = 0; i < text.size(); i++) {
         const unsigned char byte = static_cast<unsigned char>(text[i]);
-        char hex[8];
 
         if (text.compare(i, 3, "\xef\xbf\xbe") == 0 ||
             text.compare(i, 3, "\xef\xbf\xbf") == 0)
             forbidden_end = i + 3;
-        if (i < forbidden_end || (report_is_json && byte >= 0x80)) {
-            std::snprintf(hex, sizeof hex, "\\x%02x", byte);
-            escaped += hex;
-        } else {
+        if (i < forbidden_end || (report_is_json && byte >= 0x80))
+            escaped += Format("\\x{:02x}", byte);
+        else
             escaped += text[i];
-        }
     }
     return escaped;
 }

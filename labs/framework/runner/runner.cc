@@ -416,14 +416,13 @@ class Runner
             ViolationKind::Nondeterminism,
             "a node behaves identically when given the same events, clock "
             "readings and random numbers",
-            "case " + std::to_string(i) +
-                " was run twice, in processes with different addresses and "
-                "different bytes in uninitialised memory, and the results "
-                "differed. The first difference between the traces is:\n  "
-                "run 1: " +
-                line(before) + "\n  run 2: " + line(after) +
-                "\nLook for reads of uninitialised memory, and for code that "
-                "sorts or hashes by address.\n"};
+            Format(
+                "case {} was run twice, in processes with different addresses "
+                "and different bytes in uninitialised memory, and the results "
+                "differed. The first difference between the traces is:\n  run "
+                "1: {}\n  run 2: {}\nLook for reads of uninitialised memory, "
+                "and for code that sorts or hashes by address.\n",
+                i, line(before), line(after))};
         second.trace =
             WithViolation(second.trace, {second.violation->expected,
                                          second.violation->seen,
@@ -544,8 +543,8 @@ class Runner
     ViolationEvent EventFor(const Violation &violation) const
     {
         if (violation.kind == ViolationKind::Expectation)
-            return {info_.rule, "expected: " + violation.expected +
-                                    "; seen: " + violation.seen};
+            return {info_.rule, Format("expected: {}; seen: {}",
+                                       violation.expected, violation.seen)};
         ViolationEvent event = {KindName(violation.kind), violation.seen};
         event.in_last_handler = violation.kind != ViolationKind::Leak;
         return event;

@@ -150,7 +150,7 @@ void CompleteReport(Verdict *verdict)
     for (const size_t at : order) {
         if (taken[at].exchange(true))
             continue;
-        SendToMainProcess(verdicts, std::to_string(at) + "\n");
+        SendToMainProcess(verdicts, Format("{}\n", at));
         const Verdict verdict =
             RunGradedTest(plan[at].info, plan[at].body, reporting);
 

@@ -1,6 +1,7 @@
 #include "scenario/commands.h"
 
 #include "judge/support/columns.h"
+#include "judge/support/format.h"
 
 #include <algorithm>
 #include <set>
@@ -77,9 +78,9 @@ bool IsMistakeFor(const std::string &word, const std::string &name)
         for (const CommandSpec &command : AllCommands())
             if ((ahead == 0 || command.Has(kTakesClient)) &&
                 IsMistakeFor(FoldCase(in.Peek(ahead)), command.names[0]))
-                in.Reject("expected a command, not " +
-                          QuoteWord(in.Peek(ahead)) + "; did you mean '" +
-                          command.names[0] + "'?");
+                in.Reject(
+                    Format("expected a command, not {}; did you mean '{}'?",
+                           QuoteWord(in.Peek(ahead)), command.names[0]));
     in.Reject("expected a command, not " + QuoteWord(in.Peek()) +
               "; for a list, type help at the prompt, or run make scenario "
               "without a file");
@@ -135,8 +136,8 @@ struct CommandSearch {
         } catch (const NemesisError &mismatch) {
             if (in.Position() > error_position) {
                 error_position = in.Position();
-                error = std::string(mismatch.what()) + "; for example: '" +
-                        command.example + "'";
+                error = Format("{}; for example: '{}'", mismatch.what(),
+                               command.example);
             }
         }
         in.Seek(start);

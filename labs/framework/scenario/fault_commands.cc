@@ -1,5 +1,6 @@
 // fault_commands.cc: one function for each FAULT row of commands.def.
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 #include "scenario/fault_interpreter.h"
 
 #include <utility>
@@ -16,7 +17,7 @@ constexpr uint32_t kMaxDisks = 200;
 std::string WithNodes(std::string text, const std::vector<uint32_t> &nodes)
 {
     for (const uint32_t node : nodes)
-        text += " " + std::to_string(node);
+        text += Format(" {}", node);
     return text;
 }
 
@@ -56,7 +57,7 @@ bool FaultInterpreter::ApplyCrash(const Action &action)
         if (!line.for_us && IsPermanent(Kind::Down, node))
             continue;
         Record(WithNodes("crash", {node}) +
-                   (keep > 0 ? " keep " + std::to_string(keep) : ""),
+                   (keep > 0 ? Format(" keep {}", keep) : ""),
                line.for_us);
         if (keep > 0 && target_.IsUp(node))
             target_.Simulated()->CrashAsSpecified(node, line);

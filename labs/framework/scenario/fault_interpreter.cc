@@ -1,6 +1,7 @@
 // fault_interpreter.cc: selects nodes, and tracks the active faults.
 #include "scenario/fault_interpreter.h"
 
+#include "judge/support/format.h"
 #include "scenario/commands.h"
 
 #include <algorithm>
@@ -100,10 +101,10 @@ std::string FaultInterpreter::DescribeNoEffect(const Action &action) const
 
     if (action.line.Has("from") || action.line.Has("to"))
         return text + " between these nodes";
-    return text + ": node " + std::to_string(node) + " is " +
-           (!target_.IsUp(node)      ? "down"
-            : target_.IsPaused(node) ? "paused"
-                                     : "running");
+    return Format("{}: node {} is {}", text, node,
+                  !target_.IsUp(node)      ? "down"
+                  : target_.IsPaused(node) ? "paused"
+                                           : "running");
 }
 
 void FaultInterpreter::Begin(Kind kind, const NemesisLine &line, uint32_t node,
@@ -227,11 +228,11 @@ void FaultInterpreter::CheckTriggered(const ActiveFault &fault)
 {
     if (target_.Simulated() != nullptr && target_.Simulated()->IsArmed(fault))
         problems_.push_back(
-            {fault.line, "the fault never occurred, because node " +
-                             std::to_string(fault.node) +
-                             (fault.kind == Kind::ArmedCrash
-                                  ? " did not produce enough effects"
-                                  : " did not sync its disk")});
+            {fault.line,
+             Format("the fault never occurred, because node {} {}", fault.node,
+                    fault.kind == Kind::ArmedCrash
+                        ? "did not produce enough effects"
+                        : "did not sync its disk")});
 }
 
 void FaultInterpreter::CheckTriggered()

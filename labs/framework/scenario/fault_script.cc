@@ -1,6 +1,7 @@
 #include "scenario/fault_script.h"
 
 #include "judge/support/bytes.h"
+#include "judge/support/format.h"
 #include "judge/support/lab_file.h"
 #include "judge/support/printable.h"
 #include "scenario/commands.h"
@@ -80,9 +81,9 @@ class Parser
         }
         actions_ += line.Rounds();
         if (actions_ > kMaxScriptActions)
-            in.Reject("the script has more than " +
-                      std::to_string(kMaxScriptActions) +
-                      " actions, including repetitions");
+            in.Reject(Format(
+                "the script has more than {} actions, including repetitions",
+                kMaxScriptActions));
         script_.lines.push_back(std::move(line));
     }
 
@@ -129,9 +130,9 @@ class Parser
         if (line.Has("strike") && line.keywords.size() == 1)
             in.Reject("'strike' needs a list of faults" + example);
         if (total > 1000)
-            in.Reject("lose, copy and delay are counts per 1,000 messages, but "
-                      "they add up to " +
-                      std::to_string(total));
+            in.Reject(Format("lose, copy and delay are counts per 1,000 "
+                             "messages, but they add up to {}",
+                             total));
         // Check for overlaps only among consecutive scheduled lines, because
         // only their times are relative to the same starting point.
         for (auto other = script_.lines.rbegin();
@@ -139,10 +140,10 @@ class Parser
             if (other->command == line.command &&
                 other->at_us < line.at_us + *line.for_us &&
                 line.at_us < other->at_us + *other->for_us)
-                in.Reject("this interval overlaps that of line " +
-                          std::to_string(other->number) +
-                          ", which sets the same kind of faults; make one "
-                          "interval start where the other ends");
+                in.Reject(Format("this interval overlaps that of line {}, "
+                                 "which sets the same kind of faults; make one "
+                                 "interval start where the other ends",
+                                 other->number));
     }
 
     void ApplySetting(const LineReader &in, const NemesisLine &line)
@@ -164,8 +165,8 @@ class Parser
         if (message.lost || (line.Has("lose") && message.line > 0) ||
             (line.Has("copy") && message.copied_us) ||
             (line.Has("delay") && message.late_us > 0))
-            in.Reject("this conflicts with line " +
-                      std::to_string(message.line) + "; remove one of them");
+            in.Reject(Format("this conflicts with line {}; remove one of them",
+                             message.line));
         message.line = line.number;
         if (line.Has("lose"))
             message.lost = true;
@@ -298,10 +299,10 @@ void LoadNemesis(const std::string &path)
 
     for (const NemesisLine &line : script.lines)
         if (line.command->kind != CommandKind::Fault || !line.scheduled)
-            throw NemesisError(path + ":" + std::to_string(line.number) +
-                               ": a test accepts only faults with a time, such "
-                               "as 'at 120 crash 3 for 200'" +
-                               fix);
+            throw NemesisError(
+                Format("{}:{}: a test accepts only faults with a time, such as "
+                       "'at 120 crash 3 for 200'{}",
+                       path, line.number, fix));
     if (!script.cluster.empty())
         throw NemesisError(path +
                            ": a test sets up its own cluster, so it does not "

@@ -1,6 +1,7 @@
 #include "scenario/line_reader.h"
 
 #include "judge/support/bytes.h"
+#include "judge/support/format.h"
 #include "judge/support/printable.h"
 
 #include <charconv>
@@ -149,7 +150,7 @@ void LineReader::Reject(const std::string &message) const
 {
     if (file_.empty())
         throw NemesisError(message);
-    throw NemesisError(file_ + ":" + std::to_string(number_) + ": " + message);
+    throw NemesisError(Format("{}:{}: {}", file_, number_, message));
 }
 
 void LineReader::RejectNext(const std::string &expected) const
@@ -197,8 +198,7 @@ int64_t LineReader::Number(int64_t min, int64_t max)
 
     if (result.ec != std::errc() || result.ptr != end || value < min ||
         value > max)
-        RejectNext("a number from " + std::to_string(min) + " to " +
-                   std::to_string(max));
+        RejectNext(Format("a number from {} to {}", min, max));
     at_++;
     return value;
 }
@@ -216,7 +216,7 @@ uint32_t LineReader::NodeNamed(const std::string &name) const
     const uint64_t node = ParseDecimal(WithoutNodePrefix(name)).value_or(0);
 
     if (node < 1 || node > kMaxNodeId)
-        RejectNext("a node number from 1 to " + std::to_string(kMaxNodeId));
+        RejectNext(Format("a node number from 1 to {}", kMaxNodeId));
     return static_cast<uint32_t>(node);
 }
 
@@ -262,7 +262,7 @@ uint64_t LineReader::Time(uint64_t *events)
     if (!whole || !rest || !after)
         RejectNext("a time in milliseconds");
     if (*whole > kMaxFaultPhaseMs || (*whole == kMaxFaultPhaseMs && *rest > 0))
-        RejectNext("at most " + std::to_string(kMaxFaultPhaseMs) + " ms");
+        RejectNext(Format("at most {} ms", kMaxFaultPhaseMs));
     at_++;
     Take("ms");
     if (events != nullptr)

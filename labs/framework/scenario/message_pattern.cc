@@ -1,5 +1,6 @@
 #include "scenario/message_pattern.h"
 
+#include "judge/support/format.h"
 #include "judge/support/lab_file.h"
 
 extern "C" {
@@ -43,8 +44,9 @@ std::string OrdinalWord(size_t position)
 std::string MessageDescription(size_t position, const std::string &kind,
                                uint32_t from, uint32_t to)
 {
-    return (position > 1 ? OrdinalWord(position) + " " : "") + kind + " from " +
-           std::to_string(from) + " to " + std::to_string(to);
+    return Format("{}{} from {} to {}",
+                  position > 1 ? OrdinalWord(position) + " " : "", kind, from,
+                  to);
 }
 
 } // namespace judge

@@ -1,6 +1,7 @@
 #include "scenario/syntax.h"
 
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 #include "judge/support/regex.h"
 #include "scenario/message_pattern.h"
 
@@ -211,8 +212,7 @@ class SyntaxMatcher
         std::string key = Word("a key");
 
         if (key.empty() || key.size() > KEY_SIZE_MAX)
-            in_.Reject("a key must have 1 to " + std::to_string(KEY_SIZE_MAX) +
-                       " bytes");
+            in_.Reject(Format("a key must have 1 to {} bytes", KEY_SIZE_MAX));
         return key;
     }
 
@@ -278,8 +278,7 @@ class SyntaxMatcher
 
         for (const uint32_t node : line_.nodes.listed)
             if (listed.count(node) > 0)
-                in_.Reject("node " + std::to_string(node) +
-                           " is on both sides");
+                in_.Reject(Format("node {} is on both sides", node));
         return others;
     }
 

@@ -38,8 +38,8 @@ uint64_t FirstPublicSeed()
                           const std::string &seen)
 {
     const SalesDay &day = played.record.day;
-    const std::string command = "make shop STORE=reference DAY=" + day.name +
-                                " SEED=" + std::to_string(day.seed);
+    const std::string command =
+        Format("make shop STORE=reference DAY={} SEED={}", day.name, day.seed);
 
     if (!played.card.Meets("lost"))
         t.Guards(Harm::LostWrite);
@@ -77,10 +77,10 @@ void ExpectAverage(Trial &t, const std::vector<PlayedDay> &days, size_t rule)
     if (worst->card.goal[rule].count > limit)
         FailDay(t, *worst, "the result below");
     FailDay(t, *worst,
-            Listed(counts) + " " + row.name + " with " +
-                Count(days.size(), "seed") + ", or " + std::to_string(sum) +
-                " in total. The limit for " + Count(kMaxPublicSeeds, "seed") +
-                " is " + std::to_string(limit) + ". The worst day is below");
+            Format("{} {} with {}, or {} in total. The limit for {} is {}. The "
+                   "worst day is below",
+                   Listed(counts), row.name, Count(days.size(), "seed"), sum,
+                   Count(kMaxPublicSeeds, "seed"), limit));
 }
 
 bool IsClearPass(const PlayedDay &day)

@@ -64,7 +64,7 @@ std::string ItemChecker::DescribeForeignItem(const std::string &name,
 {
     const std::vector<size_t> items = day_.ItemsIn(name);
     const std::string shown =
-        "showed " + Quoted(name) + " in " + ShopKeyName(key);
+        Format("showed {} in {}", Quoted(name), ShopKeyName(key));
 
     if (items.empty() || day_.requests[items[0]].item != name)
         return shown + ", although nobody had added such an item";
@@ -92,9 +92,9 @@ void ItemChecker::OnChange(size_t request, uint64_t now_us)
         item.added_us = now_us;
     else
         AddOffence(&findings_.lost, request,
-                   DescribeItem(item) + " was acknowledged at " +
-                       DayTime(now_us) +
-                       ", before any successful call had written it");
+                   Format("{} was acknowledged at {}, before any successful "
+                          "call had written it",
+                          DescribeItem(item), DayTime(now_us)));
 }
 
 void ItemChecker::CheckShownItem(const CustomerRequest &page, uint32_t key,
@@ -102,9 +102,9 @@ void ItemChecker::CheckShownItem(const CustomerRequest &page, uint32_t key,
 {
     if (item.removed_us >= page.due_us)
         return;
-    const std::string shown = "showed " + DescribeItem(item) +
-                              ", which was removed at " +
-                              DayTime(item.removed_us);
+    const std::string shown =
+        Format("showed {}, which was removed at {}", DescribeItem(item),
+               DayTime(item.removed_us));
 
     problems->wrong = shown;
     problems->undone_removals.push_back(*item.removal);
@@ -137,9 +137,9 @@ void ItemChecker::CheckCart(const CustomerRequest &page, uint32_t key,
         const CallEvidence::Recent recent =
             evidence_.RecentCalls(page, key, item.add);
 
-        problems->wrong = problems->stale = "lacked " + DescribeItem(item) +
-                                            ", which was acknowledged at " +
-                                            DayTime(item.added_us);
+        problems->wrong = problems->stale =
+            Format("lacked {}, which was acknowledged at {}",
+                   DescribeItem(item), DayTime(item.added_us));
         if (recent.calls > 0 && recent.mentions == recent.calls)
             problems->outdated = "lacked " + DescribeItem(item) +
                                  ", although every recent call had found it";
@@ -154,8 +154,8 @@ std::vector<size_t> ItemChecker::OnPage(size_t request, uint64_t now_us,
     const auto report = [&](Offences *offences, const std::string &problem) {
         if (!problem.empty())
             AddOffence(offences, request,
-                       "the page requested at " + DayTime(page.due_us) + " " +
-                           problem);
+                       Format("the page requested at {} {}",
+                              DayTime(page.due_us), problem));
     };
 
     findings_.pages++;
@@ -223,9 +223,9 @@ void ItemChecker::CheckFinalItem(uint32_t key, const Item &item,
     if (item.removed_us == kNever || !item.is_in_final_cart ||
         item.added_us >= DueUs(*item.removal))
         return;
-    const std::string removal = "the removal of " + DescribeItem(item) +
-                                " was acknowledged at " +
-                                DayTime(item.removed_us);
+    const std::string removal =
+        Format("the removal of {} was acknowledged at {}", DescribeItem(item),
+               DayTime(item.removed_us));
 
     if (item.is_removal_skipped)
         AddOffence(&findings->lost, *item.removal,

@@ -235,9 +235,9 @@ class DayPlayer
                 fatal_put_key_ == change.keys[0] &&
                 fault.Overlaps(change.due_us,
                                change.due_us + SHOP_DEADLINE_MS * kUsPerMs)) {
-                lost.example += ". Node " + NodeList(fault.nodes) +
-                                " coordinated the put, and lost its disk at " +
-                                DayTime(fault.begin_us);
+                lost.example += Format(
+                    ". Node {} coordinated the put, and lost its disk at {}",
+                    NodeList(fault.nodes), DayTime(fault.begin_us));
                 return;
             }
             if (fault.kind == FaultKind::NewDisk &&

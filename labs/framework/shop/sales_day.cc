@@ -3,6 +3,7 @@
 #include "shop/sales_day.h"
 
 #include "judge/cases/choices.h"
+#include "judge/support/format.h"
 
 #include <algorithm>
 #include <charconv>
@@ -133,9 +134,9 @@ class RequestGenerator
         // The names are random, so that a shop cannot guess them.
         const uint64_t number = 100 + random_.Choose(900);
         request->action = SHOP_ADD;
-        request->item = kGoods[random_.Choose(std::size(kGoods))] +
-                        std::to_string(number) + "-" +
-                        std::to_string(kFirstItemNumber + requests_.size());
+        request->item =
+            Format("{}{}-{}", kGoods[random_.Choose(std::size(kGoods))], number,
+                   kFirstItemNumber + requests_.size());
         items.push_back({request->item, request->due_us});
     }
 
@@ -237,8 +238,8 @@ std::string DayTime(uint64_t us)
 {
     const uint64_t ms = us / kUsPerMs;
 
-    return std::to_string(ms / 1000) + "." +
-           std::to_string(1000 + ms % 1000).substr(1) + " s";
+    return Format("{}.{} s", ms / 1000,
+                  std::to_string(1000 + ms % 1000).substr(1));
 }
 
 const char *DayFault::Name() const
@@ -267,14 +268,14 @@ std::string DayFault::Command() const
     std::string list;
 
     for (const node_id node : nodes)
-        list += " " + std::to_string(node);
+        list += Format(" {}", node);
     switch (kind) {
     case FaultKind::Crash:
     case FaultKind::Pause:
     case FaultKind::Join:
         return Name() + list;
     case FaultKind::Slow:
-        return "slow" + list + " by " + std::to_string(kSlowFactor);
+        return Format("slow{} by {}", list, kSlowFactor);
     case FaultKind::Partition:
         return "cut" + list + " from others";
     case FaultKind::NewDisk:

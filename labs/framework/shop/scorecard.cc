@@ -1,7 +1,6 @@
 #include "shop/scorecard.h"
 
 #include <algorithm>
-#include <cstdio>
 #include <numeric>
 #include <sstream>
 
@@ -102,15 +101,15 @@ GoalRow RowOf(GoalRule rule, const DayRecord &record)
 // States a rule in the words of the handout.
 std::string RuleText(const GoalLimit &limit)
 {
-    const std::string at_most = "At most " + std::to_string(limit.count);
+    const std::string at_most = Format("At most {}", limit.count);
 
     switch (limit.rule) {
     case GoalRule::Missed:
-        return at_most + " requests fail or take longer than " +
-               std::to_string(SHOP_DEADLINE_MS) + " ms";
+        return Format("{} requests fail or take longer than {} ms", at_most,
+                      SHOP_DEADLINE_MS);
     case GoalRule::Slow:
-        return "The median latency is at most " +
-               std::to_string(kSlowUs / kUsPerMs) + " ms";
+        return Format("The median latency is at most {} ms",
+                      kSlowUs / kUsPerMs);
     case GoalRule::Lost:
         return "No added item is lost";
     case GoalRule::Wrong:
@@ -140,8 +139,8 @@ GoalRow RowOf(const GoalLimit &limit, const DayRecord &record)
         row.count = 0;
     row.is_checked = !row.IsMet() || (!record.collapsed_us && row.out_of > 0);
     row.rule = RuleText(limit);
-    row.result = row.is_checked ? std::to_string(row.count) + " " + row.name
-                                : "not checked";
+    row.result =
+        row.is_checked ? Format("{} {}", row.count, row.name) : "not checked";
     return row;
 }
 
@@ -172,10 +171,7 @@ std::vector<CauseCount> CountCauses(const DayRecord &record)
 
 std::string Decimal(double value, int digits)
 {
-    char text[32];
-
-    std::snprintf(text, sizeof text, "%.*f", digits, value);
-    return text;
+    return Format("{:.{}f}", value, digits);
 }
 
 std::string Padded(std::string text, size_t width)
@@ -310,11 +306,10 @@ std::string DescribeMoment(const SalesDay &day, uint64_t us)
 
 std::string DescribeCause(const DayRecord &record, const CauseCount &cause)
 {
-    std::string text =
-        std::to_string(cause.count) + " missed, starting at " +
-        DescribeMoment(record.day, record.day.requests[cause.first].due_us) +
-        ": " + (cause.count == 1 ? "the" : "each") + " request " +
-        cause.cause->what + ".";
+    std::string text = Format(
+        "{} missed, starting at {}: {} request {}.", cause.count,
+        DescribeMoment(record.day, record.day.requests[cause.first].due_us),
+        cause.count == 1 ? "the" : "each", cause.cause->what);
 
     if (SuggestsEmptyBudget(cause))
         text += " The shop had probably run out of hedging budget.";
@@ -325,11 +320,10 @@ std::string HintFor(const CauseCount &cause)
 {
     if (!SuggestsEmptyBudget(cause))
         return cause.cause->hint;
-    return "The shop did not hedge " + std::to_string(cause.unhedged) +
-           " of these requests, although it had just hedged others. It "
-           "needs fewer hedges if it avoids busy replicas, and hedges only "
-           "unusually slow calls. " +
-           cause.cause->hint;
+    return Format("The shop did not hedge {} of these requests, although it "
+                  "had just hedged others. It needs fewer hedges if it avoids "
+                  "busy replicas, and hedges only unusually slow calls. {}",
+                  cause.unhedged, cause.cause->hint);
 }
 
 std::vector<std::string> ExplainScorecard(const DayRecord &record,
@@ -342,9 +336,8 @@ std::vector<std::string> ExplainScorecard(const DayRecord &record,
             paragraphs.push_back(DescribeCause(record, each));
     for (const GoalRow &row : card.goal)
         if (!row.IsMet() && !row.explanation.empty())
-            paragraphs.push_back(std::string(row.title) + ": " +
-                                 std::to_string(row.count) + ". " +
-                                 row.explanation);
+            paragraphs.push_back(
+                Format("{}: {}. {}", row.title, row.count, row.explanation));
     return paragraphs;
 }
 
@@ -381,8 +374,8 @@ std::string SummaryOf(const DayRecord &record, const Scorecard &card,
                 Padded(row.result, kResultWidth) + row.rule + ".\n";
     }
     if (const auto &excused = record.day.excused)
-        text += "\nThe requests from " + DayTime(excused->begin_us) + " to " +
-                DayTime(excused->end_us) + " do not count as missed.\n";
+        text += Format("\nThe requests from {} to {} do not count as missed.\n",
+                       DayTime(excused->begin_us), DayTime(excused->end_us));
     if (record.collapsed_us)
         text += "\nThe store collapsed at " + DayTime(*record.collapsed_us) +
                 ", so the day was cut short.\n";
@@ -403,8 +396,8 @@ std::string DescribeRequest(const CustomerRequest &request)
     if (request.action == SHOP_VIEW)
         return "view " + Listed(keys);
     return request.action == SHOP_ADD
-               ? "add " + request.item + " to " + keys[0]
-               : "remove " + request.item + " from " + keys[0];
+               ? Format("add {} to {}", request.item, keys[0])
+               : Format("remove {} from {}", request.item, keys[0]);
 }
 
 } // namespace judge

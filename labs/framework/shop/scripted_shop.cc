@@ -11,9 +11,9 @@ namespace
 
 std::string DescribeCall(const CallResult &call)
 {
-    return std::string(call.is_put ? "put" : "get") +
-           " that was sent to node " + std::to_string(call.node) + " at " +
-           DayTime(call.sent_us);
+    return Format("{} that was sent to node {} at {}",
+                  call.is_put ? "put" : "get", call.node,
+                  DayTime(call.sent_us));
 }
 
 std::string DescribeCarts(const std::vector<std::string> &carts)
@@ -258,8 +258,8 @@ ScriptedShop::FailFor(uint64_t ms,
 
 void ScriptedShop::Log(uint32_t instance, uint32_t key, const std::string &text)
 {
-    log_[key].push_back(DayTime(now_us_) + ", instance " +
-                        std::to_string(instance + 1) + ": " + text);
+    log_[key].push_back(
+        Format("{}, instance {}: {}", DayTime(now_us_), instance + 1, text));
 }
 
 void ScriptedShop::Expect(bool holds, uint32_t key, const std::string &expected,
@@ -270,9 +270,9 @@ void ScriptedShop::Expect(bool holds, uint32_t key, const std::string &expected,
     if (holds)
         return;
     const std::vector<std::string> &lines = log_[key];
-    Violation violation =
-        t_.ViolationOf(expected, seen + ". These are the last events for " +
-                                     ShopKeyName(key) + ":\n");
+    Violation violation = t_.ViolationOf(
+        expected, Format("{}. These are the last events for {}:\n", seen,
+                         ShopKeyName(key)));
 
     for (size_t i = lines.size() - std::min(lines.size(), kMaxLines);
          i < lines.size(); i++)

@@ -40,9 +40,8 @@ void CheckSetting(const char *name, uint32_t value, uint32_t min, uint32_t max)
 {
     if (value < min || value > max)
         RejectShop("shop_configure chooses settings in the ranges of shop.h",
-                   std::string(name) + " is " + std::to_string(value) +
-                       "; set it to a number from " + std::to_string(min) +
-                       " to " + std::to_string(max));
+                   Format("{} is {}; set it to a number from {} to {}", name,
+                          value, min, max));
 }
 
 void CheckSettings(const shop_settings &settings)
@@ -100,8 +99,8 @@ ShopActions::Call DecodeCall(const effect &send,
     const bool is_message = message_decode(&envelope, send.bytes) == DYN_OK;
 
     if (send.to < 1 || send.to > SHOP_NODES)
-        RejectShop("calls go to the nodes 1 to " + std::to_string(SHOP_NODES),
-                   "the shop made a call to node " + std::to_string(send.to));
+        RejectShop(Format("calls go to the nodes 1 to {}", SHOP_NODES),
+                   Format("the shop made a call to node {}", send.to));
     if (is_message && envelope.kind == MESSAGE_ASK_VERSIONS)
         return DecodeRead(send.to, envelope, earlier);
     if (!is_message || envelope.kind != MESSAGE_SYNC ||
@@ -111,9 +110,8 @@ ShopActions::Call DecodeCall(const effect &send,
                    "it sent a message that is not a valid get or put");
     if (call.value.size + call.context.size > kMaxCallBytes)
         RejectShop("a put has at most 32 KB",
-                   "the shop made a put of " +
-                       std::to_string(call.value.size + call.context.size) +
-                       " bytes");
+                   Format("the shop made a put of {} bytes",
+                          call.value.size + call.context.size));
     return {send.to,
             envelope.operation,
             call.kind == REQUEST_PUT,

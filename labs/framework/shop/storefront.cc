@@ -128,9 +128,8 @@ void Storefront::Dispatch(
         for (const ShopActions::Reply &reply : actions.replies)
             OnReply(instance, reply);
     } catch (Violation &violation) {
-        violation.seen = "in shop instance " + std::to_string(instance + 1) +
-                         ", at " + DayTime(store_.NowUs()) + ": " +
-                         violation.seen;
+        violation.seen = Format("in shop instance {}, at {}: {}", instance + 1,
+                                DayTime(store_.NowUs()), violation.seen);
         throw;
     }
 }
@@ -145,12 +144,12 @@ void Storefront::CheckEventLimits()
     if (!budget_.Spend(1, store_.NowUs(), unanswered_.size()) ||
         events_ - events_before_instant_ > kMaxShopEventsAtOnce ||
         calls_.size() > kMaxShopCalls || agenda_.size() > kMaxShopEvents)
-        throw Violation{ViolationKind::Expectation,
-                        "the shop does a bounded amount of work",
-                        "it was stopped after " + std::to_string(events_) +
-                            " events and " + std::to_string(calls_.size()) +
-                            " calls; look for a loop that keeps setting short "
-                            "timers or making calls"};
+        throw Violation{
+            ViolationKind::Expectation,
+            "the shop does a bounded amount of work",
+            Format("it was stopped after {} events and {} calls; look for a "
+                   "loop that keeps setting short timers or making calls",
+                   events_, calls_.size())};
 }
 
 // ---- Calls ----
@@ -360,10 +359,10 @@ void Storefront::OnReply(uint32_t instance, const ShopActions::Reply &reply)
         reply.carts.size() != request.keys.size())
         throw Violation{ViolationKind::Expectation,
                         "a page has one cart for each key of the request",
-                        "the reply to a page of " +
-                            Count(request.keys.size(), "key") + " had " +
-                            Count(reply.carts.size(), "cart") +
-                            "; reply to SHOP_VIEW with shop_show"};
+                        Format("the reply to a page of {} had {}; reply to "
+                               "SHOP_VIEW with shop_show",
+                               Count(request.keys.size(), "key"),
+                               Count(reply.carts.size(), "cart"))};
     unanswered_.erase(found);
     observers_.on_reply(reply);
 }

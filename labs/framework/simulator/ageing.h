@@ -39,7 +39,7 @@ inline void ExpectRetriedInTime(World *world, const Setup &setup, uint32_t node,
     constexpr uint64_t kOutageMs = 2, kMessageDelaysMs = 30;
     const uint64_t budget_ms =
         3 * kOutageMs + 4 * setup.retry_ms + kMessageDelaysMs;
-    const std::string key = "key" + std::to_string(world->Operations().size());
+    const std::string key = Format("key{}", world->Operations().size());
 
     for (const bool is_put : {false, true}) {
         CutFromAll(world, node);
@@ -48,10 +48,9 @@ inline void ExpectRetriedInTime(World *world, const Setup &setup, uint32_t node,
         JoinTo(world, node, OthersThan(setup, {node, down}));
         Await(world, op, budget_ms - kOutageMs);
         ExpectReplyCode(world, op, DYN_OK,
-                        "a request whose first messages are lost succeeds "
-                        "within " +
-                            std::to_string(budget_ms) + " ms if retry_ms is " +
-                            std::to_string(setup.retry_ms));
+                        Format("a request whose first messages are lost "
+                               "succeeds within {} ms if retry_ms is {}",
+                               budget_ms, setup.retry_ms));
     }
 }
 
@@ -70,7 +69,7 @@ inline void ExpectLivenessAtAnyAge(Trial &t, const std::string &program)
         const auto request = [&](int number) {
             const bool is_put = number % 8 == 0;
 
-            world.Invoke(node, is_put, "old" + std::to_string(number),
+            world.Invoke(node, is_put, Format("old{}", number),
                          is_put ? "a" : "");
         };
 

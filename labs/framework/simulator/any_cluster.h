@@ -38,12 +38,10 @@ inline void ExpectLivenessBudget(Trial &t, Setup setup, uint32_t outage_ms,
     constexpr uint32_t kMessageDelays = 30;
     const uint32_t budget_ms =
         3 * outage_ms + 4 * setup.retry_ms + kMessageDelays * latency_ms;
-    const std::string rule = "a request succeeds within " +
-                             std::to_string(budget_ms) + " ms if retry_ms is " +
-                             std::to_string(setup.retry_ms) +
-                             ", messages take " + std::to_string(latency_ms) +
-                             " ms, and a quorum is reachable after " +
-                             std::to_string(outage_ms) + " ms";
+    const std::string rule =
+        Format("a request succeeds within {} ms if retry_ms is {}, messages "
+               "take {} ms, and a quorum is reachable after {} ms",
+               budget_ms, setup.retry_ms, latency_ms, outage_ms);
     std::vector<uint32_t> replicas = ReplicasOf(setup, "x"), down;
 
     setup.give_up_ms = 2 * budget_ms;

@@ -51,7 +51,7 @@ inline void ExpectEveryKeySurvivesPowerFailure(Trial &t,
     std::vector<int> puts;
 
     while (entries.size() < 140)
-        entries.emplace_back("key" + std::to_string(entries.size()),
+        entries.emplace_back(Format("key{}", entries.size()),
                              ValueName(entries.size()));
     t.SetMonitored(false); // they are slow with this many keys
     World world(t, setup);

@@ -1,5 +1,7 @@
 #include "trace/causality.h"
 
+#include "judge/support/format.h"
+
 #include <algorithm>
 #include <set>
 
@@ -52,7 +54,7 @@ struct Linker {
         if (IsClientEvent(event.kind))
             return event.client.value_or(-1) < 0
                        ? "test"
-                       : "client" + std::to_string(*event.client);
+                       : Format("client{}", *event.client);
         return event.n ? NodeName(*event.n) : "network";
     }
 

@@ -2,6 +2,7 @@
 
 #include "dynamo/timers.h"
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 #include "trace/event_text.h"
 #include "trace/replica_replies.h"
 
@@ -84,8 +85,8 @@ bool HasSucceeded(const Trace &trace, const OperationLink &operation)
 std::string Shortfall(size_t count, const char *quorum, uint64_t required,
                       const char *noun)
 {
-    return "the coordinator had only " + std::to_string(count) + " of the " +
-           quorum + "=" + std::to_string(required) + " " + noun;
+    return Format("the coordinator had only {} of the {}={} {}", count, quorum,
+                  required, noun);
 }
 
 // Detects an error code that only the coordinator itself can have caused. This
@@ -268,8 +269,8 @@ std::optional<WrongStep> MissingRepair(const Trace &trace,
                 !value.WasStoredBy(node, value.end))
                 return WrongStep{
                     std::max(recv, links.events[get.reply].handler),
-                    "the get never repairs " + NodeName(node) +
-                        ", whose reply lacks \"" + *value.put.value + "\""};
+                    Format("the get never repairs {}, whose reply lacks \"{}\"",
+                           NodeName(node), *value.put.value)};
     }
     return std::nullopt;
 }
@@ -331,9 +332,10 @@ UnfinishedOperation(const Trace &trace, const TraceLinks &links, uint64_t op)
         return std::nullopt;
     if (const auto retry = SilentRetry(trace, links, last_send))
         return retry;
-    return WrongStep{last_send, "it never retransmits this request, although "
-                                "retry_ms is " +
-                                    std::to_string(trace.run.retry_ms)};
+    return WrongStep{
+        last_send,
+        Format("it never retransmits this request, although retry_ms is {}",
+               trace.run.retry_ms)};
 }
 
 std::optional<WrongStep> SilentRetry(const Trace &trace,

@@ -3,13 +3,13 @@
 #include "dynamo/timers.h"
 #include "judge/support/bytes.h"
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 #include "trace/escapes.h"
 #include "trace/format.h"
 #include "trace/replica_replies.h"
 
 #include <algorithm>
 #include <cctype>
-#include <cstdio>
 #include <nlohmann/json.hpp>
 
 extern "C" {
@@ -87,9 +87,8 @@ std::string ClientName(const TraceEvent &event)
 {
     if (event.name)
         return *event.name;
-    return event.client.value_or(-1) < 0
-               ? "the test"
-               : "client " + std::to_string(*event.client);
+    return event.client.value_or(-1) < 0 ? "the test"
+                                         : Format("client {}", *event.client);
 }
 
 std::string DescribeErrorCode(int64_t code)
@@ -98,9 +97,9 @@ std::string DescribeErrorCode(int64_t code)
 
     if (!known || std::string(dyn_error_name(static_cast<int>(code))) ==
                       dyn_error_name(-999))
-        return "code " + std::to_string(code);
-    return std::string(dyn_error_name(static_cast<int>(code))) + " (" +
-           dyn_error_text(static_cast<int>(code)) + ")";
+        return Format("code {}", code);
+    return Format("{} ({})", dyn_error_name(static_cast<int>(code)),
+                  dyn_error_text(static_cast<int>(code)));
 }
 
 std::string Listed(const std::vector<std::string> &items)
@@ -125,14 +124,12 @@ std::string DescribeResult(const TraceEvent &event, bool is_put)
     for (const std::string &value : event.values)
         values.push_back(Quoted(value));
     return Listed(values) +
-           (values.size() > 1
-                ? " (" + std::to_string(values.size()) + " siblings)"
-                : "");
+           (values.size() > 1 ? Format(" ({} siblings)", values.size()) : "");
 }
 
 std::string DescribeTimer(const TraceEvent &event)
 {
-    return "timer " + std::to_string(*event.timer);
+    return Format("timer {}", *event.timer);
 }
 
 std::string TimerDetail(const TraceEvent &event)
@@ -140,8 +137,7 @@ std::string TimerDetail(const TraceEvent &event)
     const std::string name = TimerName(*event.timer_kind);
 
     if (name.empty())
-        return "kind " + std::to_string(*event.timer_kind) + ", arg " +
-               std::to_string(*event.arg);
+        return Format("kind {}, arg {}", *event.timer_kind, *event.arg);
     return *event.timer_kind < TIMER_PROBE
                ? name + ", " + DescribeOperationNumber(*event.arg)
                : name;
@@ -188,7 +184,7 @@ struct EventFormatter {
 
     std::string OpSuffix() const
     {
-        return "(op " + std::to_string(*event.op) + ")";
+        return Format("(op {})", *event.op);
     }
 
     // Returns the message's send event, or null if it is unknown.
@@ -200,7 +196,7 @@ struct EventFormatter {
     std::string Message() const
     {
         return Send() != nullptr ? DescribeMessage(*Send())
-                                 : "message " + std::to_string(*event.m);
+                                 : Format("message {}", *event.m);
     }
 
     EventDescription Sent() const
@@ -260,8 +256,8 @@ struct EventFormatter {
 
         if (lost == 0)
             return "CRASHES";
-        return "CRASHES, and " + std::to_string(lost) + " unsynced write" +
-               (lost == 1 ? " is" : "s are") + " lost";
+        return Format("CRASHES, and {} unsynced write{} lost", lost,
+                      lost == 1 ? " is" : "s are");
     }
 
     std::string Replied() const
@@ -287,19 +283,18 @@ struct EventFormatter {
         if (kind == "crash")
             return Crashed();
         if (kind == "timer")
-            return "sets " + DescribeTimer(event) + " for " +
-                   std::to_string(*event.after_ms) + " ms (" +
-                   TimerDetail(event) + ")";
+            return Format("sets {} for {} ms ({})", DescribeTimer(event),
+                          *event.after_ms, TimerDetail(event));
         if (kind == "fire")
             return DescribeTimer(event) + " " + DescribeFiring(event);
         if (kind == "cancel")
             return "cancels " + DescribeTimer(event);
         if (kind == "put")
-            return "local store: " +
-                   DescribeStoreKey(*event.key, trace.run.HasOwnProtocol()) +
-                   " = " +
-                   (event.holds ? *event.holds
-                                : DescribeStoredValue(trace.run, *event.value));
+            return Format(
+                "local store: {} = {}",
+                DescribeStoreKey(*event.key, trace.run.HasOwnProtocol()),
+                event.holds ? *event.holds
+                            : DescribeStoredValue(trace.run, *event.value));
         if (kind == "delete")
             return "local store: " +
                    DescribeStoreKey(*event.key, trace.run.HasOwnProtocol()) +
@@ -328,10 +323,10 @@ struct EventFormatter {
         if (kind == "slow")
             return *event.factor <= 1
                        ? "returns to normal speed"
-                       : "is slow: its messages take " +
-                             std::to_string(*event.factor) + " times as long";
-        return "its clock is " + std::to_string(std::abs(*event.ms)) + " ms " +
-               (*event.ms < 0 ? "behind" : "ahead");
+                       : Format("is slow: its messages take {} times as long",
+                                *event.factor);
+        return Format("its clock is {} ms {}", std::abs(*event.ms),
+                      *event.ms < 0 ? "behind" : "ahead");
     }
 
     EventDescription ClientEvent() const
@@ -344,8 +339,8 @@ struct EventFormatter {
         } else if (event.kind == "abandon") {
             what += " is abandoned " + OpSuffix() + ": its outcome is unknown";
         } else {
-            what += " ends " + OpSuffix() + ": " +
-                    DescribeResult(event, IsPut(trace, operation));
+            what += Format(" ends {}: {}", OpSuffix(),
+                           DescribeResult(event, IsPut(trace, operation)));
             if (operation.invoke != kNoEvent)
                 what += ", after " +
                         FormatTraceTime(
@@ -367,7 +362,7 @@ struct EventFormatter {
             return {"cluster", "phase " + *event.name};
         if (event.kind == "violation")
             return {event.n ? NodeName(*event.n) : "cluster",
-                    "BROKEN: " + *event.rule + ": " + *event.text};
+                    Format("BROKEN: {}: {}", *event.rule, *event.text)};
         return {
             NodeName(*event.from) + (event.kind == "cut" ? " -| " : " -> ") +
                 NodeName(*event.to),
@@ -380,11 +375,11 @@ struct EventFormatter {
         std::string what = event.kind;
 
         for (const auto &[name, value] : event.others)
-            what += " " + name + "=" + value;
+            what += Format(" {}={}", name, value);
         return {event.n ? NodeName(*event.n) : "cluster", what};
     }
 
-    EventDescription Format() const
+    EventDescription Render() const
     {
         const std::string &kind = event.kind;
         const auto among = [&](std::initializer_list<const char *> kinds) {
@@ -416,8 +411,7 @@ std::string DescribeOperationNumber(uint64_t number)
     // Components often mark their numbers by setting a high bit.
     for (int bit = 32; bit < 64; bit++)
         if (const uint64_t rest = number - (uint64_t{1} << bit); rest < 1000000)
-            return "number=2^" + std::to_string(bit) + "+" +
-                   std::to_string(rest);
+            return Format("number=2^{}+{}", bit, rest);
     // The last digits are enough to tell random numbers and hashes apart.
     const std::string digits = std::to_string(number);
 
@@ -450,8 +444,8 @@ PayloadText DescribePayload(const TraceEvent &send)
         return {send.label == "sync" ? PayloadName(bytes) : "",
                 bytes.find("...(", kTracedBytes) == kTracedBytes
                     ? PlainText(bytes.substr(kTracedBytes + 3))
-                    : "(" + std::to_string(bytes.size()) +
-                          (bytes.size() == 1 ? " byte)" : " bytes)")};
+                    : Format("({}{}", bytes.size(),
+                             bytes.size() == 1 ? " byte)" : " bytes)")};
     }
     return {};
 }
@@ -479,7 +473,7 @@ std::string DescribeMessage(const TraceEvent &send)
         } else {
             const auto text = StringField(value);
 
-            result += " " + name + "=" + (text ? Quoted(*text) : value);
+            result += Format(" {}={}", name, text ? Quoted(*text) : value);
         }
     // Probes and gossip leave the number at 0, because they do not use it.
     if (send.operation && (*send.operation != 0 || send.key))
@@ -534,9 +528,8 @@ std::string DescribeStoredValue(const TraceRun &run, const std::string &value)
 
     if (!version)
         return Quoted(value);
-    return std::to_string(version->first) + "." +
-           std::to_string(version->second) + " " +
-           Quoted(AfterBytes(value, kRecordVersionBytes));
+    return Format("{}.{} {}", version->first, version->second,
+                  Quoted(AfterBytes(value, kRecordVersionBytes)));
 }
 
 // Recognises the keys that the library and lab 4 use for their own records.
@@ -562,8 +555,8 @@ static std::optional<StoreKey> ParseKitKey(const std::string &key)
     if (bytes.size() == 1 && prefix == GOSSIP_VIEW_KEY)
         return StoreKey{"the view", StoreKey::kView};
     if (bytes.size() > 5 && prefix == HINT_PREFIX)
-        return StoreKey{"the hint for " + NodeName(node()) + " (key " +
-                            DescribeKey(AfterBytes(key, 5)) + ")",
+        return StoreKey{Format("the hint for {} (key {})", NodeName(node()),
+                               DescribeKey(AfterBytes(key, 5))),
                         StoreKey::kData, AfterBytes(key, 5), node()};
     return std::nullopt;
 }
@@ -670,7 +663,7 @@ EventDescription DescribeEvent(const Trace &trace, const TraceLinks &links,
 {
     const EventFormatter formatter{trace, links, index, trace.events[index],
                                    links.events[index]};
-    const auto [who, what] = formatter.Format();
+    const auto [who, what] = formatter.Render();
 
     return {Readable(who), Readable(what)};
 }
@@ -682,10 +675,9 @@ std::string SummarizeEvent(const Trace &trace, const TraceLinks &links,
     const TraceEvent &event = trace.events[index];
 
     // Omit the fate of a message, since the run may have stopped at the send.
-    return kEventPrefix + std::to_string(event.number) + " " + description.who +
-           ": " +
-           (event.kind == "send" ? DescribeMessage(trace, links, index)
-                                 : description.what);
+    return Format("{}{} {}: {}", kEventPrefix, event.number, description.who,
+                  event.kind == "send" ? DescribeMessage(trace, links, index)
+                                       : description.what);
 }
 
 std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
@@ -694,10 +686,9 @@ std::string DescribeMessage(const Trace &trace, const TraceLinks &links,
     const size_t send =
         trace.events[index].kind == "send" ? index : links.events[index].send;
 
-    return send == kNoEvent
-               ? "message " + std::to_string(*trace.events[index].m)
-               : DescribeMessage(trace.events[send]) +
-                     RoleMark(links.events[index]);
+    return send == kNoEvent ? Format("message {}", *trace.events[index].m)
+                            : DescribeMessage(trace.events[send]) +
+                                  RoleMark(links.events[index]);
 }
 
 std::string DescribeClientOp(const Trace &trace, const OperationLink &operation)
@@ -720,25 +711,16 @@ std::string DescribeOutcome(const Trace &trace, const OperationLink &operation)
 
 std::string FormatTraceTime(const Trace &trace, uint64_t time_us)
 {
-    char text[40];
-
     if (trace.time_decimals == 1)
-        std::snprintf(text, sizeof text, "%llu.%llu ms",
-                      static_cast<unsigned long long>(time_us / 1000),
-                      static_cast<unsigned long long>(time_us % 1000 / 100));
-    else
-        std::snprintf(text, sizeof text, "%llu.%03llu ms",
-                      static_cast<unsigned long long>(time_us / 1000),
-                      static_cast<unsigned long long>(time_us % 1000));
-    return text;
+        return Format("{}.{} ms", time_us / 1000, time_us % 1000 / 100);
+    return Format("{}.{:03} ms", time_us / 1000, time_us % 1000);
 }
 
 std::string DescribeTest(const TraceRun &run)
 {
     return (run.test.empty() ? "a run" : run.test) +
            (run.seed.empty() ? "" : ", seed " + run.seed) +
-           (run.case_number ? ", case " + std::to_string(*run.case_number)
-                            : "");
+           (run.case_number ? Format(", case {}", *run.case_number) : "");
 }
 
 // Capitalises N, R and W, as in the Dynamo paper.
@@ -751,8 +733,8 @@ std::string DescribeSetup(const TraceRun &run)
 {
     std::string result = run.program.empty() ? "a program" : run.program;
 
-    result += " on " + std::to_string(run.nodes.size()) +
-              (run.nodes.size() == 1 ? " node" : " nodes");
+    result += Format(" on {} {}", run.nodes.size(),
+                     run.nodes.size() == 1 ? "node" : "nodes");
 #define CONFIG_VALUE(name, min, max, fallback, text)                           \
     if (run.name > 0 && !(run.HasOwnProtocol() && PaperName(#name) != #name))  \
         result += ", " + PaperName(#name) + "=" + std::to_string(run.name);

@@ -1,6 +1,7 @@
 #include "trace/node_replay.h"
 
 #include "dynamo/timers.h"
+#include "judge/support/format.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/message_roles.h"
@@ -110,19 +111,18 @@ StopPoint StopInHandler(const Recording &recording, const Trace &trace,
 
             if (trace.run.facts.protocol == PROTOCOL_DYNAMO)
                 stop.functions = Lab4Functions(trace, links, handler);
-            stop.explanation = "Replayed " + NodeName(node.id) +
-                               " from its start at #" +
-                               std::to_string(node.frames[0].event) +
-                               ", up to the handler of\n" +
-                               SummarizeEvent(trace, links, handler);
+            stop.explanation = Format(
+                "Replayed {} from its start at #{}, up to the handler of\n"
+                "{}",
+                NodeName(node.id), node.frames[0].event,
+                SummarizeEvent(trace, links, handler));
             return stop;
         }
-    throw std::runtime_error(
-        "#" + std::to_string(event.number) + " is an event of " +
-        NodeName(*event.n) +
-        ", which the test simulates without running your code. "
-        "Choose an event of " +
-        (trace.run.tested ? NodeName(*trace.run.tested) : "another node"));
+    throw std::runtime_error(Format(
+        "#{} is an event of {}, which the test simulates without running your "
+        "code. Choose an event of {}",
+        event.number, NodeName(*event.n),
+        trace.run.tested ? NodeName(*trace.run.tested) : "another node"));
 }
 
 StopPoint StopAtFailure(const Recording &recording, const Trace &trace,
@@ -151,17 +151,17 @@ StopPoint StopAtFailure(const Recording &recording, const Trace &trace,
 StopPoint StopAtEvent(const Recording &recording, const Trace &trace,
                       const TraceLinks &links, uint64_t number)
 {
-    const std::string name = "#" + std::to_string(number);
+    const std::string name = Format("#{}", number);
     const size_t index = FindEvent(trace, number);
 
     if (trace.events.empty())
         throw std::runtime_error("this failure has no timeline, so its events "
                                  "have no numbers. Omit EVENT=");
     if (index == kNoEvent)
-        throw std::runtime_error("this run has no event " + name +
-                                 ". Choose a number that the report or the "
-                                 "page shows, from 0 to " +
-                                 std::to_string(trace.events.back().number));
+        throw std::runtime_error(
+            Format("this run has no event {}. Choose a number that the report "
+                   "or the page shows, from 0 to {}",
+                   name, trace.events.back().number));
     const TraceEvent &event = trace.events[index];
     if (event.kind == "violation")
         return StopAtFailure(recording, trace, links);
@@ -215,14 +215,15 @@ NodeReplay PrepareReplay(const Recording &recording, const std::string &jsonl,
         stop.explanation += "\nTo stop at another event, on any node, add "
                             "EVENT=NUMBER to the command.";
     replay.commands =
-        "source labs/framework/scripts/replay.gdb\nset args --replay " +
-        steps_path + " --quiet --fill=" + std::to_string(stop.node->fill) +
-        "\n" +
-        (stop.at_error ? "run"
-                       : "run-to-handler " + std::to_string(step) + " " +
-                             stop.node->frames[stop.frame].handler + " " +
-                             stop.functions) +
-        "\n" + GdbEcho("\n" + stop.explanation + "\n\n");
+        Format("source labs/framework/scripts/replay.gdb\nset args --replay {} "
+               "--quiet --fill={}\n"
+               "{}\n{}",
+               steps_path, stop.node->fill,
+               stop.at_error ? "run"
+                             : Format("run-to-handler {} {} {}", step,
+                                      stop.node->frames[stop.frame].handler,
+                                      stop.functions),
+               GdbEcho("\n" + stop.explanation + "\n\n"));
     return replay;
 }
 

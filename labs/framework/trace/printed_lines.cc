@@ -1,5 +1,6 @@
 #include "trace/printed_lines.h"
 
+#include "judge/support/format.h"
 #include "judge/support/printable.h"
 #include "trace/format.h"
 
@@ -20,8 +21,8 @@ std::string PrintedLines(const std::string &events)
         const auto event = nlohmann::json::parse(line, nullptr, false);
 
         if (event.is_object() && event.value("e", "") == "note")
-            printed += "node " + std::to_string(event.value("n", 0)) + " " +
-                       Printable(event.value("text", "")) + "\n";
+            printed += Format("node {} {}\n", event.value("n", 0),
+                              Printable(event.value("text", "")));
     }
     return printed;
 }

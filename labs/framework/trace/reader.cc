@@ -1,7 +1,7 @@
 #include "trace/reader.h"
+#include "judge/support/format.h"
 #include "judge/support/printable.h"
 
-#include <cstdio>
 #include <map>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
@@ -102,18 +102,18 @@ const std::map<std::string, std::vector<const char *>> &RequiredFields()
 
 [[noreturn]] void RejectLine(size_t line, const std::string &why)
 {
-    throw std::runtime_error(
-        "trace line " + std::to_string(line) + " " + why +
-        " (see labs/framework/trace/schema.md for the format)");
+    throw std::runtime_error(Format(
+        "trace line {} {} (see labs/framework/trace/schema.md for the format)",
+        line, why));
 }
 
 uint64_t ParseUnsigned(size_t line, const char *name, const json &value,
                        uint64_t max = kSafeIntegerMax)
 {
     if (!value.is_number_unsigned() || value.get<uint64_t>() > max)
-        RejectLine(line, std::string("has a field '") + PlainText(name) +
-                             "' that is not an integer from 0 to " +
-                             std::to_string(max));
+        RejectLine(
+            line, Format("has a field '{}' that is not an integer from 0 to {}",
+                         PlainText(name), max));
     return value.get<uint64_t>();
 }
 
@@ -311,20 +311,18 @@ bool IsHarmless(int32_t number)
 std::string PlainText(const std::string &text)
 {
     std::string plain;
-    char code[16];
 
     for (size_t at = 0; at < text.size();) {
         const auto [size, number] = Character(text, at);
 
-        if (number >= 0 && IsHarmless(number)) {
+        if (number >= 0 && IsHarmless(number))
             plain.append(text, at, size);
-        } else {
-            std::snprintf(code, sizeof code,
-                          number < 0x80 ? "\\x%02x" : "\\u{%x}",
-                          number < 0 ? static_cast<unsigned char>(text[at])
-                                     : static_cast<unsigned>(number));
-            plain += code;
-        }
+        else if (number < 0x80)
+            plain += Format("\\x{:02x}",
+                            number < 0 ? static_cast<unsigned char>(text[at])
+                                       : number);
+        else
+            plain += Format("\\u{{{:x}}}", number);
         at += size;
     }
     return plain;
@@ -332,7 +330,7 @@ std::string PlainText(const std::string &text)
 
 std::string NodeName(uint64_t node)
 {
-    return "n" + std::to_string(node);
+    return Format("n{}", node);
 }
 
 Trace ReadTrace(const std::string &jsonl)
@@ -360,14 +358,14 @@ Trace ReadTrace(const std::string &jsonl)
             const TraceEvent &last = trace.events.back();
 
             if (event.number <= last.number)
-                RejectLine(line, "has event number " +
-                                     std::to_string(event.number) + " after " +
-                                     std::to_string(last.number) +
-                                     ", but 'i' must increase");
+                RejectLine(
+                    line,
+                    Format(
+                        "has event number {} after {}, but 'i' must increase",
+                        event.number, last.number));
             if (event.time_us < last.time_us)
-                RejectLine(line, "goes back in time, from " +
-                                     std::to_string(last.time_us) + " to " +
-                                     std::to_string(event.time_us));
+                RejectLine(line, Format("goes back in time, from {} to {}",
+                                        last.time_us, event.time_us));
         }
         if (event.time_us % 100 != 0)
             trace.time_decimals = 3;

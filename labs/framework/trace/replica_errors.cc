@@ -1,5 +1,6 @@
 #include "trace/replica_errors.h"
 
+#include "judge/support/format.h"
 #include "trace/escapes.h"
 #include "trace/event_text.h"
 #include "trace/format.h"
@@ -84,8 +85,8 @@ std::string DropReason(const ValueDrop &drop)
     const std::string value = "\"" + drop.value + "\"";
 
     if (drop.owner && !drop.is_last_copy)
-        return "this drops " + value + " before " + NodeName(*drop.owner) +
-               " has stored it";
+        return Format("this drops {} before {} has stored it", value,
+                      NodeName(*drop.owner));
     return "this drops " + ((drop.is_last_copy ? "the last copy of " : "") +
                             value + ", which no client had replaced");
 }

@@ -1,5 +1,6 @@
 #include "trace/shiviz.h"
 
+#include "judge/support/format.h"
 #include "trace/event_text.h"
 #include "trace/message_roles.h"
 
@@ -28,8 +29,7 @@ std::string Json(const VectorClock &clock)
     std::string json;
 
     for (const auto &[host, count] : clock) // host names need no escaping
-        json += (json.empty() ? "\"" : ",\"") + host +
-                "\":" + std::to_string(count);
+        json += Format("{}{}\":{}", json.empty() ? "\"" : ",\"", host, count);
     return "{" + json + "}";
 }
 
@@ -55,10 +55,9 @@ std::string ShiViz(const std::string &jsonl)
             Merge(clock, clocks[cause]);
         clock[link.host]++;
         latest[link.host] = clock;
-        out += link.host + " " + Json(clock) + " " +
-               time.substr(0, time.find(' ')) + "ms #" +
-               std::to_string(trace.events[i].number) + "\n" + description.who +
-               ": " + description.what + "\n";
+        out += Format("{} {} {}ms #{}\n{}: {}\n", link.host, Json(clock),
+                      time.substr(0, time.find(' ')), trace.events[i].number,
+                      description.who, description.what);
     }
     return out;
 }

@@ -143,8 +143,8 @@ RewrittenReference RewriteReference(const StoryScope &scope, const Story &story,
     if (step == 0)
         return {};
     return {op[0].size(),
-            "the " + *scope.trace.events[it.invoke].action + " in step " +
-                std::to_string(step),
+            Format("the {} in step {}", *scope.trace.events[it.invoke].action,
+                   step),
             step};
 }
 
@@ -241,9 +241,9 @@ void AddViolationSentence(const StoryScope &scope, Story *story)
     if (scope.invalid_send != kNoEvent) {
         const TraceEvent &send = scope.trace.events[scope.invalid_send];
 
-        AppendSentence(&story->sentence, NodesPhrase({*send.n}) + " sent " +
-                                             *send.invalid +
-                                             ", so it was dropped");
+        AppendSentence(&story->sentence,
+                       Format("{} sent {}, so it was dropped",
+                              NodesPhrase({*send.n}), *send.invalid));
     }
 }
 
@@ -262,7 +262,7 @@ std::string StorySetting(const StoryScope &scope)
     for (const auto &[name, value] :
          {std::pair{"N", run.n}, {"R", run.r}, {"W", run.w}, {"f", run.f}})
         if (value > 0 && !run.HasOwnProtocol())
-            text += std::string(", ") + name + "=" + std::to_string(value);
+            text += Format(", {}={}", name, value);
     if (scope.keys.size() == 1)
         text += ", key " + DescribeKey(*scope.keys.begin());
     return text;

@@ -1,6 +1,7 @@
 // story_action.h: chooses the action whose source line a failure report shows.
 #pragma once
 
+#include "judge/support/format.h"
 #include "trace/story_steps.h"
 
 #include <optional>
@@ -23,9 +24,9 @@ struct StoryAction {
     // Returns the start of a sentence about the action.
     std::string Subject() const
     {
-        return (step == 0 ? "Node "
-                          : "In step " + std::to_string(step) + ", node ") +
-               std::to_string(node) + " ";
+        return Format("{}{} ",
+                      step == 0 ? "Node " : Format("In step {}, node ", step),
+                      node);
     }
 };
 

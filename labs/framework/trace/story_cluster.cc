@@ -1,5 +1,6 @@
 // story_cluster.cc: selects the events of a cluster's story, and groups them
 // into steps.
+#include "judge/support/format.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/story_phrases.h"
@@ -328,7 +329,7 @@ class ClusterNarrator
 
             names.insert(!name.empty() ? name
                          : scope_.trace.run.HasOwnProtocol()
-                             ? "kind " + std::to_string(kind)
+                             ? Format("kind {}", kind)
                              : "custom");
             step.events.push_back(index);
         }

@@ -1,4 +1,5 @@
 // story_faults.cc: selects and describes the faults in a story.
+#include "judge/support/format.h"
 #include "trace/event_text.h"
 #include "trace/format.h"
 #include "trace/story_phrases.h"
@@ -17,8 +18,8 @@ std::string FaultPredicate(const StoryScope &scope, size_t index)
         event.kind == "crash" ? LostWrites(scope.trace, scope.links, index) : 0;
 
     if (lost > 0)
-        return "crashes, losing " + std::to_string(lost) +
-               (lost == 1 ? " unsynced write" : " unsynced writes");
+        return Format("crashes, losing {} {}", lost,
+                      lost == 1 ? "unsynced write" : "unsynced writes");
     if (event.kind == "crash")
         return "crashes";
     if (event.kind == "open")
@@ -36,7 +37,7 @@ std::string FaultPredicate(const StoryScope &scope, size_t index)
     if (event.kind == "slow")
         return *event.factor > 1 ? "slows down" : "returns to normal speed";
     if (event.kind == "skew")
-        return "has a clock skew of " + std::to_string(*event.ms) + " ms";
+        return Format("has a clock skew of {} ms", *event.ms);
     return *event.text;
 }
 

@@ -1,6 +1,7 @@
 // story_handler.cc: describes one handler call as a step of a story.
 #include "dynamo/timers.h"
 #include "judge/support/columns.h"
+#include "judge/support/format.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
 #include "trace/format.h"
@@ -88,14 +89,14 @@ std::string TriggerClause(const StoryScope &scope, size_t handler)
                        : IsRestart(scope.trace, handler) ? " restarts"
                                                          : " starts");
     if (event.kind == "fire")
-        return "at " + std::to_string(event.time_us / 1000) + " ms, " + node +
-               " handles " + TimerPhrase(event);
+        return Format("at {} ms, {} handles {}", event.time_us / 1000, node,
+                      TimerPhrase(event));
     if (event.kind == "request")
         return node + " receives " + OperationPhrase(scope, *event.op);
     if (const auto request = NoteAfter(event, kClientRequest))
         return node + " receives a client's " + Abbreviated(*request);
     if (const auto command = NoteAfter(event, kAdminCommand))
-        return node + " receives the command \"" + *command + "\"";
+        return Format("{} receives the command \"{}\"", node, *command);
     if (event.kind == "note")
         return *event.text;
     const size_t send = scope.links.events[handler].send;
@@ -196,8 +197,9 @@ std::vector<std::string> EffectPredicates(const StoryScope &scope,
             predicates.push_back(text);
     }
     if (omitted > 0)
-        predicates.push_back("takes " + std::to_string(omitted) +
-                             (omitted == 1 ? " more action" : " more actions"));
+        predicates.push_back(
+            Format("takes {} {}", omitted,
+                   omitted == 1 ? "more action" : "more actions"));
     if (IsLastFiring(scope, handler))
         predicates.push_back("does not set that timer again");
     return predicates;
@@ -212,8 +214,8 @@ std::string EffectPredicate(const StoryScope &scope, size_t index)
     if (effect.kind == "put" || effect.kind == "delete")
         return IsRelevantWrite(scope, index) ? WritePhrase(scope, index) : "";
     if (effect.kind == "timer" && (scope.shows_timers || index == scope.faulty))
-        return "sets " + TimerPhrase(effect) + " for " +
-               std::to_string(*effect.after_ms) + " ms";
+        return Format("sets {} for {} ms", TimerPhrase(effect),
+                      *effect.after_ms);
     if (const auto code = NoteAfter(effect, kClientReply))
         return "returns " + code->substr(0, code->find(' ')) + " to the client";
     return "";

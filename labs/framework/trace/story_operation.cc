@@ -1,6 +1,7 @@
 // story_operation.cc: describes client operations and background changes.
 #include "judge/support/columns.h"
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 #include "trace/coordinator_errors.h"
 #include "trace/event_text.h"
 #include "trace/faulty_event.h"
@@ -39,7 +40,7 @@ std::string ResultPhrase(const TraceEvent &result)
     for (const std::string &value : result.values)
         values.push_back("\"" + Abbreviated(value) + "\"");
     return values.empty()      ? "nothing"
-           : values.size() > 5 ? std::to_string(values.size()) + " siblings"
+           : values.size() > 5 ? Format("{} siblings", values.size())
                                : ListPhrase(values);
 }
 
@@ -56,9 +57,9 @@ std::string LossPredicate(const StoryScope &scope, size_t index)
                             message.label, message.key);
         });
 
-    return "misses a \"" + *message.label + "\" from " +
-           NodesPhrase({*message.n}) + ", which is sent " +
-           (sends == 1 ? "only once" : std::to_string(sends) + " times");
+    return Format("misses a \"{}\" from {}, which is sent {}", *message.label,
+                  NodesPhrase({*message.n}),
+                  sends == 1 ? "only once" : Format("{} times", sends));
 }
 
 class OperationWriter
@@ -71,7 +72,7 @@ class OperationWriter
           is_named_(scope.ops.count(op) > 0),
           name_(first_step == 0 ? ""
                 : is_put_       ? OperationPhrase(scope, op)
-                          : "the get from step " + std::to_string(first_step))
+                                : Format("the get from step {}", first_step))
     {
     }
 
@@ -246,9 +247,8 @@ class OperationWriter
             step_.events.push_back(handler);
         }
         if (succeeds_on_timer || (is_named_ && end.code.value_or(0) != 0))
-            text += " after " +
-                    std::to_string((end.time_us - invoke_.time_us) / 1000) +
-                    " ms";
+            text +=
+                Format(" after {} ms", (end.time_us - invoke_.time_us) / 1000);
         if (is_named_ && SkipsWriteBack(scope_.trace, scope_.links, op_))
             text += " without writing it back";
         AppendSentence(&step_.text, text + (is_named_ ? Evidence() : ""));

@@ -2,6 +2,7 @@
 
 #include "judge/support/columns.h"
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 #include "trace/escapes.h"
 #include "trace/event_text.h"
 #include "trace/traced_set.h"
@@ -34,7 +35,7 @@ std::string SetPhrase(const StoryScope &scope, const std::string &escaped)
                               ? Shortened(version.value, 11)
                               : version.value) +
                          "\"");
-    return values.size() > 5 ? std::to_string(values.size()) + " siblings"
+    return values.size() > 5 ? Format("{} siblings", values.size())
                              : ListPhrase(values);
 }
 
@@ -83,7 +84,7 @@ std::string OwnMessageValues(const TraceEvent &send)
 
     if (!send.version)
         return value;
-    return send.value ? value + " (version " + *send.version + ")"
+    return send.value ? Format("{} (version {})", value, *send.version)
                       : "version " + *send.version;
 }
 
@@ -144,7 +145,7 @@ std::string NodesPhrase(const std::set<uint64_t> &nodes)
     std::vector<std::string> numbers;
 
     if (nodes.size() > kMaxListed)
-        return std::to_string(nodes.size()) + " nodes";
+        return Format("{} nodes", nodes.size());
     for (const uint64_t node : nodes)
         numbers.push_back(std::to_string(node));
     return (nodes.size() == 1 ? "node " : "nodes ") + ListPhrase(numbers);
@@ -218,7 +219,7 @@ std::string WritePhrase(const StoryScope &scope, size_t index)
                                              : "the stored value" + suffix);
     const std::string values = ValuesPhrase(scope, write);
     if (!key.client_key)
-        return "stores " + values + " as " + key.name;
+        return Format("stores {} as {}", values, key.name);
     return "stores " + values + suffix + (key.owner ? " as a" + hint : "");
 }
 

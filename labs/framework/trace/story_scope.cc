@@ -1,6 +1,7 @@
 #include "trace/story_scope.h"
 
 #include "judge/support/columns.h"
+#include "judge/support/format.h"
 #include "judge/support/regex.h"
 #include "trace/cause_search.h"
 #include "trace/event_text.h"
@@ -56,7 +57,7 @@ StoryScope::StoryScope(const Trace &run, const TraceLinks &run_links)
       end(StoryEnd(trace, links, detected)), effects_(trace.events.size())
 {
     const std::string text =
-        *violation.rule + " " + *violation.text + " " + wrong.reason;
+        Format("{} {} {}", *violation.rule, *violation.text, wrong.reason);
 
     shows_versions = !Match(text, "version [(0-9]|<[0-9]+[:/]|actor").empty();
     // A register's wrong result cannot be explained without the versions.

@@ -1,5 +1,6 @@
 // story_tested_node.cc: selects the story steps for a single-node test.
 #include "dynamo/timers.h"
+#include "judge/support/format.h"
 #include "trace/faulty_event.h"
 #include "trace/story_phrases.h"
 #include "trace/story_steps.h"
@@ -78,8 +79,7 @@ StoryStep CountingStep(const StoryScope &scope,
         total.events.push_back(step.events[0]);
     }
     for (const auto &[noun, count] : counts)
-        items.push_back(std::to_string(count) + " " + noun +
-                        (count == 1 ? "" : "s"));
+        items.push_back(Format("{} {}{}", count, noun, count == 1 ? "" : "s"));
     AppendSentence(&total.text, NodesPhrase({*total.node}) + " handles " +
                                     ListPhrase(items));
     total.rank = StoryStep::kState;
@@ -138,8 +138,7 @@ std::vector<StoryStep> MergeRepeats(const std::vector<StoryStep> &steps)
 
         if (count < 3)
             continue;
-        AppendSentence(&step.text,
-                       "this happens " + std::to_string(count) + " times");
+        AppendSentence(&step.text, Format("this happens {} times", count));
         for (; at != end; ++at) {
             step.events.insert(step.events.end(), at->events.begin(),
                                at->events.end());

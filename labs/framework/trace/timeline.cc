@@ -19,7 +19,7 @@ namespace
 
 std::string Counted(size_t number, const std::string &noun)
 {
-    return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
+    return Format("{} {}{}", number, noun, number == 1 ? "" : "s");
 }
 
 class TimelineWriter
@@ -119,7 +119,7 @@ class TimelineWriter
 
     std::string Number(size_t index) const
     {
-        return "#" + std::to_string(trace_.events[index].number);
+        return Format("#{}", trace_.events[index].number);
     }
 
     std::string TimerHint() const
@@ -184,9 +184,9 @@ class TimelineWriter
                                             : " to " + Number(operation.end));
         std::string text = Paragraph(
             first + Left(range, 14) + "  ",
-            DescribeClientOp(trace_, operation) + " by " +
-                DescribeEvent(trace_, links_, operation.invoke).who + " at " +
-                NodeName(*invoke.n) + ": " + DescribeOutcome(trace_, operation),
+            Format("{} by {} at {}: {}", DescribeClientOp(trace_, operation),
+                   DescribeEvent(trace_, links_, operation.invoke).who,
+                   NodeName(*invoke.n), DescribeOutcome(trace_, operation)),
             columns_);
 
         std::vector<std::string> lines;
@@ -231,9 +231,9 @@ class TimelineWriter
                 first.emplace(std::pair{*event.n, *event.operation}, *owner)
                     .first->second;
             if (*owner == op && before != op)
-                lines.insert(NodeName(*event.n) + " reuses operation number " +
-                             std::to_string(*event.operation) + " from op " +
-                             std::to_string(before));
+                lines.insert(Format("{} reuses operation number {} from op {}",
+                                    NodeName(*event.n), *event.operation,
+                                    before));
         }
         return {lines.begin(), lines.end()};
     }
@@ -259,8 +259,8 @@ class TimelineWriter
         for (const ReplicaReplies &it :
              ReplicaRepliesTo(trace_, links_, operation))
             lines.push_back(trace_.run.HasOwnProtocol()
-                                ? "its node had received \"" + it.label +
-                                      "\" from " + ListPhrase(it.from)
+                                ? Format("its node had received \"{}\" from {}",
+                                         it.label, ListPhrase(it.from))
                                 : ReplyCount(it) + DescribeSenders(it));
         return lines;
     }
@@ -277,8 +277,8 @@ class TimelineWriter
                 continue;
             }
             if (omitted > 0) {
-                text += Right("...", 9) + "  " + Counted(omitted, "line") +
-                        " omitted\n";
+                text += Format("{}  {} omitted\n", Right("...", 9),
+                               Counted(omitted, "line"));
                 current_handler_ = kNoEvent;
             }
             omitted = 0;
@@ -308,8 +308,7 @@ class TimelineWriter
             first += "  " + Left(line.who, kActorColumns) + "  ";
         last_time_us_ = event.time_us;
         current_handler_ = line.handler != kNoEvent ? line.handler : line.index;
-        const std::string op =
-            line.op ? " (op " + std::to_string(*line.op) + ")" : "";
+        const std::string op = line.op ? Format(" (op {})", *line.op) : "";
 
         return Paragraph(first, line.what + op, columns_);
     }
@@ -343,8 +342,9 @@ class TimelineWriter
         std::string text = "The shrunk run has " + Counted(all, "event");
 
         if (end != kNoEvent)
-            text += ", including " + std::to_string(all - end) + " (" +
-                    Number(end) + " onwards) during the test's final checks";
+            text += Format(
+                ", including {} ({} onwards) during the test's final checks",
+                all - end, Number(end));
         return text + ".";
     }
 

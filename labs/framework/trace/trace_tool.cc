@@ -124,8 +124,8 @@ void Write(const std::string &path, const std::string &text)
     std::ofstream file(path, std::ios::binary);
     file << text << std::flush;
     if (!file)
-        throw std::runtime_error("cannot write " + path + ": " +
-                                 std::strerror(errno));
+        throw std::runtime_error(
+            Format("cannot write {}: {}", path, std::strerror(errno)));
 }
 
 std::string Convert(const Command &command)

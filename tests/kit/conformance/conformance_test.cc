@@ -26,9 +26,9 @@ namespace
 // isolated nodes.
 std::string DirectReplies(const ConformanceScenario &scenario)
 {
-    const std::string command = "timeout 120 '" + TheOptions().direct + "' " +
-                                scenario.name + " " +
-                                std::to_string(TheOptions().seed);
+    const std::string command =
+        Format("timeout 120 '{}' {} {}", TheOptions().direct, scenario.name,
+               TheOptions().seed);
     FILE *const child = popen(command.c_str(), "r");
     std::string replies;
 
@@ -65,7 +65,7 @@ class Conformance : public testing::TestWithParam<ConformanceScenario>
 // nodes.
 TEST_P(Conformance, ResultsMatchOnEveryKindOfCluster)
 {
-    SCOPED_TRACE("Again: --seed=" + std::to_string(TheOptions().seed));
+    SCOPED_TRACE(Format("Again: --seed={}", TheOptions().seed));
     try {
         const std::string isolated =
             SimulatedReplies(GetParam(), TheOptions().seed);

@@ -10,7 +10,7 @@ namespace
 void RunAt(ScenarioRun &run, const std::string &command, size_t node,
            const std::string &expected = "ok")
 {
-    run.Run(command + " at " + std::to_string(node) + "\nexpect " + expected);
+    run.Run(Format("{} at {}\nexpect {}", command, node, expected));
 }
 
 // ---- No faults ----
@@ -34,7 +34,7 @@ void OverwriteAtEachNode(ScenarioRun &run)
     const size_t nodes = run.stage.Nodes().size();
 
     for (size_t i = 0; i < 2 * nodes; i++) {
-        const std::string value = "v" + std::to_string(i);
+        const std::string value = Format("v{}", i);
 
         RunAt(run, "put x " + value, 1 + i % nodes);
         RunAt(run, "get x", 1 + (i + 1) % nodes, value);
@@ -45,10 +45,10 @@ void OverwriteAtEachNode(ScenarioRun &run)
 void WriteManyKeys(ScenarioRun &run)
 {
     constexpr size_t kNodes = 5, kKeys = 24;
-    const auto key = [](size_t i) { return "key" + std::to_string(i); };
+    const auto key = [](size_t i) { return Format("key{}", i); };
 
     for (size_t i = 0; i < kKeys; i++)
-        RunAt(run, "put " + key(i) + " old-" + key(i), 1 + i % kNodes);
+        RunAt(run, Format("put {} old-{}", key(i), key(i)), 1 + i % kNodes);
     for (size_t i = 0; i < kKeys; i += 3)
         RunAt(run, "put " + key(i) + " new-" + key(i), 1 + (i + 1) % kNodes);
     for (size_t i = 0; i < kKeys; i++)
@@ -100,7 +100,7 @@ void WriteEveryByte(ScenarioRun &run)
     for (int i = 0; i < 256; i++)
         bytes += static_cast<char>(i);
     const std::string word = ScriptWord(bytes);
-    RunAt(run, "put " + word + " " + word, 1);
+    RunAt(run, Format("put {} {}", word, word), 1);
     RunAt(run, "get " + word, 2, word);
 }
 
@@ -247,7 +247,7 @@ constexpr char kOneWayPartitions[] = R"(
 void WriteAndReadEverywhere(ScenarioRun &run)
 {
     for (const node_id writer : run.stage.Nodes()) {
-        const std::string value = "v" + std::to_string(writer);
+        const std::string value = Format("v{}", writer);
 
         RunAt(run, "put x " + value, writer);
         for (const node_id reader : run.stage.Nodes())

@@ -61,8 +61,7 @@ void ChangeWhileClientsRead(Trial &t, const Variant &variant)
 
     for (uint64_t i = 0; i < kKeys; i++)
         Await(&world,
-              world.Invoke(draw_node(), true, "key" + std::to_string(i),
-                           ValueName(i)),
+              world.Invoke(draw_node(), true, Format("key{}", i), ValueName(i)),
               setup.give_up_ms);
     if (variant.one_is_down)
         world.Crash(2);
@@ -79,8 +78,8 @@ void ChangeWhileClientsRead(Trial &t, const Variant &variant)
             if (code != DYN_OK)
                 next--;
         }
-        (void)world.Invoke(draw_node(), false,
-                           "key" + std::to_string(t.Choose(kKeys)), "");
+        (void)world.Invoke(draw_node(), false, Format("key{}", t.Choose(kKeys)),
+                           "");
         world.Quiet(t.Choose(20));
     }
     world.Quiet(2 * setup.give_up_ms);

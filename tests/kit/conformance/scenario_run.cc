@@ -25,7 +25,7 @@ std::string ResultOf(const Operation &operation)
     // The hash keeps long values distinct.
     return values.size() <= 60
                ? values
-               : "hash " + std::to_string(std::hash<std::string>()(values));
+               : Format("hash {}", std::hash<std::string>()(values));
 }
 
 } // namespace
@@ -50,7 +50,7 @@ void ScenarioRun::Run(const std::string &commands)
         if (interpreter_.FailedExpectations() > failed ||
             (line.command->id == CommandId::Put && !line.scheduled &&
              !has_expect && interpreter_.LastOutcome() != "ok"))
-            Fail("line " + std::to_string(line.number) + ": " + line.text);
+            Fail(Format("line {}: {}", line.number, line.text));
     }
 }
 
@@ -63,13 +63,13 @@ void ScenarioRun::Send(Operation request, int code, const std::string &context)
         stage.Advance(kTickMs);
     if (const Operation &sent = stage.Operations().at(size_t(op));
         sent.returned == kNever || sent.code != code)
-        Fail(DescribeOperation(sent) + ": expected " + dyn_error_name(code) +
-             ", but got " + ResultOf(sent));
+        Fail(Format("{}: expected {}, but got {}", DescribeOperation(sent),
+                    dyn_error_name(code), ResultOf(sent)));
 }
 
 void ScenarioRun::Fail(const std::string &text)
 {
-    failures_ += kFailedCheck + (": " + text + "\n");
+    failures_ += Format("{}: {}\n", kFailedCheck, text);
 }
 
 std::string ScenarioRun::Replies() const
@@ -78,10 +78,9 @@ std::string ScenarioRun::Replies() const
 
     for (const Operation &operation : stage.Operations())
         if (operation.client != kTestClient)
-            text += (operation.is_put ? "put " : "get ") +
-                    Quoted(operation.key) + " at " +
-                    std::to_string(operation.node) + ": " +
-                    ResultOf(operation) + "\n";
+            text += Format(
+                "{}{} at {}: {}\n", operation.is_put ? "put " : "get ",
+                Quoted(operation.key), operation.node, ResultOf(operation));
     return text + failures_;
 }
 

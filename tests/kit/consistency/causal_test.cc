@@ -457,7 +457,7 @@ class SiblingStore
 
     static std::string ValueOf(int put)
     {
-        return "v" + std::to_string(put);
+        return Format("v{}", put);
     }
 
     Choices &choices_;

@@ -1,6 +1,7 @@
 #include "kit/consistency/histories.h"
 
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 
 #include <algorithm>
 #include <map>
@@ -64,13 +65,13 @@ class Registers
     void Invoke(Client &client, int number)
     {
         const int id = static_cast<int>(history_.size());
-        const std::string value = "v" + std::to_string(id);
+        const std::string value = Format("v{}", id);
         const bool put = choices_.Choose(2) == 0;
         Operation operation =
             put ? Put(id, value, now_++, kNever) : Get(id, {}, now_++, kNever);
 
         operation.client = number;
-        operation.key = "k" + std::to_string(choices_.Choose(config_.keys));
+        operation.key = Format("k{}", choices_.Choose(config_.keys));
         client = {history_.size(), false};
         history_.push_back(operation);
         if (!put || choices_.Choose(100) >= uint64_t(config_.unknown))

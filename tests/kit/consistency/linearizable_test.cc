@@ -555,10 +555,10 @@ TEST(Linearizable, DecidesManyUnansweredPuts)
     History history;
 
     for (int i = 0; i < 40; i++)
-        history.push_back(Put(i, "v" + std::to_string(i), 1 + i, kNever));
+        history.push_back(Put(i, Format("v{}", i), 1 + i, kNever));
     for (int i = 0; i < 40; i++)
-        history.push_back(Get(100 + i, "v" + std::to_string((i * 7) % 40),
-                              100 + 2 * i, 101 + 2 * i));
+        history.push_back(Get(100 + i, Format("v{}", (i * 7) % 40), 100 + 2 * i,
+                              101 + 2 * i));
     Holds(history);
     history.push_back(Get(200, "v0", 300, 301)); // read "v0" again
     EXPECT_EQ(Linearizable(history).verdict, Verdict::Broken);

@@ -1,6 +1,7 @@
 // env_test.cc: tests how labs/framework/env records, applies and encodes the
 // effects of handlers.
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 #include "kit/slices.h"
 
 extern "C" {
@@ -19,6 +20,8 @@ extern "C" {
 
 namespace
 {
+
+using judge::Format;
 
 // An in-memory store that starts to fail after a given number of calls.
 struct FailingStore {
@@ -169,14 +172,14 @@ TEST_F(Env, EffectsSurviveBufferGrowth)
     for (int round = 0; round < 3; round++) {
         env_begin(env_, 0);
         for (int i = 0; i < 3000; i++)
-            ASSERT_EQ(Put("k" + std::to_string(i),
+            ASSERT_EQ(Put(Format("k{}", i),
                           std::string(size_t(i % 100 == 0 ? 20000 : i % 50),
                                       char('a' + i % 26))),
                       DYN_OK);
         const std::vector<effect> got = Recorded();
         ASSERT_EQ(got.size(), 3000u);
         for (int i = 0; i < 3000; i++) {
-            EXPECT_EQ(Text(got[i].key), "k" + std::to_string(i));
+            EXPECT_EQ(Text(got[i].key), Format("k{}", i));
             EXPECT_EQ(Text(got[i].bytes),
                       std::string(size_t(i % 100 == 0 ? 20000 : i % 50),
                                   char('a' + i % 26)));
@@ -509,23 +512,21 @@ world_actions Actions()
         return DYN_OK;
     };
     actions.send = [](void *world, node_id to, slice) {
-        At(world).log += "send" + std::to_string(to) + " ";
+        At(world).log += Format("send{} ", to);
     };
     actions.reply = [](void *world, request_id id, slice) {
-        At(world).log += "reply" + std::to_string(id) + " ";
+        At(world).log += Format("reply{} ", id);
     };
     actions.timer = [](void *world, timer_id id, uint64_t after_ms, int kind,
                        uint64_t arg) {
-        At(world).log += "timer" + std::to_string(id) + "," +
-                         std::to_string(after_ms) + "," + std::to_string(kind) +
-                         "," + std::to_string(arg) + " ";
+        At(world).log += Format("timer{},{},{},{} ", id, after_ms, kind, arg);
     };
     actions.cancel = [](void *world, timer_id id) {
-        At(world).log += "cancel" + std::to_string(id) + " ";
+        At(world).log += Format("cancel{} ", id);
     };
     actions.put = [](void *world, slice key, const slice *value) {
         At(world).log +=
-            (value != nullptr ? "put:" + Text(key) + "=" + Text(*value)
+            (value != nullptr ? Format("put:{}={}", Text(key), Text(*value))
                               : "delete:" + Text(key)) +
             " ";
     };

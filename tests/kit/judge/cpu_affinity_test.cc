@@ -1,5 +1,6 @@
 // cpu_affinity_test.cc: tests that concurrent judges are pinned to different
 // cores.
+#include "judge/support/format.h"
 #include "runner/cpu_affinity.h"
 
 #include <csignal>
@@ -23,7 +24,7 @@ struct PinnedChild {
 // the same time.
 PinnedChild StartPinnedChild()
 {
-    static const std::string name = "test-" + std::to_string(getpid());
+    static const std::string name = judge::Format("test-{}", getpid());
     int fds[2];
     PinnedChild child = {};
 

@@ -1,5 +1,6 @@
 // lab_file_test.cc: tests how the judge reads lab.toml. The rules for that file
 // are tested in tests/kit/project/test_lab_toml.py.
+#include "judge/support/format.h"
 #include "judge/support/lab_file.h"
 
 #include <cstdio>
@@ -57,7 +58,7 @@ class LabFileTest : public testing::Test
     }
 
     const std::string path_ =
-        testing::TempDir() + "lab-" + std::to_string(getpid()) + ".toml";
+        Format("{}lab-{}.toml", testing::TempDir(), getpid());
 };
 
 TEST_F(LabFileTest, HasAHarmShare)

@@ -1,4 +1,5 @@
 // lab_messages_test.cc: tests the parser of a lab's messages.h.
+#include "judge/support/format.h"
 #include "judge/support/lab_messages.h"
 
 #include <cstdio>
@@ -15,15 +16,14 @@ namespace
 std::string Declared(const std::string &text)
 {
     const std::string path =
-        testing::TempDir() + "messages-" + std::to_string(getpid()) + ".h";
+        Format("{}messages-{}.h", testing::TempDir(), getpid());
     std::string result;
 
     std::ofstream(path) << text;
     try {
         for (const LabMessage &kind : ReadLabMessages(path))
-            result += std::to_string(kind.number) + " " + kind.label + " " +
-                      std::to_string(kind.has) + " " +
-                      std::to_string(kind.may) + "\n";
+            result += Format("{} {} {} {}\n", kind.number, kind.label, kind.has,
+                             kind.may);
     } catch (const std::runtime_error &error) {
         result = std::string(error.what()).substr(path.size());
     }
@@ -47,8 +47,7 @@ TEST(LabMessages, ANumberIsUsedByItsName)
         Declared("#define A LAB_MESSAGE(100, \"a\", HAS(term) MAY(commit))\n"
                  "#define term LAB_NUMBER(1, \"term\")\n"
                  "#define commit LAB_NUMBER (8,\"commit\")"),
-        "100 a " + std::to_string(1 << 16) + " " + std::to_string(1 << 23) +
-            "\n");
+        Format("100 a {} {}\n", 1 << 16, 1 << 23));
 }
 
 TEST(LabMessages, AnInvalidNumberNamesTheLineAndTheFix)

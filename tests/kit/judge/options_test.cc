@@ -70,7 +70,7 @@ TEST(OptionsDeathTest, AreParsed)
 TEST(OptionsDeathTest, KeepTheSecretSeedOutOfTraces)
 {
     const std::string file =
-        testing::TempDir() + "secret-seed-" + std::to_string(getpid());
+        Format("{}secret-seed-{}", testing::TempDir(), getpid());
     const auto shows_seed = [](bool is_race) {
         TrialInfo info = {"Suite", "Test", "A rule.", 0};
 

@@ -22,7 +22,7 @@ TEST(Placement, MatchesTheRingModel)
         for (const node_id node : nodes)
             ASSERT_EQ(DYN_OK, model.Join(node, 1));
         for (int i = 0; i < 200; i++) {
-            const std::string key = "key" + std::to_string(i);
+            const std::string key = Format("key{}", i);
             const Position at = PositionOf(key);
 
             for (const size_t n : {1u, 3u, 4u})

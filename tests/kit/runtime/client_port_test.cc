@@ -150,16 +150,16 @@ TEST(ClientPort, RespondsToPipelinedSetsInOrder)
     RespClient client(cluster.ClientPort(1));
 
     for (int i = 0; i < 60; i++) {
-        client.Send({"SET", "k" + std::to_string(i), std::to_string(i)});
+        client.Send({"SET", Format("k{}", i), std::to_string(i)});
         client.Send({"PING", std::to_string(i)});
     }
     for (int i = 0; i < 60; i++) {
         EXPECT_EQ("OK", client.Wait()->Show());
-        EXPECT_EQ("\"" + std::to_string(i) + "\"", client.Wait()->Show());
+        EXPECT_EQ(Format("\"{}\"", i), client.Wait()->Show());
     }
     for (int i = 0; i < 60; i++)
-        EXPECT_EQ("\"" + std::to_string(i) + "\"",
-                  client.Ask({"GET", "k" + std::to_string(i)}).Show());
+        EXPECT_EQ(Format("\"{}\"", i),
+                  client.Ask({"GET", Format("k{}", i)}).Show());
     // A client that disconnects in the middle of a SET must not affect the
     // node.
     for (int i = 0; i < 20; i++) {
@@ -189,7 +189,7 @@ TEST(ClientPort, SerializesPipelinedCommandsOnOneKey)
     for (int i = 0; i < 20; i++) {
         EXPECT_EQ("OK", client.Wait()->Show());
         EXPECT_EQ("OK", client.Wait()->Show());
-        EXPECT_EQ("\"" + std::to_string(i) + "\"", client.Wait()->Show());
+        EXPECT_EQ(Format("\"{}\"", i), client.Wait()->Show());
         EXPECT_EQ("(nil)", client.Wait()->Show());
     }
 }
@@ -307,7 +307,7 @@ TEST(ClientPort, ReordersOutOfOrderReplies)
     // Find one key that node 1 owns and can serve without sending messages, and
     // one key that node 1 does not own.
     for (int i = 0; local_key.empty() || remote_key.empty(); i++) {
-        const std::string key = "k" + std::to_string(i);
+        const std::string key = Format("k{}", i);
         const auto sent = InfoNumber(cluster, 1, "messages_sent");
 
         EXPECT_EQ("OK", client.Ask({"SET", key, key}).Show());
@@ -336,7 +336,7 @@ TEST(ClientPort, HandlesALongPipeline)
     RespClient client(cluster.ClientPort(1));
 
     for (int i = 0; i < 3000; i++)
-        client.Send({"SET", "k" + std::to_string(i % 10), std::to_string(i)});
+        client.Send({"SET", Format("k{}", i % 10), std::to_string(i)});
     for (int i = 0; i < 3000; i++)
         ASSERT_EQ("OK", client.Wait()->Show()) << i;
     EXPECT_EQ("\"2999\"", client.Ask({"GET", "k9"}).Show());
@@ -367,8 +367,7 @@ TEST(ClientPort, AppliesBackpressureToSlowReaders)
     ASSERT_EQ("OK", Ask(cluster, 1, {"SET", "k", value}));
     RawConnection client(cluster.ClientPort(1));
     const std::string get = "*2\r\n$3\r\nGET\r\n$1\r\nk\r\n";
-    const std::string answer =
-        "$" + std::to_string(value.size()) + "\r\n" + value + "\r\n";
+    const std::string answer = Format("${}\r\n{}\r\n", value.size(), value);
     const size_t get_count = 2000;
     std::string gets;
 

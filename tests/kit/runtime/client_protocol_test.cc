@@ -32,7 +32,7 @@ std::string Responses(const RealCluster &cluster, const std::string &bytes)
 
 std::string Bulk(const std::string &word)
 {
-    return "$" + std::to_string(word.size()) + "\r\n" + word + "\r\n";
+    return Format("${}\r\n{}\r\n", word.size(), word);
 }
 
 TEST(ClientProtocol, NegotiatesTheProtocolVersion)
@@ -122,7 +122,7 @@ TEST(ClientProtocol, RecoversFromOversizedCommands)
                         "-ERR the command is too long[^\n]*\n\\+PONG\r\n"))
             << command.substr(0, 20);
     for (int i = 1; i < 1000; i++)
-        many += Bulk("k" + std::to_string(i));
+        many += Bulk(Format("k{}", i));
     EXPECT_THAT(
         Responses(cluster, many + "PING\r\n"),
         testing::MatchesRegex("-ERR Dynamo supports[^\n]*\n\\+PONG\r\n"));
@@ -158,7 +158,7 @@ TEST(ClientProtocol, ConcurrentSetsCreateNoSiblings)
     for (int round = 0; round < 10; round++) {
         for (int i = 0; i < 20; i++) {
             clients.emplace_back(cluster.ClientPort(1));
-            clients.back().Send("SET k v" + std::to_string(i) + "\r\n");
+            clients.back().Send(Format("SET k v{}\r\n", i));
         }
         clients.pop_back(); // one client disconnects immediately
         for (RawConnection &client : clients)

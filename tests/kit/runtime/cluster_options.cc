@@ -41,7 +41,7 @@ uint64_t InfoNumber(RealCluster &cluster, node_id node, const std::string &name)
 
 uint64_t ResidentMb(pid_t pid)
 {
-    std::ifstream file("/proc/" + std::to_string(pid) + "/statm");
+    std::ifstream file(Format("/proc/{}/statm", pid));
     uint64_t total = 0, resident = 0;
 
     file >> total >> resident;

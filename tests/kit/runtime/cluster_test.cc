@@ -37,7 +37,7 @@ std::string AskUntilServed(RealCluster &cluster, node_id node,
 {
     std::string answer;
 
-    Await("node " + std::to_string(node) + " serves " + words[0], [&] {
+    Await(Format("node {} serves {}", node, words[0]), [&] {
         answer = Ask(cluster, node, words);
         return !answer.starts_with("(error) UNAVAILABLE");
     });
@@ -61,7 +61,7 @@ TEST_P(ClusterOfSize, StartsAndEveryNodeServes)
 
     ASSERT_EQ(GetParam(), cluster.Nodes().size());
     for (const node_id node : cluster.Nodes()) {
-        const std::string name = "key" + std::to_string(node);
+        const std::string name = Format("key{}", node);
 
         EXPECT_EQ("OK", Ask(cluster, node, {"SET", name, "a"}));
         for (const node_id other : cluster.Nodes())
@@ -83,16 +83,15 @@ TEST(Cluster, AcknowledgedWritesSurviveKillingAllNodes)
 
     for (int i = 0; i < 20; i++)
         ASSERT_EQ("OK", Ask(cluster, 1 + static_cast<node_id>(i) % 3,
-                            {"SET", "k" + std::to_string(i),
-                             "v" + std::to_string(i)}));
+                            {"SET", Format("k{}", i), Format("v{}", i)}));
     for (const node_id node : cluster.Nodes())
         cluster.Crash(node);
     for (const node_id node : cluster.Nodes())
         cluster.Restart(node);
     cluster.AwaitConnected();
     for (int i = 0; i < 20; i++)
-        EXPECT_EQ("\"v" + std::to_string(i) + "\"",
-                  Ask(cluster, 3, {"GET", "k" + std::to_string(i)}));
+        EXPECT_EQ(Format("\"v{}\"", i),
+                  Ask(cluster, 3, {"GET", Format("k{}", i)}));
 }
 
 // Control for the previous test: with an in-memory store, the data does not
@@ -239,7 +238,7 @@ TEST(Cluster, RestoresMissedWritesToAnOwner)
     setup.r = 1; // so that an isolated node serves reads from its own store
     setup.retry_ms = 50;
     RealCluster cluster(setup);
-    const auto key = [](int i) { return "key" + std::to_string(i); };
+    const auto key = [](int i) { return Format("key{}", i); };
     constexpr int kKeys = 30;
     constexpr node_id kDownNode = 2;
 
@@ -273,13 +272,13 @@ struct Resources {
 void ExpectGone(const Resources &resources)
 {
     for (const pid_t pid : resources.processes)
-        Await("process " + std::to_string(pid) + " has exited", [pid] {
+        Await(Format("process {} has exited", pid), [pid] {
             const char state = ProcessState(pid);
             return state == 0 || state == 'Z';
         });
     // A wrapper process may exit slightly before its node does.
     for (const uint16_t port : resources.ports)
-        Await("port " + std::to_string(port) + " is closed",
+        Await(Format("port {} is closed", port),
               [port] { return !PortIsOpen(port); });
 }
 

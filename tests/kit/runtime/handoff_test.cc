@@ -55,7 +55,7 @@ std::vector<std::string> KeysOf(const RealCluster &cluster, node_id owner)
     std::vector<std::string> keys;
 
     for (size_t i = 0; keys.size() < kKeys; i++) {
-        const std::string key = "key" + std::to_string(i);
+        const std::string key = Format("key{}", i);
 
         for (const node_id node : placement.Owners(key, cluster.Setup().n))
             if (node == owner)

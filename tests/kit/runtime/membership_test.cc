@@ -37,7 +37,7 @@ TEST(Membership, RebalancesKeysAfterJoinsAndLeaves)
     RealCluster cluster(ThreeOfFive());
 
     for (size_t i = 0; i < kStored; i++)
-        ASSERT_EQ("OK", Ask(cluster, 1, {"SET", "k" + std::to_string(i), "v"}));
+        ASSERT_EQ("OK", Ask(cluster, 1, {"SET", Format("k{}", i), "v"}));
     EXPECT_EQ("OK", Ask(cluster, 1, {"DYN.JOIN", "4"}));
     EXPECT_EQ("OK", Ask(cluster, 3, {"DYN.JOIN", "5", "1"}));
     Await("all five nodes store the keys that they own", [&] {
@@ -52,7 +52,7 @@ TEST(Membership, RebalancesKeysAfterJoinsAndLeaves)
     Await("node 1 has transferred all of its keys",
           [&] { return CheckConvergence(cluster).stores.at(1).empty(); });
     for (size_t i = 0; i < kStored; i++)
-        EXPECT_EQ("\"v\"", Ask(cluster, 2, {"GET", "k" + std::to_string(i)}));
+        EXPECT_EQ("\"v\"", Ask(cluster, 2, {"GET", Format("k{}", i)}));
 }
 
 TEST(Membership, RejectsInvalidChanges)

@@ -124,7 +124,7 @@ TEST(Process, ListensOnTheRequestedPort)
     while (PortIsOpen(port))
         port++;
     std::vector<std::string> argv = OneNodeArgv();
-    argv.push_back("--client-port=" + std::to_string(port));
+    argv.push_back(Format("--client-port={}", port));
     NodeProcess node(argv, workspace.Path() / "one");
 
     node.AwaitPorts();
@@ -164,7 +164,7 @@ TEST(Process, KeepsWritesAfterACrashWhenTheLogSizeChanges)
     for (const unsigned log_mb : {1, 2, 1}) {
         std::vector<std::string> argv = OneNodeArgv();
         argv.push_back("--store=lmdb:" + workspace.Path().string());
-        argv.push_back("--log-mb=" + std::to_string(log_mb));
+        argv.push_back(Format("--log-mb={}", log_mb));
         NodeProcess node(argv, workspace.Path() / "log");
         node.AwaitPorts();
         RespClient client(node.ClientPort());
@@ -177,7 +177,7 @@ TEST(Process, KeepsWritesAfterACrashWhenTheLogSizeChanges)
             EXPECT_TRUE(client.Ask({"GET", key}).text == value) << key;
         }
         for (int i = 0; i < 5; i++) {
-            keys.push_back("k" + std::to_string(keys.size()));
+            keys.push_back(Format("k{}", keys.size()));
             EXPECT_EQ("OK", client.Ask({"SET", keys.back(), value}).text);
         }
         node.Kill();
@@ -197,8 +197,8 @@ TEST(Process, ExitsWithAnErrorWhenTheStoreIsFull)
     int acknowledged = 0;
 
     for (; !client.Ended() && acknowledged < 100; acknowledged++) {
-        client.Send({"SET", "k" + std::to_string(acknowledged),
-                     std::string(100'000, 'v')});
+        client.Send(
+            {"SET", Format("k{}", acknowledged), std::string(100'000, 'v')});
         if (!client.Wait())
             break;
     }

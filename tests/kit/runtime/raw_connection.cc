@@ -62,7 +62,7 @@ void AwaitInput(int fd)
 RawConnection::RawConnection(uint16_t port) : fd_(Connect(port))
 {
     if (fd_ < 0)
-        Fail("cannot connect to port " + std::to_string(port));
+        Fail(Format("cannot connect to port {}", port));
 }
 
 RawConnection::RawConnection(RawConnection &&other) : fd_(other.fd_)

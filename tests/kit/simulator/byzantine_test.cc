@@ -27,7 +27,7 @@ ByzantineReplies(const std::vector<ByzantineMode> &lies,
             for (uint32_t node = 0; node < 2; node++) {
                 std::string script;
                 for (size_t i = 0; i < lies.size(); i++)
-                    script += "say " + std::to_string(3 + i) + " " + what + ";";
+                    script += Format("say {} {};", 3 + i, what);
                 world.Invoke(node, true, "k", script + "reply");
                 world.Quiet(10);
             }
@@ -89,7 +89,7 @@ TEST(ByzantineNodes, EquivocateBetweenRequesters)
         EXPECT_GE(std::stoull(*event.version), 1000u);
         versions[*event.to].insert(*event.version);
         if (event.label == "value") {
-            EXPECT_EQ(event.value, "forged for " + std::to_string(*event.to));
+            EXPECT_EQ(event.value, Format("forged for {}", *event.to));
         }
     }
 

@@ -35,7 +35,7 @@ std::map<std::string, KeyHash> CommonHashes()
     std::map<std::string, KeyHash> hashes;
 
     for (const uint64_t m : {1, 31, 33, 65599})
-        hashes["multiplier " + std::to_string(m)] =
+        hashes[Format("multiplier {}", m)] =
             Folding(5381, [m](uint64_t h, uint8_t b) { return h * m + b; });
     hashes["FNV-1a, 32 bits"] = Folding(
         0x811c9dc5, [](uint64_t h, uint8_t b) { return (h ^ b) * 0x1000193; });
@@ -49,7 +49,7 @@ std::map<std::string, KeyHash> CommonHashes()
         return h;
     });
     for (const int first : {0, 4, 12})
-        hashes["MD5 from byte " + std::to_string(first)] =
+        hashes[Format("MD5 from byte {}", first)] =
             [first](const std::string &key) {
                 const digest sum = md5(Slice(key));
                 uint32_t hash = 0;

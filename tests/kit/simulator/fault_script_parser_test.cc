@@ -1,5 +1,6 @@
 // fault_script_parser_test.cc: tests the fault script parser and its error
 // messages.
+#include "judge/support/format.h"
 #include "judge/support/printable.h"
 #include "scenario/commands.h"
 #include "scenario/fault_script.h"
@@ -87,8 +88,8 @@ TEST(NemesisParser, RoundTripsQuotedWords)
           std::string("\u201ca\u201d"), std::string("#1 \"a\" \\ |"),
           std::string("\0\n\xff", 3), std::string()}) {
         const Nemesis script =
-            ParseNemesis("alice put k " + ScriptWord(word) +
-                             " at 2 # comment\nexpect " + ScriptWord(word),
+            ParseNemesis(Format("alice put k {} at 2 # comment\nexpect {}",
+                                ScriptWord(word), ScriptWord(word)),
                          "f");
 
         ASSERT_EQ(2u, script.lines.size());

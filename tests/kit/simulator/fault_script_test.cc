@@ -50,25 +50,25 @@ std::vector<std::string> FaultEvents(const Trace &trace)
     bool healing = false;
 
     for (const TraceEvent &event : trace.events) {
-        const std::string at = " at " + std::to_string(event.time_us / 1000);
+        const std::string at = Format(" at {}", event.time_us / 1000);
 
         healing |= event.kind == "phase" && event.name == "calm";
         if (healing)
             break;
         if (event.kind == "cut" || event.kind == "join")
-            events.push_back(event.kind + " " + std::to_string(*event.from) +
-                             ">" + std::to_string(*event.to) + at);
+            events.push_back(
+                Format("{} {}>{}{}", event.kind, *event.from, *event.to, at));
         for (const char *kind : {"crash", "pause", "resume", "slow", "skew",
                                  "wipe", "full", "room", "fail"})
             if (event.kind == kind)
-                events.push_back(event.kind + " " + std::to_string(*event.n) +
-                                 at);
+                events.push_back(Format("{} {}{}", event.kind, *event.n, at));
         if (event.kind == "note" && event.text &&
             event.text->rfind(kCommandPrefix, 0) == 0)
-            events.push_back(std::to_string(*event.n) + " receives: " +
-                             event.text->substr(kCommandPrefix.size()) + at);
+            events.push_back(Format("{} receives: {}{}", *event.n,
+                                    event.text->substr(kCommandPrefix.size()),
+                                    at));
         if (event.kind == "open" && event.time_us > 0)
-            events.push_back("open " + std::to_string(*event.n) + at);
+            events.push_back(Format("open {}{}", *event.n, at));
     }
     return events;
 }

@@ -57,10 +57,10 @@ std::string ObservedBehaviour(const Trace &trace)
             answered.insert(*event.client);
         if (event.kind == "invoke")
             for (const uint64_t other : answered)
-                after[*event.client] += std::to_string(other) + " ";
+                after[*event.client] += Format("{} ", other);
     }
     for (const auto &[client, others] : after)
-        text += std::to_string(client) + " after " + others;
+        text += Format("{} after {}", client, others);
     return text;
 }
 

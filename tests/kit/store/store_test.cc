@@ -1,5 +1,6 @@
 // store_test.cc: tests the local storage engines (labs/framework/store) against
 // a std::map.
+#include "judge/support/format.h"
 #include "kit/store/store_helpers.h"
 
 extern "C" {
@@ -24,6 +25,8 @@ extern "C" {
 
 namespace
 {
+
+using judge::Format;
 
 // ---- All engines ----
 
@@ -172,10 +175,10 @@ TEST(StoreInMemory, ScalesToManyKeys)
     store *s = store_memory();
 
     for (int i = 0; i < kKeys; i++)
-        ASSERT_EQ(Put(s, "key" + std::to_string(i), std::to_string(i)), DYN_OK);
+        ASSERT_EQ(Put(s, Format("key{}", i), std::to_string(i)), DYN_OK);
     ASSERT_EQ(s->engine->sync(s), DYN_OK);
     for (int i = 0; i < kKeys; i += 7)
-        ASSERT_EQ(Get(s, "key" + std::to_string(i)), std::to_string(i));
+        ASSERT_EQ(Get(s, Format("key{}", i)), std::to_string(i));
     EXPECT_EQ(Contents(s).size(), size_t(kKeys));
     s->engine->close(s);
 }

@@ -1,5 +1,6 @@
 // wal_test.cc: tests that the write-ahead log recovers from power failures and
 // refuses damaged files.
+#include "judge/support/format.h"
 #include "kit/store/store_helpers.h"
 
 extern "C" {
@@ -12,6 +13,8 @@ extern "C" {
 
 namespace
 {
+
+using judge::Format;
 
 // If set, fdatasync calls this function with the file's name instead of syncing
 // the file.
@@ -27,9 +30,8 @@ extern "C" int fdatasync(int file)
     // The callback opens other stores, whose syncs must not call it again.
     const auto callback = std::exchange(on_fdatasync, [](const auto &) {});
 
-    callback(
-        std::filesystem::read_symlink("/proc/self/fd/" + std::to_string(file))
-            .filename());
+    callback(std::filesystem::read_symlink(Format("/proc/self/fd/{}", file))
+                 .filename());
     on_fdatasync = callback;
     return 0;
 }
@@ -129,7 +131,7 @@ class PowerFailures
 
     void Write(store *s)
     {
-        const std::string key = "key " + std::to_string(Below(12));
+        const std::string key = Format("key {}", Below(12));
 
         if (Below(4) == 0) {
             written_.erase(key);
@@ -197,7 +199,7 @@ TEST(WriteAheadLog, SurvivesPowerFailures)
     const char *const given = std::getenv("SEED");
     const uint64_t seed =
         given != nullptr ? std::strtoull(given, nullptr, 0) : 1;
-    SCOPED_TRACE("SEED=" + std::to_string(seed));
+    SCOPED_TRACE(Format("SEED={}", seed));
     PowerFailures failures(seed);
 
     while (failures.crashes < 4000 && !HasFailure())

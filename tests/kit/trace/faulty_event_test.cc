@@ -34,7 +34,7 @@ class TestedNodeTrace
     // Returns the number of the recv event.
     size_t Message(int from, int to, const std::string &label, int operation)
     {
-        const std::string m = ",\"m\":" + std::to_string(next_);
+        const std::string m = Format(",\"m\":{}", next_);
 
         Add(R"("e":"send","key":"x","kind":")" + label + R"(","n":)" +
             std::to_string(from) + ",\"to\":" + std::to_string(to) +

@@ -1,4 +1,5 @@
 // message_roles_test.cc: tests the labels of messages and timers.
+#include "judge/support/format.h"
 #include "simulator/trace_log.h"
 #include "trace/event_text.h"
 #include "trace/message_roles.h"
@@ -24,7 +25,7 @@ class MessageRoles : public testing::Test
     }
     std::string Deliver(int from, const std::string &fields)
     {
-        const std::string m = ",\"m\":" + std::to_string(next_);
+        const std::string m = Format(",\"m\":{}", next_);
         const std::string sender = std::to_string(from),
                           to = std::to_string(3 - from);
 

@@ -1,6 +1,7 @@
 // page_test.cc: tests that text from a node cannot inject markup into the
 // page. The page's behaviour is tested in a browser by
 // tests/kit/trace/test_page.py.
+#include "judge/support/format.h"
 #include "trace/html_page.h"
 
 #include "kit/trace/sample.h"
@@ -37,7 +38,7 @@ class TracePageTest : public testing::Test
     }
 
     const std::string folder_ =
-        testing::TempDir() + "trace-page-" + std::to_string(getpid());
+        Format("{}trace-page-{}", testing::TempDir(), getpid());
 };
 
 TEST_F(TracePageTest, ExpandsPlaceholdersOnce)

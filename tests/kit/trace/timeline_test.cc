@@ -160,14 +160,12 @@ TEST(FailureTimelineTest, MarksLateReplies)
     const std::string reply =
         R"(,"kind":"version","op":1,"operation":1,"key":"x","version":"0.0")";
     const auto send = [](int n, int to, int m, const std::string &what) {
-        return "\"e\":\"send\",\"n\":" + std::to_string(n) +
-               ",\"to\":" + std::to_string(to) + ",\"m\":" + std::to_string(m) +
-               what;
+        return Format("\"e\":\"send\",\"n\":{},\"to\":{},\"m\":{}{}", n, to, m,
+                      what);
     };
     const auto receive = [](int n, int from, int m) {
-        return "\"e\":\"recv\",\"n\":" + std::to_string(n) +
-               ",\"m\":" + std::to_string(m) +
-               ",\"from\":" + std::to_string(from);
+        return Format("\"e\":\"recv\",\"n\":{},\"m\":{},\"from\":{}", n, m,
+                      from);
     };
 
     const std::string text =

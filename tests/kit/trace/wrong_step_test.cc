@@ -350,7 +350,7 @@ TEST(ShortStoryTest, KeepsThePartitionAndEndsAtTheViolation)
     run.Add("send", {{"n", 1}, {"to", 2}, {"m", 900}, {"kind", "vote"}});
     run.Add("lose", {{"m", 900}, {"why", "cut"}});
     for (int i = 0; i < 20; i++)
-        run.Put(3, "other" + std::to_string(i), "");
+        run.Put(3, Format("other{}", i), "");
     auto violation = run.Miss(2, put);
 
     run.Put(3, "later", "");

@@ -1,6 +1,7 @@
 // wire_test.cc: tests the encoding of messages, requests and replies
 // (labs/framework/wire).
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 #include "kit/slices.h"
 
 extern "C" {
@@ -285,7 +286,7 @@ TEST(Wire, ALabsNumbersRoundTripAndAreShownByName)
         ExpectSame(got, sent);
         EXPECT_TRUE(message_numbers(&got, text));
         EXPECT_EQ(text,
-                  "term=18446744073709551615 commit=" + std::to_string(commit));
+                  judge::Format("term=18446744073709551615 commit={}", commit));
     }
     lab_kinds[0] = {};
     EXPECT_FALSE(message_numbers(&sent, text));

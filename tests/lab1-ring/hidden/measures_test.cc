@@ -122,10 +122,8 @@ GRADED_PROPERTY(
         expected.copies += fresh;
     }
     t.Expect(seen.keys == expected.keys && seen.copies == expected.copies,
-             std::to_string(expected.keys) + " keys, " +
-                 std::to_string(expected.copies) + " copies",
-             std::to_string(seen.keys) + " keys, " +
-                 std::to_string(seen.copies) + " copies");
+             Format("{} keys, {} copies", expected.keys, expected.copies),
+             Format("{} keys, {} copies", seen.keys, seen.copies));
 }
 
 } // namespace

@@ -85,10 +85,9 @@ GRADED_PROPERTY(Table, RejectsCorruptInput, 8,
     for (const size_t at : offsets) {
         bytes = valid;
         bytes[at] = static_cast<char>(bytes[at] ^ (1 + t.Choose(255)));
-        t.ExpectCode(
-            DYN_ECORRUPT,
-            StudentDecode(t, bytes, "byte " + std::to_string(at) + " modified"),
-            "ring_decode of input with a modified byte");
+        t.ExpectCode(DYN_ECORRUPT,
+                     StudentDecode(t, bytes, Format("byte {} modified", at)),
+                     "ring_decode of input with a modified byte");
     }
     t.ExpectCode(DYN_OK, StudentDecode(t, valid, "valid input"),
                  "ring_decode of valid input");

@@ -71,7 +71,7 @@ GRADED_WORLD(Masking, RecoversFromInterruptedPuts, /*cases=*/4, /*explored=*/0,
     for (const uint32_t node : NodeRange(1, 3)) {
         for (uint32_t times = 0; times < IdOf(node); times++) {
             StartStalledPut(&world, setup, node, "x",
-                            "broken off " + std::to_string(10 * node + times),
+                            Format("broken off {}", 10 * node + times),
                             /*reached=*/{});
             world.Crash(node);
             world.Restart(node);

@@ -28,7 +28,7 @@ GRADED_WORLD(RegisterPlacement, FollowsThePreferenceList, /*cases=*/4,
     RegisterClient client{&world, rule, BudgetMs(setup)};
 
     for (int i = 0; i < 4; i++) {
-        const std::string key = "key" + std::to_string(t.Choose(1000));
+        const std::string key = Format("key{}", t.Choose(1000));
         const std::vector<uint32_t> replicas = ReplicasOf(setup, key);
         const std::vector<uint32_t> others = OthersThan(setup, replicas);
         const uint32_t other = others[t.Choose(others.size())];
@@ -387,9 +387,10 @@ GRADED_TEST(RegisterOpen, RejectsInvalidConfigOrStore,
         NodeSetup table = good;
 
         table.ring = {RING_PARTITIONS, 0, partitions, 1};
-        t.ExpectCode(partitions == 4 ? DYN_OK : DYN_EINVAL, CodeOfOpen(table),
-                     "open with 4 members and a strategy 3 ring of " +
-                         std::to_string(partitions) + " partitions");
+        t.ExpectCode(
+            partitions == 4 ? DYN_OK : DYN_EINVAL, CodeOfOpen(table),
+            Format("open with 4 members and a strategy 3 ring of {} partitions",
+                   partitions));
     }
     t.ExpectCode(DYN_ECORRUPT, CodeOfOpen(good, {{"?", "rubbish"}}),
                  "open with a local store that contains only the value "

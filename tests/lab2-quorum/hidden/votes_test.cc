@@ -113,25 +113,21 @@ GRADED_TEST(QuorumProperties, AvoidsOverflow,
             return std::max(int64_t{0}, a + b - n);
         };
 
-        t.Expect(
-            seen.read_write_shared == share(r, w) &&
-                seen.read_read_shared == share(r, r) &&
-                seen.write_write_shared == share(w, w),
-            "read_write_shared, read_read_shared and write_write_shared are " +
-                std::to_string(share(r, w)) + ", " +
-                std::to_string(share(r, r)) + ", " +
-                std::to_string(share(w, w)),
-            std::to_string(seen.read_write_shared) + ", " +
-                std::to_string(seen.read_read_shared) + ", " +
-                std::to_string(seen.write_write_shared));
+        t.Expect(seen.read_write_shared == share(r, w) &&
+                     seen.read_read_shared == share(r, r) &&
+                     seen.write_write_shared == share(w, w),
+                 Format("read_write_shared, read_read_shared and "
+                        "write_write_shared are {}, {}, {}",
+                        share(r, w), share(r, r), share(w, w)),
+                 Format("{}, {}, {}", seen.read_write_shared,
+                        seen.read_read_shared, seen.write_write_shared));
         t.Expect(seen.read_survives == n - r && seen.write_survives == n - w &&
                      seen.register_survives == n - std::max(r, w),
-                 "read_survives, write_survives and register_survives are " +
-                     std::to_string(n - r) + ", " + std::to_string(n - w) +
-                     ", " + std::to_string(n - std::max(r, w)),
-                 std::to_string(seen.read_survives) + ", " +
-                     std::to_string(seen.write_survives) + ", " +
-                     std::to_string(seen.register_survives));
+                 Format("read_survives, write_survives and register_survives "
+                        "are {}, {}, {}",
+                        n - r, n - w, n - std::max(r, w)),
+                 Format("{}, {}, {}", seen.read_survives, seen.write_survives,
+                        seen.register_survives));
         t.Expect(seen.masking_safe == (r + w - n >= 2 * f + 1),
                  r + w - n >= 2 * f + 1 ? "masking_safe is true"
                                         : "masking_safe is false",
@@ -158,8 +154,7 @@ GRADED_PROPERTY(
     uint32_t size;
 
     t.ExpectCode(DYN_OK, StudentSize(t, n, f, &size), "masking_size");
-    t.Expect(size >= 1 && size <= n,
-             "a size between 1 and N = " + std::to_string(n),
+    t.Expect(size >= 1 && size <= n, Format("a size between 1 and N = {}", n),
              std::to_string(size));
     const uint64_t last = t.Between(1, 5);
     std::vector<RegisterReply> all(n);
@@ -192,8 +187,7 @@ GRADED_PROPERTY(
                  "masking_choose with at least R replies, at most f of them "
                  "forged");
     t.Expect(all[chosen].at.counter == last && all[chosen].value == expected,
-             "the latest stored value, which has counter " +
-                 std::to_string(last),
+             Format("the latest stored value, which has counter {}", last),
              Show(all[chosen]));
     t.ExpectCode(DYN_OK, StudentCounter(t, all, f, &counter),
                  "masking_counter");
@@ -249,8 +243,7 @@ GRADED_TEST(MaskingChoose, HandlesExtremeInputs,
                   /*f=*/1);
     for (const uint32_t f : {max, max / 4 + 1, max / 2 + 1, 1u << 30})
         t.ExpectCode(DYN_EINVAL, StudentSize(t, max, f, &size),
-                     "masking_size with N = 2^32 - 1 and f = " +
-                         std::to_string(f));
+                     Format("masking_size with N = 2^32 - 1 and f = {}", f));
     t.ExpectCode(DYN_OK, StudentSize(t, max, (1u << 30) - 1, &size),
                  "masking_size with N = 2^32 - 1 and f = 2^30 - 1");
     t.Expect(size == 3221225471u, "3221225471", std::to_string(size));

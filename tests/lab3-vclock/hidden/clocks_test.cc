@@ -38,8 +38,8 @@ GRADED_TEST(ClockOrder, ComparesAllSmallClocks,
                       expected = OrderOf(clocks[a], clocks[b]);
 
             t.Expect(seen == expected,
-                     ShowOrder(expected) + " for " + Show(clocks[a]) + " and " +
-                         Show(clocks[b]),
+                     Format("{} for {} and {}", ShowOrder(expected),
+                            Show(clocks[a]), Show(clocks[b])),
                      ShowOrder(seen));
         }
 }
@@ -61,7 +61,7 @@ GRADED_PROPERTY(ClockOrder, HandlesLargeCounters, /*cases=*/150,
              ShowOrder(seen));
     t.ExpectCode(DYN_OK, x.Merge(y), "vclock_merge");
     ExpectClock(t, x, Merged(a, b),
-                "the merge of " + Show(a) + " and " + Show(b));
+                Format("the merge of {} and {}", Show(a), Show(b)));
 }
 
 GRADED_PROPERTY(Clock, MatchesModelOnRandomOperations, /*cases=*/50,
@@ -95,8 +95,7 @@ GRADED_PROPERTY(Clock, MatchesModelOnRandomOperations, /*cases=*/50,
         }
     }
     for (size_t i = 0; i < clocks.size(); i++)
-        ExpectClock(t, clocks[i], expected[i],
-                    "clock number " + std::to_string(i));
+        ExpectClock(t, clocks[i], expected[i], Format("clock number {}", i));
 }
 
 GRADED_PROPERTY(

@@ -81,9 +81,9 @@ GRADED_WORLD(ReadRepair, ReplicasConverge, /*cases=*/10, /*explored=*/0,
             first = values;
         else if (values != first)
             world.Break("all replicas hold the same versions after read repair",
-                        DescribeOperation(seen) + " returned " + Outcome(seen) +
-                            ", but the previous replica returned different "
-                            "values",
+                        Format("{} returned {}, but the previous replica "
+                               "returned different values",
+                               DescribeOperation(seen), Outcome(seen)),
                         {get, get - 1});
     }
     world.Close();

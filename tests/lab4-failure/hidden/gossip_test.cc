@@ -96,7 +96,7 @@ GRADED_WORLD(Membership, SurvivesReplacingEveryNode, /*cases=*/2,
     std::vector<std::string> keys;
 
     for (uint64_t i = 0; i < 10; i++) {
-        keys.push_back("key" + std::to_string(i));
+        keys.push_back(Format("key{}", i));
         client.Put(DrawNode(t, /*first=*/1, /*last=*/4), keys.back(),
                    ValueName(i));
     }
@@ -167,8 +167,8 @@ GRADED_WORLD(Gossip, SpreadsChangesAtAnyAge, /*cases=*/0, /*explored=*/0,
             t.Expect(std::any_of(sent.begin(), sent.end(), is_request),
                      "in a cluster of two, a node sends \"view?\" to its peer "
                      "at least once in 100 rounds",
-                     "it sent none in the 100 rounds after round " +
-                         std::to_string(100 * i));
+                     Format("it sent none in the 100 rounds after round {}",
+                            100 * i));
         }
         subject.node.Close();
     });

@@ -48,9 +48,10 @@ GRADED_WORLD(HandoffOpen, RejectsInvalidActorIdFields, /*cases=*/1,
     first.Close();
     for (const size_t size : {0, 3, 5}) {
         stored[{static_cast<char>(NAME_KEY)}] = std::string(size, '\0');
-        expect_error(CodeOfOpen(node, stored),
-                     "opening a node that has " + std::to_string(size) +
-                         " bytes stored under NAME_KEY");
+        expect_error(
+            CodeOfOpen(node, stored),
+            Format("opening a node that has {} bytes stored under NAME_KEY",
+                   size));
     }
 }
 
@@ -111,8 +112,7 @@ void ExpectNoHintAfterAllAcks(Trial &t)
     t.Expect(CountHints(node.Stored()) == 0,
              "the coordinator keeps no hint for a put that all owners "
              "acknowledged promptly",
-             "hints in the store: " +
-                 std::to_string(CountHints(node.Stored())));
+             Format("hints in the store: {}", CountHints(node.Stored())));
     node.Close();
 }
 
@@ -148,11 +148,10 @@ GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, /*cases=*/2,
                 HasValue(peers.sets["x"][list[i]], message.value) ||
                     HasValue(StoredHint(lone.Stored(), list[i], "x"),
                              message.value),
-                "node " + std::to_string(list[i]) +
-                    ", an owner of \"x\", has either acknowledged put " +
-                    std::to_string(put) +
-                    " or has a hint waiting for it by the time the put "
-                    "finishes",
+                Format("node {}, an owner of \"x\", has either acknowledged "
+                       "put {} or has a hint waiting for it by the time the "
+                       "put finishes",
+                       list[i], put),
                 "the owner did not acknowledge the put, and there is no such "
                 "hint");
     }

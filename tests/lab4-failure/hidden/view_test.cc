@@ -32,7 +32,7 @@ GRADED_TEST(View, HoldsThousandsOfChanges,
         }
     }
     one.Merge(two);
-    one.ExpectMatchesModel("after " + std::to_string(all) + " joins");
+    one.ExpectMatchesModel(Format("after {} joins", all));
     ViewTwin again(t, one.model.All());
     again.ExpectMatchesModel("after decoding");
     two.Merge(again);

@@ -71,7 +71,7 @@ GRADED_TEST(Admission, AdaptsAtAnyAge,
         starved = admission.Slices(now_us) > 0 ? 0 : starved + 1;
         t.Expect(starved <= kPatience,
                  "a slice is allowed after 3 periods with none",
-                 "period " + std::to_string(period) + " has none either");
+                 Format("period {} has none either", period));
         if (period / kSlowPeriods == 1) // the others are idle
             admission.Note(now_us, /*us=*/500);
     }

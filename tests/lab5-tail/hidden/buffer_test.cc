@@ -41,7 +41,7 @@ GRADED_TEST(Buffer, SupportsLargeCapacity,
     CheckedBuffer buffer(t, capacity);
 
     for (uint32_t i = 0; i < capacity; i++)
-        buffer.Put("key " + std::to_string(i), "v", i % 500 == 7);
+        buffer.Put(Format("key {}", i), "v", i % 500 == 7);
     buffer.Put("one more", "v");
     buffer.AtRisk();
     for (int i = 0; i < 12; i++)

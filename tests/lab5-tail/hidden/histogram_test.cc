@@ -21,17 +21,14 @@ void ExpectBuckets(Trial &t, uint64_t begin, uint64_t end)
         t.ExpectCode(DYN_OK, StudentBounds(t, bucket, &min_us, &max_us),
                      "histogram_bounds");
         t.Expect(min_us == BucketMin(bucket) && max_us == BucketMax(bucket),
-                 std::to_string(BucketMin(bucket)) + " .. " +
-                     std::to_string(BucketMax(bucket)) + " us",
-                 std::to_string(min_us) + " .. " + std::to_string(max_us) +
-                     " us");
+                 Format("{} .. {} us", BucketMin(bucket), BucketMax(bucket)),
+                 Format("{} .. {} us", min_us, max_us));
         for (const uint64_t us : {min_us, max_us}) {
             const uint64_t seen = StudentBucket(t, us);
 
             t.Expect(seen == bucket,
-                     std::to_string(us) + " us is in bucket " +
-                         std::to_string(bucket),
-                     "bucket " + std::to_string(seen));
+                     Format("{} us is in bucket {}", us, bucket),
+                     Format("bucket {}", seen));
         }
     }
 }
@@ -113,7 +110,7 @@ GRADED_TEST(Histogram, UsesBoundedSpace,
         held < 400000,
         "a histogram of 100,000 latencies uses less than half of the 800,000 "
         "bytes needed to store them all",
-        "the histogram uses " + std::to_string(held) + " bytes");
+        Format("the histogram uses {} bytes", held));
     twin.ExpectMatchesModel("after recording 100,000 latencies");
     for (uint32_t share = 0; share <= 1000000; share += 7919)
         twin.ExpectPercentile(share);

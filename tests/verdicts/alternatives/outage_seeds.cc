@@ -5,6 +5,7 @@
 //
 //     outage_seeds COUNT
 #include "judge/cases/choices.cc"
+#include "judge/support/format.cc"
 #include "lab4-failure/outage_cluster_model.cc"
 #include "lab4-failure/outage_model.cc"
 

@@ -41,11 +41,10 @@ bool Administrator::Change(RealCluster &cluster, node_id contact, node_id node)
     cluster.ExpectAlive();
     if (reply != "OK")
         throw Violation{ViolationKind::Expectation,
-                        "a node that has seen all earlier membership changes "
-                        "accepts " +
-                            command + " " + std::to_string(node),
-                        "node " + std::to_string(contact) + " replied " +
-                            reply};
+                        Format("a node that has seen all earlier membership "
+                               "changes accepts {} {}",
+                               command, node),
+                        Format("node {} replied {}", contact, reply)};
     if (is_member)
         members_.erase(position);
     else

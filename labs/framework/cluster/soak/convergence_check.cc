@@ -24,12 +24,11 @@ bool ConvergenceStatus::Reached() const
 
 std::string ConvergenceStatus::Show() const
 {
-    std::string text = Count(hints, "hint") + " not yet delivered; " +
-                       Count(keys, "key") + " compared";
+    std::string text = Format("{} not yet delivered; {} compared",
+                              Count(hints, "hint"), Count(keys, "key"));
 
     if (views > 1)
-        text += "; the nodes have " + std::to_string(views) +
-                " different membership views";
+        text += Format("; the nodes have {} different membership views", views);
     if (finding.verdict != Finding::Verdict::Holds)
         text += "; " + finding.text;
     return text;
@@ -93,8 +92,9 @@ std::string FindMisplacedReplica(const ConvergenceStatus &agreement,
             const std::vector<node_id> owners = placement.Owners(key, n);
 
             if (std::count(owners.begin(), owners.end(), node) == 0)
-                return "node " + std::to_string(node) + " holds \"" + key +
-                       "\" but is not one of its owners";
+                return Format(
+                    "node {} holds \"{}\" but is not one of its owners", node,
+                    key);
         }
     return "";
 }

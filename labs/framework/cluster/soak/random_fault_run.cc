@@ -16,7 +16,6 @@ extern "C" {
 #include <algorithm>
 #include <poll.h>
 #include <random>
-#include <sstream>
 
 namespace judge
 {
@@ -333,8 +332,7 @@ class Chaos
         std::vector<std::string> keys;
 
         for (size_t i = 0; i < kKeysPerEpoch; i++)
-            keys.push_back("e" + std::to_string(epoch) + "." +
-                           std::to_string(i));
+            keys.push_back(Format("e{}.{}", epoch, i));
         keys_.insert(keys_.end(), keys.begin(), keys.end());
         load_.Keys(keys);
         epoch_start_ = load_.Operations().size();
@@ -369,13 +367,13 @@ class Chaos
             if (Holds() && !setup_.cluster.HasContexts())
                 result_.finding = AcknowledgedSurvive(epoch);
         }
-        std::ostringstream text;
-        text << result_.cycles << " cycles, " << result_.crashes << " crashes, "
-             << load_.Operations().size() << " operations";
+        std::string text =
+            Format("{} cycles, {} crashes, {} operations", result_.cycles,
+                   result_.crashes, load_.Operations().size());
         if (setup_.cluster.HasHints())
-            text << ", " << result_.wipes << " disks lost, " << result_.changes
-                 << " joins and leaves; " << convergence_text_;
-        ReportProgress(text.str());
+            text += Format(", {} disks lost, {} joins and leaves; {}",
+                           result_.wipes, result_.changes, convergence_text_);
+        ReportProgress(text);
     }
 
     History Since(size_t operation) const
@@ -436,8 +434,8 @@ class Chaos
                     Finding::Verdict::Broken,
                     "once all faults are healed, every hint is delivered and "
                     "the replicas of each key converge",
-                    std::to_string(ms / 1000) +
-                        " s after all faults were healed: " + agreement.Show(),
+                    Format("{} s after all faults were healed: {}", ms / 1000,
+                           agreement.Show()),
                     {},
                     {},
                     ""};
@@ -454,11 +452,8 @@ class Chaos
 
     static std::string Show(const ConvergenceStatus &agreement, long ms)
     {
-        std::ostringstream text;
-
-        text << "all replicas of " << agreement.keys << " keys converged after "
-             << ms << " ms";
-        return text.str();
+        return Format("all replicas of {} keys converged after {} ms",
+                      agreement.keys, ms);
     }
 
     // Checks the whole history at the end of the run, in case a later epoch
@@ -499,29 +494,27 @@ class Chaos
 
 std::string ChaosResult::Show() const
 {
-    std::ostringstream text;
+    std::string text = Format(
+        "{} cycles: {} crashes, {} cuts, {} pauses, {} bursts of lost, "
+        "duplicated and swapped messages; {} operations, of which {} succeeded "
+        "and {} got no reply",
+        cycles, crashes, cuts, pauses, faults, operations, succeeded, unknown);
 
-    text << cycles << " cycles: " << crashes << " crashes, " << cuts
-         << " cuts, " << pauses << " pauses, " << faults
-         << " bursts of lost, duplicated and swapped messages; " << operations
-         << " operations, of which " << succeeded << " succeeded and "
-         << unknown << " got no reply";
     if (max_convergence_ms)
-        text << "; " << wipes << " disks lost, " << changes
-             << " joins and leaves; after healing, the replicas always "
-                "converged within "
-             << *max_convergence_ms << " ms";
+        text += Format("; {} disks lost, {} joins and leaves; after healing, "
+                       "the replicas always converged within {} ms",
+                       wipes, changes, *max_convergence_ms);
     if (rereads > 0)
-        text << "; read passes repeated because a node still suspected its "
-                "peers: "
-             << rereads;
+        text += Format("; read passes repeated because a node still suspected "
+                       "its peers: {}",
+                       rereads);
     if (!resource_table.empty())
-        text << "\n" << resource_table;
+        text += "\n" + resource_table;
     if (finding.verdict == Finding::Verdict::Broken)
-        text << "\nBROKEN: " << finding.rule << "\n" << finding.text;
+        text += Format("\nBROKEN: {}\n{}", finding.rule, finding.text);
     if (finding.verdict == Finding::Verdict::Undecided)
-        text << "\nUNDECIDED: " << finding.rule << "\n" << finding.text;
-    return text.str();
+        text += Format("\nUNDECIDED: {}\n{}", finding.rule, finding.text);
+    return text;
 }
 
 RealSetup MakeLab4Setup(RealSetup setup)

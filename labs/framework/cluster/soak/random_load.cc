@@ -43,7 +43,7 @@ void RandomLoad::Begin(size_t number)
     if (!cluster_->IsUp(operation.node))
         return;
     if (operation.is_put)
-        operation.value = "v" + std::to_string(Operations().size());
+        operation.value = Format("v{}", Operations().size());
     if (operation.is_put && client.last_get.count(operation.key) > 0)
         operation.context_of = client.last_get[operation.key];
     client.operation = connections_.Invoke(operation);
@@ -108,8 +108,7 @@ void RandomLoad::Drain()
 // can time out on a slow machine.
 void RandomLoad::Read(node_id node, const std::string &key)
 {
-    const std::string get =
-        "a get of " + key + " through node " + std::to_string(node);
+    const std::string get = Format("a get of {} through node {}", key, node);
     Operation request;
 
     request.client = -1;

@@ -4,9 +4,7 @@
 
 #include <algorithm>
 #include <fstream>
-#include <iomanip>
 #include <iterator>
-#include <sstream>
 
 namespace fs = std::filesystem;
 
@@ -28,7 +26,7 @@ const char kRule[] =
 
 uint64_t MemoryOf(pid_t pid)
 {
-    std::ifstream file("/proc/" + std::to_string(pid) + "/status");
+    std::ifstream file(Format("/proc/{}/status", pid));
     const std::string name = "RssAnon:";
 
     for (std::string line; std::getline(file, line);)
@@ -39,8 +37,7 @@ uint64_t MemoryOf(pid_t pid)
 
 ResourceUsage UsageOf(const RealCluster &cluster, node_id node)
 {
-    const fs::path descriptors =
-        "/proc/" + std::to_string(cluster.Pid(node)) + "/fd";
+    const fs::path descriptors = Format("/proc/{}/fd", cluster.Pid(node));
     std::error_code ignored;
     ResourceUsage size;
 
@@ -65,8 +62,7 @@ std::string Excess(const char *what, uint64_t used, uint64_t limit)
 {
     return used <= limit
                ? ""
-               : std::to_string(used) + " " + what + " (the limit is " +
-                     std::to_string(limit) + "); ";
+               : Format("{} {} (the limit is {}); ", used, what, limit);
 }
 
 } // namespace
@@ -113,10 +109,9 @@ Finding ResourceMonitor::CheckIdle(const RealCluster &cluster)
         if (excess.empty())
             continue;
         finding.verdict = Finding::Verdict::Broken;
-        finding.text += "node " + std::to_string(node) + " has " + excess +
-                        "its data size is " + std::to_string(record.entries) +
-                        " bytes, with a peak of " +
-                        std::to_string(record.entries_peak) + ". ";
+        finding.text += Format(
+            "node {} has {}its data size is {} bytes, with a peak of {}. ",
+            node, excess, record.entries, record.entries_peak);
     }
     if (finding.verdict == Finding::Verdict::Broken)
         finding.text += "\n" + Show();
@@ -125,31 +120,24 @@ Finding ResourceMonitor::CheckIdle(const RealCluster &cluster)
 
 std::string ResourceMonitor::Show() const
 {
-    std::ostringstream text;
-
     if (records_.empty())
         return "";
-    text
-        << "        descriptors       KiB of memory        KiB of disk         "
-           " "
-           "bytes of\n"
-           "node  first peak last    first   peak   last  first   peak   last  "
-           "entries\n";
+    std::string text = "        descriptors       KiB of memory        KiB of "
+                       "disk          bytes of\n"
+                       "node  first peak last    first   peak   last  first   "
+                       "peak   last  entries\n";
     for (const auto &[node, record] : records_) {
-        text << std::setw(4) << node << ' ';
-        for (const ResourceUsage *size :
-             {&record.first, &record.peak, &record.last})
-            text << std::setw(5) << size->descriptors;
-        text << "  ";
-        for (const ResourceUsage *size :
-             {&record.first, &record.peak, &record.last})
-            text << std::setw(7) << size->memory / 1024;
-        for (const ResourceUsage *size :
-             {&record.first, &record.peak, &record.last})
-            text << std::setw(7) << size->store / 1024;
-        text << std::setw(9) << record.entries << "\n";
+        const ResourceUsage &first = record.first, &peak = record.peak,
+                            &last = record.last;
+
+        text +=
+            Format("{:4} {:5}{:5}{:5}  {:7}{:7}{:7}{:7}{:7}{:7}{:9}\n", node,
+                   first.descriptors, peak.descriptors, last.descriptors,
+                   first.memory / 1024, peak.memory / 1024, last.memory / 1024,
+                   first.store / 1024, peak.store / 1024, last.store / 1024,
+                   record.entries);
     }
-    return text.str();
+    return text;
 }
 
 } // namespace judge

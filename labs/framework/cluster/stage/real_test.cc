@@ -126,8 +126,8 @@ Operation RealTest::Await(int op)
     for (uint32_t ms = 0; IsPending(op); ms += kTickMs) {
         if (ms >= limit_ms)
             Break("every request gets a reply within give_up_ms",
-                  DescribeOperation(Operations()[size_t(op)]) +
-                      " got no reply within " + std::to_string(ms) + " ms",
+                  Format("{} got no reply within {} ms",
+                         DescribeOperation(Operations()[size_t(op)]), ms),
                   {op});
         Advance(kTickMs);
     }
@@ -145,14 +145,14 @@ int RealTest::ExpectCode(int op, int code, const std::string &rule)
     const Operation operation = Await(op);
 
     if (operation.returned == kNever)
-        throw InfraError("the connection to node " +
-                         std::to_string(operation.node) +
-                         " was lost, although the node is running");
+        throw InfraError(Format(
+            "the connection to node {} was lost, although the node is running",
+            operation.node));
     if (operation.code != code)
         Break(rule,
-              DescribeOperation(operation) + " returned " +
-                  dyn_error_name(operation.code) + " instead of " +
-                  dyn_error_name(code),
+              Format("{} returned {} instead of {}",
+                     DescribeOperation(operation),
+                     dyn_error_name(operation.code), dyn_error_name(code)),
               {op});
     return op;
 }
@@ -198,9 +198,9 @@ void RealTest::ExpectValues(int get, const std::vector<std::string> &values,
 
     if (ExpectedValues(operation.values) != ExpectedValues(values))
         Break(rule,
-              DescribeOperation(operation) + " returned " +
-                  ValueList(operation.values) + " instead of " +
-                  ValueList(values),
+              Format("{} returned {} instead of {}",
+                     DescribeOperation(operation), ValueList(operation.values),
+                     ValueList(values)),
               {get});
 }
 
@@ -215,9 +215,9 @@ void RealTest::ExpectOnDisk(node_id node, const std::string &key,
     if (ExpectedValues(copy.values) == ExpectedValues(values))
         return;
     t_.Concerns(key);
-    Break(rule, "for the key " + Quoted(key) + ", the disk of node " +
-                    std::to_string(node) + " holds " + ValueList(copy.values) +
-                    " instead of " + ValueList(values));
+    Break(rule,
+          Format("for the key {}, the disk of node {} holds {} instead of {}",
+                 Quoted(key), node, ValueList(copy.values), ValueList(values)));
 }
 
 void RealTest::Expect(const std::function<Finding(const History &)> &checker)
@@ -254,8 +254,7 @@ void RealTest::ExpectWithin(uint32_t ms, const std::string &rule,
     for (uint32_t elapsed = 0; !(remaining = problem()).empty();
          elapsed += kIntervalMs) {
         if (elapsed >= ms)
-            Break(rule,
-                  "after " + std::to_string(elapsed) + " ms, " + remaining);
+            Break(rule, Format("after {} ms, {}", elapsed, remaining));
         Advance(kIntervalMs);
     }
 }

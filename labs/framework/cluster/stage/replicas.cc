@@ -41,7 +41,7 @@ std::string ValueText(std::string_view value)
     for (const char c : Printable(Utf8Prefix(std::string(value), kShownBytes)))
         text += c == '\n' ? "\\x0a" : std::string(1, c);
     if (value.size() > kShownBytes)
-        text += "... (" + std::to_string(value.size()) + " bytes)";
+        text += Format("... ({} bytes)", value.size());
     return value.empty() ? "''" : text;
 }
 
@@ -58,13 +58,13 @@ KeyCopy CopyFromSet(const std::string &set)
 
 KeyCopy CopyFromRegister(const OwnedMessage &reply)
 {
-    const std::string version = std::to_string(reply.version.counter) + "." +
-                                std::to_string(reply.version.writer);
+    const std::string version =
+        Format("{}.{}", reply.version.counter, reply.version.writer);
 
     if (reply.version.counter == 0)
         return {};
     return {version + " " + reply.value,
-            ValueText(reply.value) + " (version " + version + ")",
+            Format("{} (version {})", ValueText(reply.value), version),
             {reply.value}};
 }
 
@@ -217,9 +217,9 @@ ReplicaDifference FindDifference(Stage &stage,
 
     for (const node_id node : live.empty() ? setup.members : live)
         for (const StoredHint &hint : HintsAt(stage, node))
-            return {hint.key, NodeName(node) + " still holds a hint with " +
-                                  KeyText(hint.key) + " for " +
-                                  NodeName(hint.owner)};
+            return {hint.key, Format("{} still holds a hint with {} for {}",
+                                     NodeName(node), KeyText(hint.key),
+                                     NodeName(hint.owner))};
     for (size_t i = 0; i < keys.size(); i++) {
         const std::vector<node_id> owners = placement.Owners(keys[i], setup.n);
 

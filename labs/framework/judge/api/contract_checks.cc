@@ -88,9 +88,9 @@ void ExpectBytes(Trial &t, const std::string &seen, const std::string &expected,
     // Show the raw bytes only if the decoded forms do not show the difference.
     if (!AnyEncodingText(seen) || !AnyEncodingText(expected) ||
         text == ShowBytes(expected))
-        text += "\nFirst difference at offset " + std::to_string(same) +
-                ": expected " + ShowHex(expected.substr(same, 8)) + ", got " +
-                ShowHex(seen.substr(same, 8));
+        text += Format("\nFirst difference at offset {}: expected {}, got {}",
+                       same, ShowHex(expected.substr(same, 8)),
+                       ShowHex(seen.substr(same, 8)));
     t.Fail(what + ": " + ShowBytes(expected), text);
 }
 
@@ -101,9 +101,9 @@ void ExpectCorruptionRejected(Trial &t, const std::string &bytes,
     std::vector<CorruptEncoding> cases = damaged;
 
     for (size_t size = 0; size < bytes.size(); size++)
-        cases.push_back({"truncated to " + std::to_string(size) + " of " +
-                             std::to_string(bytes.size()) + " bytes",
-                         bytes.substr(0, size)});
+        cases.push_back(
+            {Format("truncated to {} of {} bytes", size, bytes.size()),
+             bytes.substr(0, size)});
     cases.push_back(
         {"with one extra byte at the end", bytes + std::string(1, '\0')});
     cases.push_back({"that contains the encoding twice", bytes + bytes});
@@ -158,8 +158,7 @@ void ExpectHandlesAllocationFailures(Trial &t, const std::string &what,
     while (nth > 0) {
         t.Expect(nth <= kMaxAllocations,
                  what + " succeeds if enough memory is available",
-                 "it made more than " + std::to_string(kMaxAllocations) +
-                     " allocations");
+                 Format("it made more than {} allocations", kMaxAllocations));
         const uint64_t held = t.HeldBytes();
         t.FailAllocation(nth);
         const int code = call();
@@ -177,8 +176,7 @@ void ExpectHandlesAllocationFailures(Trial &t, const std::string &what,
             return;
         }
         t.ExpectCode(DYN_ENOMEM, code,
-                     what + ", when allocation number " + std::to_string(nth) +
-                         " fails,");
+                     Format("{}, when allocation number {} fails,", what, nth));
         const bool kept_memory = t.HeldBytes() != held;
         unchanged();
         if (kept_memory) {

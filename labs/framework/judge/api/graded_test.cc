@@ -61,8 +61,8 @@ void Trial::FirstHost()
 void Trial::FailAllocation(uint64_t nth)
 {
     if (nth > 0)
-        session_->Remark("(from now on, allocation number " +
-                         std::to_string(nth) + " will fail)");
+        session_->Remark(
+            Format("(from now on, allocation number {} will fail)", nth));
     session_->Quiet("heap_fail_at", json::array({nth}));
 }
 
@@ -179,28 +179,27 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
 
         throw Violation{
             ViolationKind::Memory, "",
-            "your code requested another " + std::to_string(refused.size) +
-                " bytes, which exceeds the memory limit of " +
-                std::to_string(TheLab().limits.heap_mb) + " MB" +
-                (locations.empty() || locations[0].empty()
-                     ? ""
-                     : ", in " + locations[0]) +
-                "\n" + ExplainFillPattern(std::to_string(refused.size))};
+            Format("your code requested another {} bytes, which exceeds the "
+                   "memory limit of {} MB{}\n{}",
+                   refused.size, TheLab().limits.heap_mb,
+                   locations.empty() || locations[0].empty()
+                       ? ""
+                       : ", in " + locations[0],
+                   ExplainFillPattern(std::to_string(refused.size)))};
     }
     if (held == 0 || ignore_minor_errors)
         return;
-    std::string seen = std::to_string(held) +
-                       (held == 1 ? " allocated block" : " allocated blocks") +
-                       " had not been freed after everything was closed" +
-                       (held > 8 ? " (showing the first 8)" : "") + ":\n";
+    std::string seen =
+        Format("{} {} had not been freed after everything was closed{}:\n",
+               held, held == 1 ? "allocated block" : "allocated blocks",
+               held > 8 ? " (showing the first 8)" : "");
     const auto paths = AllocationPaths(blocks);
     std::map<std::string, int> lines; // counts identical lines
     for (size_t i = 0; i < paths.size(); i++)
-        lines[std::to_string(blocks[i].size) + " bytes, allocated in " +
-              DescribePath(paths[i])]++;
+        lines[Format("{} bytes, allocated in {}", blocks[i].size,
+                     DescribePath(paths[i]))]++;
     for (const auto &[line, count] : lines)
-        seen += "  " +
-                (count > 1 ? std::to_string(count) + " blocks of " : "") +
+        seen += "  " + (count > 1 ? Format("{} blocks of ", count) : "") +
                 line + "\n";
     Violation violation{ViolationKind::Leak, "", seen};
     violation.is_minor = true;
@@ -208,15 +207,15 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
         if (violation.site.empty() && !path[0].empty()) {
             violation.site = path[0];
             violation.seen =
-                "leak of memory allocated in " + path[0] + "\n" + seen;
+                Format("leak of memory allocated in {}\n{}", path[0], seen);
         }
     throw violation;
 }
 
 std::string CodeName(int code)
 {
-    return std::string(dyn_error_name(code)) + " (" + std::to_string(code) +
-           ", " + dyn_error_text(code) + ")";
+    return Format("{} ({}, {})", dyn_error_name(code), code,
+                  dyn_error_text(code));
 }
 
 } // namespace judge

@@ -4,8 +4,6 @@
 #include "judge/calls/host_reply.h"
 #include "judge/support/contract.h"
 
-#include <cstdio>
-
 namespace judge
 {
 
@@ -31,9 +29,8 @@ void ExpectNullsRefused(Trial &t, const std::vector<NullCall> &calls)
         const double number = call.result == NullCall::kFraction
                                   ? AnswerDouble(reply, 0)
                                   : static_cast<double>(AnswerUint(reply, 0));
-        char text[40];
+        const std::string text = Format("{:.17g}", number);
 
-        std::snprintf(text, sizeof text, "%.17g", number);
         t.Host().Answered(text);
         t.Expect(number == 0, call.text + " returns 0", text);
     }

@@ -129,18 +129,18 @@ Encoded StudentObject::EncodeBy(const std::string &function,
 {
     arguments.push_back(capacity);
     arguments.push_back(0);
-    const json &reply = t_->Host().Call(function + "(" + text + ", capacity " +
-                                            std::to_string(capacity) + ")",
-                                        function, arguments);
+    const json &reply =
+        t_->Host().Call(Format("{}({}, capacity {})", function, text, capacity),
+                        function, arguments);
     Encoded encoded;
 
     encoded.code = AnswerCode(reply, 0);
     encoded.length = AnswerUint(reply, 1);
     encoded.bytes = AnswerText(reply, 2);
-    t_->Host().Answered(encoded.code == DYN_OK
-                            ? ShowBytes(encoded.bytes)
-                            : CodeText(encoded.code) + ", length " +
-                                  std::to_string(encoded.length));
+    t_->Host().Answered(
+        encoded.code == DYN_OK
+            ? ShowBytes(encoded.bytes)
+            : Format("{}, length {}", CodeText(encoded.code), encoded.length));
     t_->Expect(encoded.code != DYN_OK || encoded.length <= capacity,
                "a length that does not exceed the capacity",
                std::to_string(encoded.length));
@@ -162,11 +162,9 @@ void ExpectCapacityChecked(
         const Encoded encoded = encode(capacity);
 
         t.ExpectCode(capacity < length ? DYN_ERANGE : DYN_OK, encoded.code,
-                     function + " of " + std::to_string(length) +
-                         " bytes into a buffer of size " +
-                         std::to_string(capacity));
-        t.Expect(encoded.length == length,
-                 "a length of " + std::to_string(length),
+                     Format("{} of {} bytes into a buffer of size {}", function,
+                            length, capacity));
+        t.Expect(encoded.length == length, Format("a length of {}", length),
                  std::to_string(encoded.length));
         if (capacity >= length && !expected.empty())
             ExpectBytes(t, encoded.bytes, expected, "the encoding");

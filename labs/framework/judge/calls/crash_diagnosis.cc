@@ -291,8 +291,8 @@ Violation DiagnoseAddress(const std::vector<std::string> &lines, size_t at)
             if (error.meaning == nullptr)
                 kind = ViolationKind::Memory;
             else
-                meaning = std::string("AddressSanitizer (") + error.name +
-                          "): " + error.meaning + "\n";
+                meaning = Format("AddressSanitizer ({}): {}\n", error.name,
+                                 error.meaning);
             break;
         }
     // On x86, a fill pattern is a non-canonical address, so the kernel does not
@@ -440,9 +440,9 @@ Violation DiagnoseAbort(const std::string &out, const std::string &err)
         assertion = Printable(match[0]) + "\n";
     Violation violation = Located(
         ViolationKind::Crash, match.empty() ? "abort" : "failed assertion",
-        assertion + "the code was killed by signal " + std::to_string(SIGABRT) +
-            " (" + strsignal(SIGABRT) +
-            "): it called abort() or failed an assertion\n",
+        Format("{}the code was killed by signal {} ({}): it called abort() or "
+               "failed an assertion\n",
+               assertion, SIGABRT, strsignal(SIGABRT)),
         NextStack(Lines(err.substr(stack)), 0));
     if (!match.empty() && lines.size() == 1)
         printed.clear();
@@ -470,10 +470,10 @@ Violation DiagnoseForbidden(const std::string &out, const std::string &err)
                 "Student code must not do I/O; use only the functions in the "
                 "lab's headers and the allowed C library functions.\n"};
     return {ViolationKind::Forbidden, "",
-            "the code made a forbidden system call: number " +
-                std::to_string(number) + " (" + SyscallHint(number) +
-                "). Student code must not do I/O; use only the functions in "
-                "the lab's headers and the allowed C library functions.\n"};
+            Format("the code made a forbidden system call: number {} ({}). "
+                   "Student code must not do I/O; use only the functions in "
+                   "the lab's headers and the allowed C library functions.\n",
+                   number, SyscallHint(number))};
 }
 
 Violation DiagnoseSignal(int signal, const std::string &out,
@@ -495,12 +495,13 @@ Violation DiagnoseSignal(int signal, const std::string &out,
                 "process): the last call did not return.\n" +
                     FormatOutput(out, err)};
     return {ViolationKind::Crash, "",
-            std::string("the code was killed by signal ") +
-                std::to_string(signal) + " (" + strsignal(signal) + ")" +
-                (signal == SIGILL ? ": it called __builtin_trap() or jumped to "
-                                    "an address that contains no valid code"
-                                  : "") +
-                "\n" + FormatOutput(out, err)};
+            Format("the code was killed by signal {} ({}){}\n{}", signal,
+                   strsignal(signal),
+                   signal == SIGILL
+                       ? ": it called __builtin_trap() or jumped to "
+                         "an address that contains no valid code"
+                       : "",
+                   FormatOutput(out, err))};
 }
 
 } // namespace
@@ -588,8 +589,8 @@ std::string ExternalSignal(int status)
     case SIGINT:
     case SIGHUP:
     case SIGQUIT:
-        return "signal " + std::to_string(WTERMSIG(status)) + " (" +
-               strsignal(WTERMSIG(status)) + ")";
+        return Format("signal {} ({})", WTERMSIG(status),
+                      strsignal(WTERMSIG(status)));
     default:
         return "";
     }
@@ -640,10 +641,10 @@ Violation DiagnoseExit(int status, const std::string &out,
         for (const std::string &line : lines)
             if (line.starts_with(no_memory))
                 violation.seen +=
-                    "before the error, " +
-                    Printable(
-                        Utf8Prefix(line.substr(sizeof HOST_MARKER - 1), 200)) +
-                    "\n" + ExplainFillPattern(line);
+                    Format("before the error, {}\n{}",
+                           Printable(Utf8Prefix(
+                               line.substr(sizeof HOST_MARKER - 1), 200)),
+                           ExplainFillPattern(line));
         violation.seen += FormatOutput(out, "");
         return violation;
     }
@@ -662,10 +663,10 @@ Violation DiagnoseExit(int status, const std::string &out,
     // N.
     if (code > 128 && code < 160)
         return DiagnoseSignal(code - 128, out, err);
-    return {
-        ViolationKind::Exit, "",
-        "the code terminated the process (exit status " + std::to_string(code) +
-            ") instead of returning from the call\n" + FormatOutput(out, err)};
+    return {ViolationKind::Exit, "",
+            Format("the code terminated the process (exit status {}) instead "
+                   "of returning from the call\n{}",
+                   code, FormatOutput(out, err))};
 }
 
 } // namespace judge

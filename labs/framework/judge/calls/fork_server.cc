@@ -86,8 +86,7 @@ std::map<pid_t, Process> AllProcesses()
         std::string line;
 
         if (pid <= 0 ||
-            !std::getline(
-                std::ifstream("/proc/" + std::to_string(pid) + "/stat"), line))
+            !std::getline(std::ifstream(Format("/proc/{}/stat", pid)), line))
             continue;
         const size_t end = line.rfind(')');
         Process p;
@@ -116,7 +115,7 @@ bool Descends(const std::map<pid_t, Process> &processes, pid_t pid, pid_t root)
 // namespace to the innermost one.
 std::vector<pid_t> NamespacePids(pid_t pid)
 {
-    std::ifstream status("/proc/" + std::to_string(pid) + "/status");
+    std::ifstream status(Format("/proc/{}/status", pid));
     std::vector<pid_t> pids;
     std::string line;
 

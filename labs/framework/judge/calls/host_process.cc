@@ -88,8 +88,8 @@ HostProcess::HostProcess(const HostLimits &limits) : limits_(limits)
     std::vector<std::string> argv = options.wrap;
 
     argv.push_back(limits_.program.empty() ? options.host : limits_.program);
-    argv.push_back("--heap-mb=" + std::to_string(limits.heap_mb));
-    argv.push_back("--fill=" + std::to_string(limits.fill));
+    argv.push_back(Format("--heap-mb={}", limits.heap_mb));
+    argv.push_back(Format("--fill={}", limits.fill));
     server_ = ForkServer::Get(argv, limits.place);
 
     // Make a write to a dead host fail with EPIPE instead of raising SIGPIPE.
@@ -183,10 +183,10 @@ void HostProcess::EnforceLimits(double *cpu_at_start)
         ThrowExitDiagnosis();
     if (usage.resident_mb > limit)
         Kill(ViolationKind::Memory,
-             "the process used more than " + std::to_string(limit) +
-                 " MB of memory and was killed. Check for an infinite loop "
-                 "that allocates memory, or for deep recursion with large "
-                 "arrays.");
+             Format("the process used more than {} MB of memory and was "
+                    "killed. Check for an infinite loop that allocates memory, "
+                    "or for deep recursion with large arrays.",
+                    limit));
     if (printed_in_call_ >> 20 >= EndlessOutputMb(flood_seen))
         ThrowFlood();
     if (*cpu_at_start < 0)
@@ -195,8 +195,8 @@ void HostProcess::EnforceLimits(double *cpu_at_start)
         usage.cpu_s - *cpu_at_start > kSlowS + 2 * slowest_call_s)
         ThrowHang(last_timeout);
     if (usage.cpu_s - *cpu_at_start > CpuLimit(hangs_seen))
-        ThrowHang(std::to_string(static_cast<int>(CpuLimit(hangs_seen))) +
-                  " seconds of CPU time");
+        ThrowHang(Format("{} seconds of CPU time",
+                         static_cast<int>(CpuLimit(hangs_seen))));
 }
 
 // The output pipes normally reach end of file when the host exits. The deadline
@@ -237,12 +237,12 @@ void HostProcess::ThrowFlood()
 
     flood_seen = true;
     last_timeout.clear(); // a replay ends at the output limit instead
-    Kill(ViolationKind::Flood, "the code printed more than " +
-                                   std::to_string(printed_in_call_ >> 20) +
-                                   " MB without returning\n" + stack +
-                                   "Look for an infinite loop around the "
-                                   "statement that printed this output:\n" +
-                                   Tail(printed, 8));
+    Kill(ViolationKind::Flood,
+         Format(
+             "the code printed more than {} MB without returning\n{}Look for "
+             "an infinite loop around the statement that printed this output:\n"
+             "{}",
+             printed_in_call_ >> 20, stack, Tail(printed, 8)));
 }
 
 void HostProcess::ThrowHang(const std::string &time)
@@ -320,9 +320,9 @@ bool HostProcess::Receive(std::vector<uint8_t> *in)
     std::memcpy(&size, in->data(), sizeof size);
     if (size == 0 || size > kFrameMax)
         Kill(ViolationKind::Channel,
-             "the host sent a malformed reply: its length field is " +
-                 std::to_string(size) +
-                 ". Only the host may write to descriptor 4.");
+             Format("the host sent a malformed reply: its length field is {}. "
+                    "Only the host may write to descriptor 4.",
+                    size));
     in->reserve(sizeof size + size);
     if (in->size() > sizeof size + size)
         Kill(ViolationKind::Channel,
@@ -384,7 +384,7 @@ void HostProcess::Pump(const std::vector<uint8_t> &out,
                  "the host sent an incomplete reply. Only the host may write "
                  "to descriptor 4.");
         if (timed_out)
-            ThrowHang(std::to_string(limits_.hang_s) + " seconds");
+            ThrowHang(Format("{} seconds", limits_.hang_s));
     }
     if (cpu_at_start >= 0)
         slowest_call_s = std::max(

@@ -35,9 +35,8 @@ void NormalizeShellLimits()
         if (limit.rlim_max / each.unit < each.min)
             throw InfraError(
                 std::string("the hard limit on ") + each.name + " must be " +
-                (each.min == RLIM_INFINITY
-                     ? "unlimited"
-                     : "at least " + std::to_string(each.min)) +
+                (each.min == RLIM_INFINITY ? "unlimited"
+                                           : Format("at least {}", each.min)) +
                 "; ask your administrator to raise it, or use another machine");
         limit.rlim_cur =
             each.wanted == RLIM_INFINITY

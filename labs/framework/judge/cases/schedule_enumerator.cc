@@ -1,5 +1,7 @@
 #include "judge/cases/schedule_enumerator.h"
 
+#include "judge/support/format.h"
+
 #include <algorithm>
 #include <stdexcept>
 #include <string>
@@ -50,8 +52,8 @@ std::vector<ScheduleTurn> TurnsOf(uint64_t number)
 ScheduleEnumerator::ScheduleEnumerator(size_t max_turns) : max_turns_(max_turns)
 {
     if (max_turns > kMaxTurns)
-        throw std::logic_error("a schedule can have at most " +
-                               std::to_string(kMaxTurns) + " turns");
+        throw std::logic_error(
+            Format("a schedule can have at most {} turns", kMaxTurns));
     queue_.emplace_back();
 }
 

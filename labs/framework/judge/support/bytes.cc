@@ -4,12 +4,11 @@
 #include "judge/support/bytes.h"
 
 #include "judge/support/encoding_text.h"
+#include "judge/support/format.h"
 #include "judge/support/printable.h"
 
 #include <algorithm>
 #include <cctype>
-#include <cinttypes>
-#include <cstdio>
 #include <openssl/md5.h>
 
 namespace judge
@@ -22,9 +21,8 @@ std::string ShowBytes(const std::string &bytes)
 
     if (!text)
         return ShowHex(bytes);
-    return std::to_string(bytes.size()) +
-           " bytes: " + Utf8Prefix(*text, kMaxLength) +
-           (text->size() > kMaxLength ? " ..." : "");
+    return Format("{} bytes: {}{}", bytes.size(), Utf8Prefix(*text, kMaxLength),
+                  text->size() > kMaxLength ? " ..." : "");
 }
 
 std::string ShowExactly(const std::string &bytes)
@@ -45,16 +43,13 @@ std::string ShowValue(const std::string &value)
     });
 
     if (value.size() > 16)
-        return std::to_string(value.size()) + " bytes";
+        return Format("{} bytes", value.size());
     return plain ? "'" + value + "'" : ShowHex(value);
 }
 
 std::string Hex(uint64_t number)
 {
-    char text[24];
-
-    std::snprintf(text, sizeof text, "0x%" PRIx64, number);
-    return text;
+    return Format("0x{:x}", number);
 }
 
 std::string HexDigits(std::string_view bytes)

@@ -68,8 +68,8 @@ DecodedText ReadClock(std::string_view bytes, Counters *counters)
 
         in.Number(8); // skip the timestamp
         (*counters)[node] = counter;
-        text += (text.size() > 1 ? " " : "") + ActorText(node) + ":" +
-                std::to_string(counter);
+        text += Format("{}{}:{}", text.size() > 1 ? " " : "", ActorText(node),
+                       counter);
     }
     return in.Finish(text + ">");
 }
@@ -125,8 +125,7 @@ DecodedText ReadDotted(std::string_view bytes, ValueFormat format,
     for (uint64_t left = in.Number(4); left > 0 && in.Good(); left--) {
         const uint64_t node = in.Number(4), counter = in.Number(8);
         const std::string_view value = in.Take(in.Number(4));
-        const std::string dot =
-            "(" + ActorText(node) + ", " + std::to_string(counter) + ")";
+        const std::string dot = Format("({}, {})", ActorText(node), counter);
 
         values->emplace_back(value);
         text += (text.empty() ? "" : " | ") + dot + " " + format(value);
@@ -178,9 +177,8 @@ DecodedText ViewText(std::string_view bytes, size_t max_changes)
 {
     EncodingReader in(bytes);
     const uint64_t count = in.Number(4);
-    std::string text = count > max_changes
-                           ? std::to_string(count) + " changes, ending with "
-                           : "";
+    std::string text =
+        count > max_changes ? Format("{} changes, ending with ", count) : "";
     const char *separator = "";
 
     for (uint64_t left = count; left > 0 && in.Good(); left--) {
@@ -192,11 +190,10 @@ DecodedText ViewText(std::string_view bytes, size_t max_changes)
             return std::nullopt;
         if (left > max_changes)
             continue;
-        text += separator + std::to_string(number) + " by " +
-                std::to_string(by) + ": " + std::to_string(node) +
-                (kind == VIEW_JOIN ? " joins" : " leaves");
+        text += Format("{}{} by {}: {} {}", separator, number, by, node,
+                       kind == VIEW_JOIN ? "joins" : "leaves");
         if (kind == VIEW_JOIN || weight != 0)
-            text += ", weight " + std::to_string(weight);
+            text += Format(", weight {}", weight);
         separator = "; ";
     }
     return in.Finish("[" + text + "]");
@@ -243,7 +240,7 @@ DecodedText AnyEncodingText(std::string_view bytes)
 std::string ShowHex(std::string_view bytes)
 {
     constexpr size_t kMaxBytes = 64;
-    std::string text = std::to_string(bytes.size()) + " bytes";
+    std::string text = Format("{} bytes", bytes.size());
 
     for (size_t at = 0; at < bytes.size() && at < kMaxBytes; at++)
         text += (at % 4 == 0 ? " " : "") + HexByte(bytes[at]);

@@ -1,5 +1,6 @@
 #include "judge/support/lab_file.h"
 
+#include "judge/support/format.h"
 #include "judge/support/options.h"
 
 extern "C" {
@@ -153,9 +154,9 @@ toml::table ParseToml(const std::string &path)
     try {
         return toml::parse_file(path);
     } catch (const toml::parse_error &error) {
-        throw std::runtime_error(
-            path + ", line " + std::to_string(error.source().begin.line) +
-            ": " + std::string(error.description()) + "; fix the TOML file");
+        throw std::runtime_error(Format("{}, line {}: {}; fix the TOML file",
+                                        path, error.source().begin.line,
+                                        error.description()));
     }
 }
 

@@ -1,6 +1,7 @@
 #include "judge/support/lab_messages.h"
 
 #include "judge/support/contract.h"
+#include "judge/support/format.h"
 #include "judge/support/regex.h"
 
 extern "C" {
@@ -93,9 +94,8 @@ LabMessage ParseLabMessage(const std::string &text, const LabNumbers &numbers)
     LabMessage kind = {uint32_t(std::stoul(call[1])), call[2]};
 
     if (kind.number < LAB_KIND_FIRST || kind.number > LAB_KIND_LAST)
-        throw std::runtime_error("use a number from " +
-                                 std::to_string(LAB_KIND_FIRST) + " to " +
-                                 std::to_string(LAB_KIND_LAST));
+        throw std::runtime_error(Format("use a number from {} to {}",
+                                        LAB_KIND_FIRST, LAB_KIND_LAST));
     for (std::string rest = call[3];;) {
         const auto field = Match(rest, R"(^\s*(HAS|MAY)\s*\(\s*(\w+)\s*\))");
 
@@ -145,8 +145,8 @@ void ForEachDeclaration(const std::string &path, const std::string &macro,
             const auto line =
                 1 + std::count(text.begin(), text.begin() + long(at), '\n');
 
-            throw std::runtime_error(path + ", line " + std::to_string(line) +
-                                     ": " + error.what());
+            throw std::runtime_error(
+                Format("{}, line {}: {}", path, line, error.what()));
         }
     }
 }

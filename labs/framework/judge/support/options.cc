@@ -1,5 +1,7 @@
 #include "judge/support/options.h"
 
+#include "judge/support/format.h"
+
 #include <cerrno>
 #include <cstdio>
 #include <cstdlib>
@@ -64,8 +66,8 @@ uint64_t NumberFromOption(const std::string &flag, const std::string &text)
     const auto value = ReadNumber(text);
 
     if (!value)
-        ExitWithUsageError(
-            flag + " expects a number such as 42 or 0x2a, not '" + text + "'");
+        ExitWithUsageError(Format(
+            "{} expects a number such as 42 or 0x2a, not '{}'", flag, text));
     return *value;
 }
 
@@ -75,9 +77,9 @@ uint64_t NumberFromFile(const std::string &flag, const std::string &path)
     std::string text;
 
     if (!(file >> text))
-        ExitWithUsageError(
-            flag + " expects a readable file that contains a number, not '" +
-            path + "'");
+        ExitWithUsageError(Format(
+            "{} expects a readable file that contains a number, not '{}'", flag,
+            path));
     return NumberFromOption(flag, text);
 }
 

@@ -1,6 +1,6 @@
 #include "judge/support/printable.h"
 
-#include <cstdio>
+#include "judge/support/format.h"
 
 namespace judge
 {
@@ -38,7 +38,6 @@ size_t Utf8Length(const std::string &text, size_t at)
 std::string Printable(const std::string &text)
 {
     std::string clean;
-    char hex[8];
 
     for (size_t i = 0; i < text.size();) {
         const unsigned char c = static_cast<unsigned char>(text[i]);
@@ -49,8 +48,7 @@ std::string Printable(const std::string &text)
                               static_cast<unsigned char>(text[i + 1]) < 0xa0);
 
         if (length == 0 || control) {
-            std::snprintf(hex, sizeof hex, "\\x%02x", c);
-            clean += hex;
+            clean += Format("\\x{:02x}", c);
             i++;
         } else {
             clean.append(text, i, length);

@@ -1,5 +1,6 @@
 #include "judge/support/reported_values.h"
 
+#include "judge/support/format.h"
 #include "judge/support/printable.h"
 #include "judge/support/program_facts.h"
 
@@ -71,9 +72,9 @@ std::string SelectorProblem(const std::string &program,
             return "";
         forms += (forms.empty() ? "" : " or ") + name + "=VALUE";
     }
-    return "invalid selector '" + Printable(selector) +
-           "', because this program reports no such value; use " +
-           (forms.empty() ? "node numbers" : forms);
+    return Format("invalid selector '{}', because this program reports no such "
+                  "value; use {}",
+                  Printable(selector), forms.empty() ? "node numbers" : forms);
 }
 
 std::string FormatValues(const ReportedValues &values)

@@ -1,6 +1,8 @@
 // show_list.h: formats lists for failure reports.
 #pragma once
 
+#include "judge/support/format.h"
+
 #include <string>
 #include <vector>
 
@@ -16,8 +18,7 @@ std::string ShowList(const std::vector<T> &items, size_t max_items, F show)
 
     for (size_t i = 0; i < items.size(); i++) {
         if (i == max_items && items.size() > max_items + 4)
-            return text + ", ... " + std::to_string(items.size()) +
-                   " in total]";
+            return Format("{}, ... {} in total]", text, items.size());
         text += (i > 0 ? ", " : "") + show(items[i]);
     }
     return text + "]";

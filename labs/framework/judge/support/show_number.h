@@ -1,7 +1,8 @@
 // show_number.h: formats floating-point numbers for failure reports.
 #pragma once
 
-#include <cstdio>
+#include "judge/support/format.h"
+
 #include <string>
 
 namespace judge
@@ -11,10 +12,7 @@ namespace judge
 // std::to_string prints an uninitialised double with hundreds of digits.
 inline std::string ShowNumber(double number)
 {
-    char text[40];
-
-    std::snprintf(text, sizeof text, "%.9g", number);
-    return text;
+    return Format("{:.9g}", number);
 }
 
 } // namespace judge

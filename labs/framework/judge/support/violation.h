@@ -2,6 +2,7 @@
 // broke a rule, and InfraError if the judge could not run the test.
 #pragma once
 
+#include "judge/support/format.h"
 #include "judge/support/harm.h"
 
 #include <cerrno>

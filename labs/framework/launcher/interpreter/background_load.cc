@@ -31,10 +31,10 @@ void BackgroundLoad::StartNext(node_id node)
 
     operation.client = client_;
     operation.node = node;
-    operation.key = "load" + std::to_string(started_++ % kLoadKeys);
+    operation.key = Format("load{}", started_++ % kLoadKeys);
     if (const auto get = unused_get_.extract(operation.key)) {
         operation.is_put = true;
-        operation.value = "v" + std::to_string(stage_.Operations().size());
+        operation.value = Format("v{}", stage_.Operations().size());
         operation.context_of = get.mapped();
     }
     pending_.push_back(stage_.Invoke(operation));
@@ -102,10 +102,9 @@ std::string BackgroundLoad::Summary() const
                             : (in_flight ? "over " : "") +
                                   NemesisMs(us / 100 * 100) + " ms";
     };
-    std::string text = "load: " + std::to_string(latencies_us_.size()) +
-                       " succeeded, " + std::to_string(failed_) + " failed, " +
-                       std::to_string(unanswered_) + " unanswered, " +
-                       std::to_string(pending_.size()) + " in flight";
+    std::string text =
+        Format("load: {} succeeded, {} failed, {} unanswered, {} in flight",
+               latencies_us_.size(), failed_, unanswered_, pending_.size());
 
     if (!samples.empty())
         text += "; median " + percentile(500) + ", p99 " + percentile(990) +

@@ -37,7 +37,7 @@ void CheckSelector(const std::string &selector, const NodeSetup &setup)
 CommandError ErrorAt(const Nemesis &script, size_t line,
                      const std::string &text)
 {
-    return CommandError(script.file + ":" + std::to_string(line) + ": " + text);
+    return CommandError(Format("{}:{}: {}", script.file, line, text));
 }
 
 uint64_t RoundUpToMs(uint64_t us)
@@ -55,10 +55,10 @@ void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
 
     if ((command.Has(kLab4Only) || command.Has(kLab2Only)) &&
         Speaks(setup.program, PROTOCOL_OWN))
-        throw CommandError(QuoteWord(command.names[0]) +
-                           " relies on the messages of lab " +
-                           (command.Has(kLab4Only) ? "4" : "2") +
-                           ", which this program does not use");
+        throw CommandError(Format("{} relies on the messages of lab {}, which "
+                                  "this program does not use",
+                                  QuoteWord(command.names[0]),
+                                  command.Has(kLab4Only) ? "4" : "2"));
     if (command.Has(kLab4Only) && !Speaks(setup.program, PROTOCOL_DYNAMO))
         throw CommandError(QuoteWord(command.names[0]) +
                            " is for lab 4; this store has a fixed membership "
@@ -67,9 +67,8 @@ void CheckLine(const NemesisLine &line, const NodeSetup &setup, bool simulated)
         throw CommandError(QuoteWord(command.names[0]) +
                            " is for lab 2's programs, register and masking");
     if (line.highest_node > setup.members.size())
-        throw CommandError(
-            "there is no node " + std::to_string(line.highest_node) +
-            "; the nodes are 1 to " + std::to_string(setup.members.size()));
+        throw CommandError(Format("there is no node {}; the nodes are 1 to {}",
+                                  line.highest_node, setup.members.size()));
     for (const NemesisNodes *group : {&line.nodes, &line.others})
         if (group->who == NemesisNodes::Who::Matching)
             CheckSelector(group->selector, setup);
@@ -159,10 +158,9 @@ void Interpreter::RunScript(const Nemesis &script)
     }
     for (const auto &[message, faults] : script.messages)
         if (!lenient_ && !stage_.Simulator()->HasFaultedMessage(message))
-            Fail(faults.line, "line " + std::to_string(faults.line) +
-                                  " had no effect, because no message " +
-                                  std::to_string(message) +
-                                  " travelled between two nodes");
+            Fail(faults.line, Format("line {} had no effect, because no "
+                                     "message {} travelled between two nodes",
+                                     faults.line, message));
 }
 
 void Interpreter::Schedule(const NemesisLine &line)

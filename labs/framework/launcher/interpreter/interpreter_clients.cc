@@ -84,7 +84,7 @@ std::string Interpreter::WithClientNames(std::string text) const
 {
     for (const auto &[name, client] : clients_) {
         const std::string numbered =
-            " by client " + std::to_string(client.number) + " at n";
+            Format(" by client {} at n", client.number);
         const std::string named =
             " by " + Readable(TraceBytes(ClientName(client.number))) + " at n";
 
@@ -104,9 +104,9 @@ node_id Interpreter::CoordinatorFor(const NemesisLine &line)
     const std::string named = std::to_string(requested);
 
     if (requested != 0 && !stage_.IsUp(requested))
-        throw CommandError("node " + named +
-                           " is down; use another node, or 'restart " + named +
-                           "'");
+        throw CommandError(
+            Format("node {} is down; use another node, or 'restart {}'", named,
+                   named));
     if (requested != 0)
         return requested;
     if (previous != 0 && stage_.IsRunning(previous))
@@ -222,7 +222,7 @@ void Interpreter::ReportFinished()
 
 std::string Interpreter::Describe(const Operation &operation)
 {
-    const std::string node = "node " + std::to_string(operation.node);
+    const std::string node = Format("node {}", operation.node);
 
     if (operation.returned == kNever)
         return "no answer" +
@@ -276,19 +276,18 @@ int Interpreter::OperationToCheck(const NemesisLine &line)
 {
     if (!line.scheduled && last_op_line_ != nullptr && !op_of_last_line_ &&
         (last_op_ || last_op_line_->scheduled))
-        throw CommandError(
-            "'" + Printable(last_op_line_->text) +
-            "' has not started, so 'expect' cannot check it" +
-            (last_op_line_->scheduled ? "; add a 'wait' before 'expect'" : ""));
+        throw CommandError(Format(
+            "'{}' has not started, so 'expect' cannot check it{}",
+            Printable(last_op_line_->text),
+            last_op_line_->scheduled ? "; add a 'wait' before 'expect'" : ""));
     if (!last_op_)
         throw CommandError(
             "'expect' checks the latest put or get, and there has been none");
     if (!line.scheduled && !IsHeld() && last_op_ != op_of_last_line_)
-        hooks_.print(
-            std::string(
-                "'expect' checks the most recent operation, which is the ") +
-            (LastOperation().is_put ? "put" : "get") + " of " +
-            ScriptWord(LastOperation().key) + " on an earlier line\n");
+        hooks_.print(Format("'expect' checks the most recent operation, which "
+                            "is the {} of {} on an earlier line\n",
+                            LastOperation().is_put ? "put" : "get",
+                            ScriptWord(LastOperation().key)));
     return *last_op_;
 }
 
@@ -306,7 +305,7 @@ void Interpreter::RunExpect(const NemesisLine &line)
         (expected == "ok" && Succeeded(operation)))
         return;
     const std::string text =
-        "expected " + expected + ", but got " + OutcomeOf(operation);
+        Format("expected {}, but got {}", expected, OutcomeOf(operation));
 
     if (!first_failure_) {
         first_failure_ =

@@ -111,7 +111,7 @@ std::optional<Limitation> ExcuseFailure(const Operation &get, Stage &stage)
 std::string UnfinishedHandoff(Stage &stage, bool hands_off)
 {
     for (const node_id node : stage.Nodes()) {
-        const std::string name = "node " + std::to_string(node);
+        const std::string name = Format("node {}", node);
 
         if (!stage.IsRunning(node))
             return name + " is not running";
@@ -181,9 +181,9 @@ void Interpreter::ReportVerdict()
     const Finding::Verdict verdict = HistoryVerdict().verdict;
 
     if (limitation_ && !std::exchange(has_reported_limitation_, true))
-        hooks_.print(limitation_->anomaly.text +
-                     "\nThis is a limitation of the protocol, not a failure. " +
-                     limitation_->reason + "\n");
+        hooks_.print(Format(
+            "{}\nThis is a limitation of the protocol, not a failure. {}\n",
+            limitation_->anomaly.text, limitation_->reason));
     if (std::exchange(reported_verdict_, verdict) == verdict)
         return;
     if (verdict_.verdict == Finding::Verdict::Undecided)
@@ -211,7 +211,7 @@ bool Interpreter::AwaitRepairs(const NemesisLine &line)
             break;
         if (ms >= kHandoffTimeoutMs) {
             Fail(line.number,
-                 "after " + std::to_string(ms / 1000) + " seconds, " + problem);
+                 Format("after {} seconds, {}", ms / 1000, problem));
             return converges;
         }
         Wait(kHandoffStepMs * kMicrosPerMs);

@@ -65,8 +65,9 @@ void CheckCanSettle(Stage &stage, const std::vector<node_id> &live)
             continue;
         if (stage.SetupOf(node).gossip_ms == 0 || stage.IsRunning(node))
             throw CommandError(advice);
-        throw CommandError(advice + ", or 'leave " + std::to_string(node) +
-                           "' if the node has failed permanently");
+        throw CommandError(
+            Format("{}, or 'leave {}' if the node has failed permanently",
+                   advice, node));
     }
 }
 
@@ -75,21 +76,21 @@ void CheckCanSettle(Stage &stage, const std::vector<node_id> &live)
 std::string UnsettledNode(Stage &stage, const std::vector<node_id> &live)
 {
     for (const node_id node : live) {
-        const std::string name = "node " + std::to_string(node);
+        const std::string name = Format("node {}", node);
 
         for (const node_id suspect : StatusList(stage, node, "suspects"))
             if (Lists(live, suspect))
-                return name + " still suspects " + std::to_string(suspect);
+                return Format("{} still suspects {}", name, suspect);
         if (!StatusList(stage, node, "rebalancing").empty())
             return name + " is still applying a membership change";
         for (const node_id member : StatusList(stage, node, "members"))
             if (!Lists(live, member))
-                return name + " still counts node " + std::to_string(member) +
-                       " as a member";
+                return Format("{} still counts node {} as a member", name,
+                              member);
         if (StatusList(stage, node, "members") !=
             StatusList(stage, live[0], "members"))
-            return name + " and node " + std::to_string(live[0]) +
-                   " disagree about the members";
+            return Format("{} and node {} disagree about the members", name,
+                          live[0]);
     }
     return "";
 }
@@ -102,7 +103,7 @@ std::string Interpreter::AwaitConvergence()
     const auto find_problem = [&] {
         for (const node_id node : live)
             if (!stage_.IsRunning(node))
-                return "node " + std::to_string(node) + " is not running";
+                return Format("node {} is not running", node);
         const std::string problem = UnsettledNode(stage_, live);
 
         return problem.empty()
@@ -113,8 +114,7 @@ std::string Interpreter::AwaitConvergence()
     CheckCanSettle(stage_, live);
     for (uint64_t ms = 0; !find_problem().empty(); ms += kSettleStepMs) {
         if (ms >= kSettleTimeoutMs)
-            return "after " + std::to_string(ms / 1000) + " seconds, " +
-                   find_problem();
+            return Format("after {} seconds, {}", ms / 1000, find_problem());
         Wait(kSettleStepMs * kMicrosPerMs);
     }
     return "";
@@ -173,8 +173,8 @@ void Interpreter::RunShowClient(const NemesisLine &line)
                            " has run a put or get");
     for (const auto &[key, get] : client->second.last_get)
         if (const std::string context = stage_.ContextOf(get); !context.empty())
-            text += Left(ScriptWord(key), 8) + " context " +
-                    ContextText(context).value_or(ShowHex(context)) + "\n";
+            text += Format("{} context {}\n", Left(ScriptWord(key), 8),
+                           ContextText(context).value_or(ShowHex(context)));
     hooks_.print(text.empty() ? "no get has returned a context yet\n" : text);
 }
 

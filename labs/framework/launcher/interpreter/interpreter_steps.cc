@@ -21,8 +21,7 @@ std::string ListMessages(const std::vector<WaitingMessage> &messages)
             text += " " + messages[i].numbers;
     }
     if (messages.size() > kMaxListed)
-        text +=
-            "\n  and " + std::to_string(messages.size() - kMaxListed) + " more";
+        text += Format("\n  and {} more", messages.size() - kMaxListed);
     return messages.empty() ? "nothing is in flight" : text;
 }
 
@@ -126,7 +125,7 @@ void Interpreter::RunPostpone(const NemesisLine &line)
 void Interpreter::RunFire(const NemesisLine &line)
 {
     const node_id node = NodeAfter("fire", line);
-    const std::string name = "node " + std::to_string(node);
+    const std::string name = Format("node {}", node);
     const auto timer = Steps().NextTimer(node);
 
     if (!timer)
@@ -219,8 +218,7 @@ void Interpreter::RunContext(const NemesisLine &line)
     const History &history = stage_.Operations();
 
     if (op >= history.size() || history[op].is_put || !Succeeded(history[op]))
-        throw CommandError("op " + std::to_string(op) +
-                           " is not a successful get");
+        throw CommandError(Format("op {} is not a successful get", op));
     next_context_ = history[op].id;
 }
 

@@ -24,7 +24,7 @@ std::string StateOf(const Stage &stage, node_id node)
 
 std::string NodeLabel(node_id node)
 {
-    return "node " + std::to_string(node);
+    return Format("node {}", node);
 }
 
 std::string ListOrNobody(const std::vector<node_id> &nodes)
@@ -56,9 +56,9 @@ std::string FullStateOf(Stage &stage, node_id node)
     else if (!is_member)
         text = stage.IsRunning(node) ? "not a member" : text + ", not a member";
     if (const int64_t ms = amount(Kind::Slow); ms > 1)
-        text += ", slow (messages take " + std::to_string(ms) + " ms)";
+        text += Format(", slow (messages take {} ms)", ms);
     if (const int64_t ms = amount(Kind::Skewed); ms != 0)
-        text += ", clock skewed by " + std::to_string(ms) + " ms";
+        text += Format(", clock skewed by {} ms", ms);
     if (faults.Find(Kind::Byzantine, node) != nullptr)
         text += ", lying";
     if (faults.Find(Kind::FullDisk, node) != nullptr)
@@ -128,33 +128,32 @@ std::string ShowNode(Stage &stage, node_id node,
 {
     const NodeSetup setup = stage.SetupOf(node);
     std::string copies,
-        text = NodeLabel(node) + " is " + FullStateOf(stage, node) + "\n";
+        text = Format("{} is {}\n", NodeLabel(node), FullStateOf(stage, node));
 
     if (FactsOf(setup.program).is_declared)
         for (const auto &[name, value] : stage.ValuesOf(node))
-            text += name + ": " + value + "\n";
+            text += Format("{}: {}\n", name, value);
     if (!CanInspectReplicas(stage))
         return text + ShowEntries(stage, node, "", "");
     const std::vector<KeyCopy> replicas = ReplicasAt(stage, node, keys);
 
     for (size_t i = 0; i < keys.size(); i++)
         if (!replicas[i].values.empty())
-            copies +=
-                Left(ScriptWord(keys[i]), 8) + " " + replicas[i].text + "\n";
+            copies += Format("{} {}\n", Left(ScriptWord(keys[i]), 8),
+                             replicas[i].text);
         else if (replicas[i].is_unknown)
             copies += Left(ScriptWord(keys[i]), 8) + " no reply\n";
     text += copies.empty() ? "it holds none of the keys used so far\n" : copies;
     for (const StoredHint &hint : HintsAt(stage, node))
-        text += Left(ScriptWord(hint.key), 8) + " hint for " +
-                NodeLabel(hint.owner) + ": " + hint.replica.text + "\n";
+        text += Format("{} hint for {}: {}\n", Left(ScriptWord(hint.key), 8),
+                       NodeLabel(hint.owner), hint.replica.text);
     if (!Speaks(setup.program, PROTOCOL_DYNAMO) || !stage.IsRunning(node))
         return text;
     if (setup.gossip_ms > 0)
         text +=
             "members: " + NodeList(StatusList(stage, node, "members")) + "\n";
-    return text +
-           "suspects: " + ListOrNobody(StatusList(stage, node, "suspects")) +
-           "\n";
+    return Format("{}suspects: {}\n", text,
+                  ListOrNobody(StatusList(stage, node, "suspects")));
 }
 
 std::string ShowCluster(Stage &stage)
@@ -162,8 +161,8 @@ std::string ShowCluster(Stage &stage)
     std::string text;
 
     for (const node_id node : stage.Nodes())
-        text +=
-            Left(NodeLabel(node), 8) + " " + FullStateOf(stage, node) + "\n";
+        text += Format("{} {}\n", Left(NodeLabel(node), 8),
+                       FullStateOf(stage, node));
     return text;
 }
 
@@ -181,8 +180,8 @@ std::string ShowPutLocations(Stage &stage, const Operation &put)
             other = NodeLabel(node) + " holds " + copy.text;
         for (const StoredHint &hint : HintsAt(stage, node))
             if (hint.key == put.key && Contains(hint.replica.values, put.value))
-                hints += "; " + NodeLabel(node) + " holds a hint for " +
-                         NodeLabel(hint.owner);
+                hints += Format("; {} holds a hint for {}", NodeLabel(node),
+                                NodeLabel(hint.owner));
     }
     if (holders.empty() && hints.empty())
         return other.empty() ? "but no node holds the value"

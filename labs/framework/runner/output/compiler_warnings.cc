@@ -1,5 +1,7 @@
 #include "runner/output/compiler_warnings.h"
 
+#include "judge/support/format.h"
+
 #include <algorithm>
 #include <fstream>
 #include <vector>
@@ -32,10 +34,9 @@ WarningSummary SummarizeWarnings(const std::string &host)
     std::stable_partition(found.begin(), found.end(), [](const auto &line) {
         return !line.contains("[-Wunused");
     });
-    const std::string count = "  " + std::to_string(found.size()) +
-                              " compiler warning" +
-                              (found.size() > 1 ? "s" : "");
-    std::string text = count + " (full text in " + path + "):\n";
+    const std::string count = Format("  {} compiler warning{}", found.size(),
+                                     found.size() > 1 ? "s" : "");
+    std::string text = Format("{} (full text in {}):\n", count, path);
     for (size_t i = 0; i < std::min(found.size(), kShown); i++)
         text += "    " + found[i] + "\n";
     return {text, count + ": " + found[0]};

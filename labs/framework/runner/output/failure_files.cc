@@ -11,7 +11,6 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -40,7 +39,7 @@ std::string DrawnLines(const std::string &test, const Outcome &outcome)
     for (size_t at = 0; at == 0 || at < drawn; at += kPerLine) {
         text += "drawn " + test;
         for (size_t k = at; k < std::min(at + kPerLine, drawn); k++)
-            text += " " + std::to_string(outcome.taken[k]);
+            text += Format(" {}", outcome.taken[k]);
         text += "\n";
     }
     const auto script = LoadedFaultScript();
@@ -67,8 +66,8 @@ bool SaveFile(const std::string &path, const std::string &text)
 // Returns a line that identifies a case of a test.
 std::string CaseHeading(uint64_t seed, uint64_t number)
 {
-    return "seed " + std::to_string(seed) + " case " + std::to_string(number) +
-           " script " + TheOptions().nemesis;
+    return Format("seed {} case {} script {}", seed, number,
+                  TheOptions().nemesis);
 }
 
 } // namespace
@@ -79,7 +78,7 @@ void WriteFile(const std::string &path, const std::string &text)
     // Links and devices, such as /dev/stdout, must survive.
     const bool in_place =
         lstat(path.c_str(), &status) == 0 && !S_ISREG(status.st_mode);
-    const std::string partial = path + ".partial" + std::to_string(getpid());
+    const std::string partial = Format("{}.partial{}", path, getpid());
     std::ofstream file(in_place ? path : partial, std::ios::binary);
 
     file << text;
@@ -88,7 +87,7 @@ void WriteFile(const std::string &path, const std::string &text)
         return;
     const std::string reason = std::strerror(errno);
     std::remove(partial.c_str());
-    throw InfraError("cannot write " + path + ": " + reason);
+    throw InfraError(Format("cannot write {}: {}", path, reason));
 }
 
 FailureFiles::FailureFiles(const std::string &test) : test_(test)
@@ -167,28 +166,29 @@ bool FailureFiles::SaveCalls(const Session &session) const
         Remove(".gdb");
         return false;
     }
-    std::ostringstream gdb;
     // These calls run a program's handlers, whose names are not known here.
     if (function.starts_with("node_")) {
         const std::string event = function.substr(5);
 
-        gdb << "source labs/framework/scripts/replay.gdb\n"
-            << "set args --replay " << Path(".steps") << " --quiet\n"
-            << "run-to-handler " << session.ScriptCalls()
-            << (event == "open" || event == "close" ? " " : " on_") << event
-            << "\n";
-        return SaveFile(Path(".gdb"), gdb.str());
+        return SaveFile(Path(".gdb"),
+                        Format("source labs/framework/scripts/replay.gdb\n"
+                               "set args --replay {} --quiet\n"
+                               "run-to-handler {} {}{}\n",
+                               Path(".steps"), session.ScriptCalls(),
+                               event == "open" || event == "close" ? "" : "on_",
+                               event));
     }
-    gdb << "source labs/framework/scripts/slices.gdb\n"
-        << "set breakpoint pending on\n"
-        << "set confirm off\n"
-        << "set print frame-arguments all\n"
-        << "set substitute-path dynamo-kit labs\n"
-        << "break host_before_step if step == " << session.ScriptCalls() << "\n"
-        << "run\n"
-        << "tbreak " << function << "\n"
-        << "continue\n";
-    return SaveFile(Path(".gdb"), gdb.str());
+    return SaveFile(Path(".gdb"),
+                    Format("source labs/framework/scripts/slices.gdb\n"
+                           "set breakpoint pending on\n"
+                           "set confirm off\n"
+                           "set print frame-arguments all\n"
+                           "set substitute-path dynamo-kit labs\n"
+                           "break host_before_step if step == {}\n"
+                           "run\n"
+                           "tbreak {}\n"
+                           "continue\n",
+                           session.ScriptCalls(), function));
 }
 
 void FailureFiles::SaveNodeCalls(const std::string &calls) const
@@ -208,17 +208,17 @@ bool FailureFiles::SaveScenario(const std::string &scenario) const
     if (TheOptions().steps.empty() || scenario.empty())
         return false;
     return SaveFile(Path(".scenario"),
-                    "# A failing run of " + test_ + ".\n" + scenario);
+                    Format("# A failing run of {}.\n{}", test_, scenario));
 }
 
 void FailureFiles::SaveShrunkCase(uint64_t seed, uint64_t number,
                                   const ShrunkCase &shrunk) const
 {
     std::string text =
-        CaseHeading(seed, number) + "\n" + std::to_string(shrunk.reductions);
+        Format("{}\n{}", CaseHeading(seed, number), shrunk.reductions);
 
     for (const uint64_t choice : shrunk.choices)
-        text += " " + std::to_string(choice);
+        text += Format(" {}", choice);
     if (!TheOptions().steps.empty())
         SaveFile(Path(".shrunk"), text + "\n");
 }

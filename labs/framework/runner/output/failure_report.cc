@@ -189,10 +189,10 @@ ReportFields FailureReport::NothingFound(uint64_t runs) const
     fields.is_run = true;
     fields.rule = info_.rule;
     fields.link = HandoutLink(Anchor());
-    fields.seen = "none of the " + std::to_string(runs) +
-                  " runs violated this rule. Try another SEED to search "
-                  "different runs. The handout explains whether a correct "
-                  "program can violate the rule";
+    fields.seen = Format("none of the {} runs violated this rule. Try another "
+                         "SEED to search different runs. The handout explains "
+                         "whether a correct program can violate the rule",
+                         runs);
     fields.again = Command("test", 0);
     return fields;
 }
@@ -202,7 +202,7 @@ std::string FailureReport::TraceHead(uint64_t number) const
     // debug.sh relies on the order of the fields. ordered_json would keep it
     // too, but adds several seconds to the first build.
     const auto field = [](const std::string &key, const nlohmann::json &value) {
-        return ",\"" + key + "\":" + JsonText(value);
+        return Format(",\"{}\":{}", key, JsonText(value));
     };
     const bool is_seed_secret = info_.race && TheOptions().race;
 
@@ -303,10 +303,9 @@ std::string FailureReport::Found(uint64_t number, int shrink_steps) const
 {
     return (RecordedChoices(name_) != nullptr ? "by running the fault script"
             : info_.turns > 0 ? "by enumerating event orderings, simplest first"
-                              : "in random case " + std::to_string(number)) +
+                              : Format("in random case {}", number)) +
            std::string(", then shrunk ") +
-           (shrink_steps == 1 ? "once"
-                              : std::to_string(shrink_steps) + " times");
+           (shrink_steps == 1 ? "once" : Format("{} times", shrink_steps));
 }
 
 // Adds the injected faults, and saves them as a script.
@@ -320,12 +319,11 @@ void FailureReport::AddFaults(uint64_t number, int shrink_steps,
     }
     const std::string replay = "make test-" + TheLab().id + " T=" + name_ +
                                " NEMESIS=" + files_.Path(".nemesis") + Source();
-    const std::string origin = "SEED=" + Hex(seed_) +
-                               " CASE=" + std::to_string(number) +
-                               (LoadedFaultScript() != nullptr
-                                    ? " NEMESIS=" + LoadedFaultScript()->file
-                                    : "") +
-                               (shrink_steps > 0 ? ", after shrinking" : "");
+    const std::string origin = Format(
+        "SEED={} CASE={}{}{}", Hex(seed_), number,
+        LoadedFaultScript() != nullptr ? " NEMESIS=" + LoadedFaultScript()->file
+                                       : "",
+        shrink_steps > 0 ? ", after shrinking" : "");
 
     fields->faults = outcome.faults;
     if (files_.SaveFaults(outcome, origin, replay))
@@ -358,14 +356,13 @@ void FailureReport::AddCommands(uint64_t number, const Outcome &outcome,
 std::string FailureReport::Command(const std::string &target,
                                    uint64_t number) const
 {
-    std::string text =
-        "make " +
-        (info_.search_anchor != nullptr && target == "test" ? "search"
-                                                            : target) +
-        "-" + TheLab().id + " T=" + name_;
+    std::string text = Format(
+        "make {}-{} T={}",
+        info_.search_anchor != nullptr && target == "test" ? "search" : target,
+        TheLab().id, name_);
 
     if (info_.cases > 0 && RecordedChoices(name_) == nullptr)
-        text += " SEED=" + Hex(seed_) + " CASE=" + std::to_string(number);
+        text += Format(" SEED={} CASE={}", Hex(seed_), number);
     else if (info_.race && TheOptions().seed_given && !TheOptions().race)
         text += " SEED=" + Hex(seed_);
     if (LoadedFaultScript() != nullptr)

@@ -50,7 +50,7 @@ class ReportFormatter
     {
     }
 
-    FormattedReport Format()
+    FormattedReport Render()
     {
         if (fields_.is_run)
             AddRun();
@@ -58,10 +58,10 @@ class ReportFormatter
             AddCalls();
         AddVerbatim(field::kAgain, fields_.again);
         AddVerbatim(field::kStep, fields_.step);
-        AddVerbatim(field::kDebug,
-                    fields_.debug_hint.empty()
-                        ? fields_.debug
-                        : fields_.debug + "\n(" + fields_.debug_hint + ")");
+        AddVerbatim(field::kDebug, fields_.debug_hint.empty()
+                                       ? fields_.debug
+                                       : Format("{}\n({})", fields_.debug,
+                                                fields_.debug_hint));
         AddVerbatim(field::kPicture, fields_.picture);
         AddVerbatim(field::kError, fields_.error);
         return report_;
@@ -107,9 +107,8 @@ class ReportFormatter
 
         for (size_t i = 0; i < calls.size(); i++) {
             if (i == calls.size() / 2 && fields_.skipped_calls > 0)
-                lines += indent + "... " +
-                         std::to_string(fields_.skipped_calls) +
-                         " more steps ...\n";
+                lines += Format("{}... {} more steps ...\n", indent,
+                                fields_.skipped_calls);
             lines += FormatCall(calls[i]);
         }
         if (fields_.omits_unrelated_calls)
@@ -185,7 +184,7 @@ class ReportFormatter
         if (fields_.fault_replay.empty())
             return;
         if (lines > kMaxLines)
-            AddVerbatim(field::kFaults, std::to_string(lines) + " lines");
+            AddVerbatim(field::kFaults, Format("{} lines", lines));
         AddVerbatim(field::kFaultReplay,
                     "(" + fields_.fault_replay + "\n replays these faults)");
     }
@@ -198,7 +197,7 @@ class ReportFormatter
 
 FormattedReport FormatReport(const ReportFields &fields)
 {
-    return ReportFormatter(fields).Format();
+    return ReportFormatter(fields).Render();
 }
 
 std::string FormatCall(const ReportedCall &call)

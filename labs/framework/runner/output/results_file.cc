@@ -6,7 +6,6 @@
 #include "runner/output/full_report.h"
 
 #include <algorithm>
-#include <cinttypes>
 #include <cstdio>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
@@ -45,7 +44,7 @@ static nlohmann::json Findings(const ReportFields &report)
     add_last("calls", report.calls,
              [&](size_t i) { return report.calls[i].text; });
     add_last("story", report.story.steps, [&](size_t i) {
-        return std::to_string(i + 1) + ". " + report.story.steps[i].text;
+        return Format("{}. {}", i + 1, report.story.steps[i].text);
     });
     return object;
 }
@@ -62,16 +61,15 @@ void OpenResults()
 
 bool WriteResult(const Verdict &v)
 {
-    char seed[24];
-
     if (results == nullptr)
         return true;
-    std::snprintf(seed, sizeof seed, "0x%" PRIx64, v.seed);
-    nlohmann::json line = {
-        {"test", v.test},       {"verdict", NamesOf(v.status).verdict},
-        {"kind", v.KindText()}, {"message", v.Message()},
-        {"seed", seed},         {"ms", v.ms},
-        {"events", v.events}};
+    nlohmann::json line = {{"test", v.test},
+                           {"verdict", NamesOf(v.status).verdict},
+                           {"kind", v.KindText()},
+                           {"message", v.Message()},
+                           {"seed", Format("0x{:x}", v.seed)},
+                           {"ms", v.ms},
+                           {"events", v.events}};
     if (!v.Succeeded())
         line["fault"] = FaultName(v.fault);
     if (v.harm != Harm::None)

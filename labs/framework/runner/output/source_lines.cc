@@ -167,9 +167,8 @@ std::vector<std::string> LocateLastStep(const Session &session)
     action.handler_text = "handled the event";
     action.effect_kind = EFFECT_REPLY;
     action.effect_text = "replied";
-    return SiteClauses(
-        "In step " + std::to_string(steps.size()) + ", the node ", action,
-        ReplayForSites(frames, TheLab().limits.fill, action));
+    return SiteClauses(Format("In step {}, the node ", steps.size()), action,
+                       ReplayForSites(frames, TheLab().limits.fill, action));
 }
 
 } // namespace judge

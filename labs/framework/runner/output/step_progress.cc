@@ -21,7 +21,7 @@ static std::string FormatRanges(const std::vector<size_t> &numbers)
             text += last + 1 == numbers.size() ? " and " : ", ";
         text += std::to_string(numbers[first]);
         if (last > first)
-            text += " to " + std::to_string(numbers[last]);
+            text += Format(" to {}", numbers[last]);
     }
     return text;
 }
@@ -67,11 +67,11 @@ std::string StepProgress::Describe() const
         if (passes)
             passed.push_back(number);
     if (passed.empty())
-        return "Step " + std::to_string(passes_.begin()->first) + " of " +
-               total + " does not pass yet.";
+        return Format("Step {} of {} does not pass yet.",
+                      passes_.begin()->first, total);
     if (passed.size() == 1)
-        return "Step " + FormatRanges(passed) + " of " + total + " passes.";
-    return "Steps " + FormatRanges(passed) + " of " + total + " pass.";
+        return Format("Step {} of {} passes.", FormatRanges(passed), total);
+    return Format("Steps {} of {} pass.", FormatRanges(passed), total);
 }
 
 } // namespace judge

@@ -18,7 +18,7 @@ FormattedReport FormatStoryStep(const Story &story, size_t index,
     const std::string label =
         Right(std::to_string(index + 1), kLabelIndent + 3) + ". ";
     const std::string event =
-        is_detailed ? " [#" + std::to_string(step.event_number) + "]" : "";
+        is_detailed ? Format(" [#{}]", step.event_number) : "";
     FormattedReport fields = {
         WrappedField(field::kStoryStep, label, step.text + event, columns)};
 
@@ -42,10 +42,8 @@ FormattedField StoryHeading(const Story &story, size_t shown, size_t columns)
 {
     const size_t count = story.steps.size();
     const std::string label = LabelOf(field::kStory);
-    const std::string share = shown == count
-                                  ? ""
-                                  : std::to_string(shown) + " of " +
-                                        std::to_string(count) + " steps; ";
+    const std::string share =
+        shown == count ? "" : Format("{} of {} steps; ", shown, count);
     const std::string line =
         Shortened(label + "(" + share + story.setting, columns - 1) + ")";
 

@@ -27,7 +27,7 @@ static std::string NextLine(const std::string &task, const std::string &detail,
     for (const std::string &line : {start + detail + link, start + link})
         if (line.size() <= TerminalColumns())
             return line + "\n";
-    return start + "\n     " + link + "\n";
+    return Format("{}\n     {}\n", start, link);
 }
 
 void TodoList::Add(const Verdict &verdict, const GradedTest &test, bool shown)
@@ -71,9 +71,8 @@ std::string TodoList::List(bool with_side_trips) const
             text += "  todo  " + function.name +
                     (function.file.empty() ? "" : " (" + function.file + ")") +
                     ": " +
-                    (function.tests == 1
-                         ? function.test
-                         : std::to_string(function.tests) + " tests") +
+                    (function.tests == 1 ? function.test
+                                         : Format("{} tests", function.tests)) +
                     "\n";
     return text;
 }
@@ -99,8 +98,8 @@ std::string TodoList::Next() const
     const std::string stub =
         first.name + (first.file.empty() ? "" : " in " + first.file);
     const std::string count =
-        "; " + std::to_string(first.tests) +
-        (first.tests == 1 ? " test depends on it" : " tests depend on it");
+        Format("; {} {}", first.tests,
+               first.tests == 1 ? "test depends on it" : "tests depend on it");
 
     if (first.name == kImproveStarter)
         return NextLine(stub, count, step) + "      make shop DAY=crashes" +

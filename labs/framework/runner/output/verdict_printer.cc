@@ -184,14 +184,14 @@ std::string Counts()
                       bad = std::to_string(tally.failed + tally.infra_errors -
                                            unwritten);
     std::string text = tally.searches > 0
-                           ? "\n" + good + " found, " + bad + " not found"
-                           : good + " passed, " + bad + " failed";
+                           ? Format("\n{} found, {} not found", good, bad)
+                           : Format("{} passed, {} failed", good, bad);
 
     if (unwritten > 0)
-        text += ", " + std::to_string(unwritten) + " not written yet";
+        text += Format(", {} not written yet", unwritten);
     if (tally.skipped_tests > 0)
-        text += ", " + std::to_string(tally.skipped_tests) +
-                " not run because a call did not return";
+        text += Format(", {} not run because a call did not return",
+                       tally.skipped_tests);
     return text;
 }
 
@@ -206,9 +206,9 @@ std::string ProgressLine()
         text += " ";
     if (!HasStoppedAtStep())
         return text + Counts() + "\n";
-    return text + "To run all tests: make test-" + TheLab().id + " 'T=*'" +
-           (source.empty() || source == "starter" ? "" : " SRC=" + source) +
-           "\n";
+    return Format(
+        "{}To run all tests: make test-{} 'T=*'{}\n", text, TheLab().id,
+        source.empty() || source == "starter" ? "" : " SRC=" + source);
 }
 
 // Prints the final failure summary in brief mode, dropping optional lines until
@@ -221,7 +221,7 @@ void PrintLastScreen(const Verdict &v)
     const std::string body = ShortReport(v);
     const int alike = tally.failure_list.CountAlike(v);
     const std::string others =
-        alike == 0 ? "" : " (and " + std::to_string(alike) + " more like it)";
+        alike == 0 ? "" : Format(" (and {} more like it)", alike);
     const std::string next = NextForFailure(v);
     const WarningSummary all = SummarizeWarnings(TheOptions().host);
     std::string warnings = all.lines, gap = "\n";

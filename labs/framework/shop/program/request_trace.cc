@@ -151,7 +151,7 @@ class CallFollower
         event["op"] = number;
         if (event.contains("client")) {
             event["client"] = number;
-            event["name"] = "call " + std::to_string(number + 1);
+            event["name"] = Format("call {}", number + 1);
         }
     }
 

@@ -75,9 +75,9 @@ SalesDay DayOf(const ShopOptions &options)
     const std::optional<SalesDay> day = PlanSalesDay(options.at("day"), *seed);
 
     if (!day)
-        throw std::runtime_error("there is no day " +
-                                 Quoted(options.at("day")) + "; the days are " +
-                                 Listed(SalesDayNames()));
+        throw std::runtime_error(Format("there is no day {}; the days are {}",
+                                        Quoted(options.at("day")),
+                                        Listed(SalesDayNames())));
     return *day;
 }
 
@@ -146,9 +146,8 @@ std::string LogOf(const DayRecord &record)
     std::string log;
 
     for (const ShopNote &note : record.notes)
-        log += DayTime(note.at_us) + ", instance " +
-               std::to_string(note.instance + 1) + ": " + Printable(note.text) +
-               "\n";
+        log += Format("{}, instance {}: {}\n", DayTime(note.at_us),
+                      note.instance + 1, Printable(note.text));
     return log;
 }
 

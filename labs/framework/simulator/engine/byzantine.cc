@@ -48,7 +48,7 @@ std::optional<std::string> ByzantineReply(ByzantineMode lie,
     // Return a different version and value to each requester.
     case ByzantineMode::Equivocate:
         version = {1000 + requester, sent.to + 1};
-        value = "forged for " + std::to_string(requester);
+        value = Format("forged for {}", requester);
         break;
     case ByzantineMode::Replay:
         if (old != first_versions.end()) {

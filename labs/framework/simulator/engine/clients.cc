@@ -167,9 +167,9 @@ void Clients::Reply(uint32_t node, uint64_t request, const reply *decoded,
     const int op = found->second;
     state.requests.erase(found);
     if (decoded == nullptr)
-        observers_.Fail("every reply is well formed",
-                        "node " + std::to_string(node + 1) +
-                            " sent a reply that cannot be decoded");
+        observers_.Fail(
+            "every reply is well formed",
+            Format("node {} sent a reply that cannot be decoded", node + 1));
     const struct reply &reply = *decoded;
     std::string list;
     Operation &operation = history_[op];
@@ -205,10 +205,9 @@ void Clients::Reply(uint32_t node, uint64_t request, const reply *decoded,
         .Raw("values", "[" + list + "]");
     if (operation.is_put && reply.count > 0)
         observers_.Fail("the reply to a put contains no values",
-                        "node " + std::to_string(node + 1) +
-                            " replied to a put with " +
-                            std::to_string(reply.count) +
-                            (reply.count == 1 ? " value" : " values"),
+                        Format("node {} replied to a put with {} {}", node + 1,
+                               reply.count,
+                               reply.count == 1 ? "value" : "values"),
                         {op});
     observers_.Notify(&Monitor::OnReply, operation, View(reply.context));
     Finished(op, at);

@@ -52,9 +52,8 @@ std::shared_ptr<const Nemesis> ScriptFor(Trial &t, const Faults &limits)
         const char *const unsupported = UnsupportedFault(line, limits);
 
         if (unsupported != nullptr && refusal.empty())
-            refusal = std::string("does not support ") + unsupported +
-                      ", which " + script->file + ":" +
-                      std::to_string(line.number) + " requires";
+            refusal = Format("does not support {}, which {}:{} requires",
+                             unsupported, script->file, line.number);
     };
 
     if (script != nullptr) {

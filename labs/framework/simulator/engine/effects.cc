@@ -97,9 +97,10 @@ void EffectApplier::Timer(uint64_t timer, uint64_t after_ms, int kind,
         .Signed("kind", kind)
         .Number("arg", arg);
     if (state.timers.size() >= kMaxTimers)
-        observers_.Fail("a node has at most 10,000 pending timers",
-                        "node " + std::to_string(state.id) +
-                            " set a timer while 10,000 others were pending");
+        observers_.Fail(
+            "a node has at most 10,000 pending timers",
+            Format("node {} set a timer while 10,000 others were pending",
+                   state.id));
     state.timers[timer] = {kind, arg};
     if (after_ms <= kMaxTimerMs)
         queue_.At(queue_.Now() + after_ms * kMs, EventKind::Fire, current_,
@@ -131,10 +132,10 @@ void EffectApplier::Send(node_id to, slice message)
             LogMessage(&line, message);
     }
     if (!target)
-        observers_.Fail("messages are sent only to members of the cluster",
-                        "node " + std::to_string(state.id) +
-                            " sent a message to node " + std::to_string(to) +
-                            ", which does not exist");
+        observers_.Fail(
+            "messages are sent only to members of the cluster",
+            Format("node {} sent a message to node {}, which does not exist",
+                   state.id, to));
     struct message decoded;
     if (state.lie == ByzantineMode::None && observers_.HasMonitors() &&
         message_decode(&decoded, message) == DYN_OK)

@@ -26,11 +26,9 @@ void FaultSchedule::BeginFaultPhase(uint32_t nodes)
     runs_script_ = true;
     for (const NemesisLine &line : script_->lines) {
         if (line.highest_node > nodes)
-            throw NemesisError(script_->file + ":" +
-                               std::to_string(line.number) + ": node " +
-                               std::to_string(line.highest_node) +
-                               " does not exist; this run has nodes 1 to " +
-                               std::to_string(nodes));
+            throw NemesisError(Format(
+                "{}:{}: node {} does not exist; this run has nodes 1 to {}",
+                script_->file, line.number, line.highest_node, nodes));
         ScheduleLine(line, 0);
     }
 }
@@ -174,7 +172,7 @@ void FaultSchedule::Record(const std::string &fault,
         return;
     recorded_ +=
         "at " + NemesisMs(queue_.Now()) +
-        (steps_now > 0 ? "+" + std::to_string(steps_now) : "") + " " + fault +
+        (steps_now > 0 ? Format("+{}", steps_now) : "") + " " + fault +
         (until && *until != kNever ? " for " + NemesisMs(*until - queue_.Now())
                                    : "") +
         "\n";
@@ -183,7 +181,7 @@ void FaultSchedule::Record(const std::string &fault,
 void FaultSchedule::RecordMessageFaults(uint64_t number,
                                         const MessageFaults &faults)
 {
-    const std::string which = " message " + std::to_string(number);
+    const std::string which = Format(" message {}", number);
 
     if (!trace_.On())
         return;
@@ -191,10 +189,10 @@ void FaultSchedule::RecordMessageFaults(uint64_t number,
         recorded_ += "lose" + which + "\n";
     if (faults.copied_us)
         recorded_ +=
-            "copy" + which + " by " + NemesisMs(*faults.copied_us) + "\n";
+            Format("copy{} by {}\n", which, NemesisMs(*faults.copied_us));
     if (faults.late_us > 0)
         recorded_ +=
-            "delay" + which + " by " + NemesisMs(faults.late_us) + "\n";
+            Format("delay{} by {}\n", which, NemesisMs(faults.late_us));
 }
 
 } // namespace judge::engine

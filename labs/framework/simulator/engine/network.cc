@@ -90,9 +90,9 @@ void Network::CheckLimit()
     if (in_flight_.size() >= kMaxRecordedInFlight)
         observers_.StopRecorder();
     if (in_flight_.size() >= kMaxInFlight)
-        observers_.Fail("nodes do not flood the network",
-                        std::to_string(kMaxInFlight) +
-                            " messages are in flight at once");
+        observers_.Fail(
+            "nodes do not flood the network",
+            Format("{} messages are in flight at once", kMaxInFlight));
 }
 
 uint64_t Network::LatencyUs(std::string_view bytes)

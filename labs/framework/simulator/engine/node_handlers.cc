@@ -213,8 +213,7 @@ std::optional<int> Nodes::SendCommand(uint32_t node, node_id who,
     if (!state.IsUp() || state.paused)
         return std::nullopt;
     observers_.RecordNodeStep(StepRecorder::Kind::Handler, "admin", node,
-                              " member " + std::to_string(who) + " weight " +
-                                  std::to_string(weight));
+                              Format(" member {} weight {}", who, weight));
     const uint64_t request = clients_.NewRequestId(node);
     administrator_.BeginRequest(node, request, who, weight);
     RecordNodeEvent(node, EventKind::Command, MixSeed(who, weight),
@@ -311,9 +310,9 @@ void Nodes::Apply(uint32_t node, const Effects &effects)
                                      : queue_.Now() + 5 * kMs;
         if (StepRecorder *recorder = observers_.Recorder())
             recorder->CrashInHandler();
-        faults_.Record("crash " + std::to_string(node + 1) + " after " +
-                           std::to_string(state.effects_done) +
-                           (kept > 0 ? " keep " + std::to_string(kept) : ""),
+        faults_.Record(Format("crash {} after {}{}", node + 1,
+                              state.effects_done,
+                              kept > 0 ? Format(" keep {}", kept) : ""),
                        restart, true);
         if (restart != kNever)
             queue_.At(restart, EventKind::Restart, node, 0, state.incarnation);
@@ -327,7 +326,7 @@ void Nodes::LogQueueDelay(uint32_t node)
 
     if (waited_ms >= kShortestLoggedMs)
         observers_.Log("note", node)
-            .Whole("text", "queued for " + std::to_string(waited_ms) + " ms");
+            .Whole("text", Format("queued for {} ms", waited_ms));
 }
 
 // Adds any output printed by student code to the trace, as part of the current
@@ -355,8 +354,8 @@ void Nodes::CheckMemoryLimit(size_t more)
         kept += node.disk.Bytes();
     if (kept > kMaxRetainedBytes)
         observers_.Fail("nodes store and send a bounded amount of data",
-                        "more than " + std::to_string(kMaxRetainedBytes >> 20) +
-                            " MB of data is stored or in flight");
+                        Format("more than {} MB of data is stored or in flight",
+                               kMaxRetainedBytes >> 20));
 }
 
 } // namespace judge::engine

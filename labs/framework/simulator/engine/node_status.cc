@@ -18,9 +18,9 @@ void Nodes::RejectSideEffect(uint32_t node)
 {
     Violation violation =
         t_.ViolationOf("a node replies to \"status?\" without side effects",
-                       "node " + std::to_string(nodes_[node].id) +
-                           " also used its store, a timer or the network; "
-                           "return from on_message after the reply");
+                       Format("node {} also used its store, a timer or the "
+                              "network; return from on_message after the reply",
+                              nodes_[node].id));
 
     violation.rule = violation.expected;
     violation.harm = Harm::None;

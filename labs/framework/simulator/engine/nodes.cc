@@ -94,7 +94,7 @@ void Nodes::Start(uint32_t node)
         observers_.Fail(
             "open returns DYN_OK (0)",
             DescribeOpenFailure(opened, code, effects,
-                                "open on node " + std::to_string(state.id)));
+                                Format("open on node {}", state.id)));
     }
     observers_.Notify(&Monitor::OnOpen, state.id);
     Apply(node, effects);
@@ -207,8 +207,7 @@ void Nodes::Close()
 {
     for (uint32_t i = 0; i < nodes_.size(); i++)
         if (nodes_[i].IsUp()) {
-            Guarded(
-                i, [&] { nodes_[i].host->Close(); }, false);
+            Guarded(i, [&] { nodes_[i].host->Close(); }, false);
             nodes_[i].host.reset();
         }
 }
@@ -247,11 +246,10 @@ void Nodes::Resume(uint32_t node)
 
 void Nodes::Slow(uint32_t node, uint32_t factor)
 {
-    faults_.Record("slow " + std::to_string(node + 1) + " by " +
-                   std::to_string(factor));
+    faults_.Record(Format("slow {} by {}", node + 1, factor));
     nodes_[node].processor.SetSlowdown(factor);
     observers_.RecordNodeStep(StepRecorder::Kind::Action, "slow", node,
-                              " by " + std::to_string(factor));
+                              Format(" by {}", factor));
     observers_.Log("slow", node).Number("factor", factor);
 }
 
@@ -259,7 +257,7 @@ void Nodes::Skew(uint32_t node, int64_t ms)
 {
     nodes_[node].skew_ms = ms;
     observers_.RecordNodeStep(StepRecorder::Kind::Action, "skew", node,
-                              " by " + std::to_string(ms));
+                              Format(" by {}", ms));
     observers_.Log("skew", node).Signed("ms", ms);
     observers_.Notify(&Monitor::OnClockFault, nodes_[node].id);
 }

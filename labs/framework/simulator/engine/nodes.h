@@ -182,9 +182,8 @@ void Nodes::Guarded(uint32_t node, F &&action, bool is_logged)
     try {
         action();
     } catch (Violation &violation) {
-        violation.seen = "on node " + std::to_string(nodes_[node].id) +
-                         ", at " + std::to_string(queue_.Now() / kMs) +
-                         " ms: " + violation.seen;
+        violation.seen = Format("on node {}, at {} ms: {}", nodes_[node].id,
+                                queue_.Now() / kMs, violation.seen);
         observers_.Mark(violation.expected.empty() ? KindName(violation.kind)
                                                    : violation.expected,
                         violation.seen, {}, node, {},

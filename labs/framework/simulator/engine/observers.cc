@@ -9,7 +9,7 @@ void Observers::RecordNodeStep(StepRecorder::Kind kind, const char *verb,
                                uint32_t node, const std::string &rest)
 {
     if (recorder_)
-        recorder_->Add(kind, verb + (" " + std::to_string(node + 1)) + rest);
+        recorder_->Add(kind, Format("{} {}{}", verb, node + 1, rest));
 }
 
 void Observers::BeginDemo(std::unique_ptr<Monitor> watcher)

@@ -20,10 +20,9 @@ bool IsFinished(const Simulation &sim)
 
 std::string Describe(const Operation &operation)
 {
-    return "op " + std::to_string(operation.id) +
-           (operation.is_put ? " (put \"" : " (get \"") +
-           TraceBytes(operation.key) + "\") at node " +
-           std::to_string(operation.node);
+    return Format("op {}{}{}\") at node {}", operation.id,
+                  operation.is_put ? " (put \"" : " (get \"",
+                  TraceBytes(operation.key), operation.node);
 }
 
 // Runs events until all operations and commands have finished.
@@ -39,14 +38,15 @@ void Drain(Simulation &sim, const char *rule)
         recorder->ExpectRecovery();
     for (const Operation &operation : sim.clients.Operations())
         if (operation.returned == kNever && sim.clients.IsPending(operation.id))
-            sim.observers.Fail(rule,
-                               Describe(operation) + " is still pending " +
-                                   std::to_string(kHealingMs / 1000) +
-                                   " seconds after all faults ended" +
-                                   (sim.queue.Scheduled().empty()
-                                        ? ", and no messages or timers remain"
-                                        : ""),
-                               {operation.id});
+            sim.observers.Fail(
+                rule,
+                Format(
+                    "{} is still pending {} seconds after all faults ended{}",
+                    Describe(operation), kHealingMs / 1000,
+                    sim.queue.Scheduled().empty()
+                        ? ", and no messages or timers remain"
+                        : ""),
+                {operation.id});
     // No client operation is pending, so report an unfinished administrator
     // command instead.
     if (sim.administrator.HasCommands())

@@ -128,7 +128,7 @@ void RandomFaults::InjectSkew(uint32_t node)
     const auto forward_ms = static_cast<int64_t>(t_.Choose(2001));
     const int64_t ms = forward_ms - (t_.Choose(2) ? 1000 : 0);
 
-    faults_.Record("skew " + Ids({node}) + " by " + std::to_string(ms));
+    faults_.Record(Format("skew {} by {}", Ids({node}), ms));
     nodes_.Skew(node, ms);
 }
 

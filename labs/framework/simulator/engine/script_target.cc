@@ -121,8 +121,7 @@ class ScriptTarget : public FaultTarget, public SimulatedFaults
     }
     void Skew(node_id node, int64_t ms) override
     {
-        faults_.Record("skew " + std::to_string(node) + " by " +
-                       std::to_string(ms));
+        faults_.Record(Format("skew {} by {}", node, ms));
         nodes_.Skew(node - 1, ms);
     }
     void SetFullDisk(node_id node, bool full) override

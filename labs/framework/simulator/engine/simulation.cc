@@ -132,28 +132,28 @@ void Simulation::CheckEventLimits()
     if (events - polls > setup.event_limit)
         observers.Fail(
             "a few operations finish within a few thousand events",
-            "the run has not finished after " +
-                std::to_string(setup.event_limit) +
-                " events; look for a loop in which nodes keep sending "
-                "messages or setting timers");
+            Format("the run has not finished after {} events; look for a loop "
+                   "in which nodes keep sending messages or setting timers",
+                   setup.event_limit));
     if (queue.Now() != instant_) {
         instant_ = queue.Now();
         events_before_instant_ = events;
     }
     if (setup.order != Order::Chosen &&
         events - events_before_instant_ > setup.event_limit / 20)
-        observers.Fail(
-            "simulated time keeps advancing",
-            "more than " + std::to_string(setup.event_limit / 20) +
-                " events occurred at the same instant; look for a node that "
-                "keeps setting 0 ms timers or sending messages to itself");
+        observers.Fail("simulated time keeps advancing",
+                       Format("more than {} events occurred at the same "
+                              "instant; look for a node that keeps setting 0 "
+                              "ms timers or sending messages to itself",
+                              setup.event_limit / 20));
     if (trace.CountedEvents() >
             4 * setup.event_limit + (1 + kEffectsPerPoll) * polls ||
         trace.CountedBytes() > kMaxTraceBytes)
-        observers.Fail("handlers produce a bounded number of effects",
-                       "the trace is too large: " + std::to_string(events) +
-                           " handler calls produced " +
-                           std::to_string(trace.CountedEvents()) + " events");
+        observers.Fail(
+            "handlers produce a bounded number of effects",
+            Format(
+                "the trace is too large: {} handler calls produced {} events",
+                events, trace.CountedEvents()));
 }
 
 void Simulation::Expect(const Finding &finding, std::optional<uint32_t> node)

@@ -1,5 +1,6 @@
 #include "simulator/requests.h"
 
+#include "judge/support/format.h"
 #include "trace/format.h"
 
 extern "C" {
@@ -34,15 +35,16 @@ std::string AdminCommandText(node_id who, uint32_t weight)
 {
     const std::string node = std::to_string(who);
 
-    return weight == 0 ? kAdminCommand + node + " leaves"
-                       : kAdminCommand + node + " joins, weight " +
-                             std::to_string(weight);
+    return weight == 0
+               ? kAdminCommand + node + " leaves"
+               : Format("{}{} joins, weight {}", kAdminCommand, node, weight);
 }
 
 std::string IgnoredReplyText(request_id request, bool received)
 {
-    return kIgnoredReply + ("request " + std::to_string(request)) +
-           (received ? " has already ended" : " was never sent to this node");
+    return Format("{}request {} {}", kIgnoredReply, request,
+                  received ? "has already ended"
+                           : "was never sent to this node");
 }
 
 request_id ReceivedRequests::Add(request_id request)

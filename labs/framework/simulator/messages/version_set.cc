@@ -173,10 +173,10 @@ std::string Text(const Counters &clock)
     for (size_t i = 0; i < clock.size(); i++) {
         if (clock.size() > kMaxEntries && i == kEnd) {
             i = clock.size() - kEnd;
-            text += " (" + std::to_string(i - kEnd) + " more)";
+            text += Format(" ({} more)", i - kEnd);
         }
-        text += (text.empty() ? "" : " ") + ActorText(clock[i].first) + ":" +
-                std::to_string(clock[i].second);
+        text += Format("{}{}:{}", text.empty() ? "" : " ",
+                       ActorText(clock[i].first), clock[i].second);
     }
     return "<" + text + ">";
 }
@@ -185,8 +185,8 @@ std::string Text(const Version &version, bool dotted)
 {
     if (!dotted)
         return Text(version.clock) + " " + *version.value;
-    return "(" + ActorText(version.clock[0].first) + ", " +
-           std::to_string(version.clock[0].second) + ") " + *version.value;
+    return Format("({}, {}) {}", ActorText(version.clock[0].first),
+                  version.clock[0].second, *version.value);
 }
 
 std::string Text(const VersionSet &set)

@@ -63,12 +63,11 @@ std::optional<Limitation> UnmaskedLies(const NodeSetup &setup,
                           "The register trusts every reply, so it does not "
                           "tolerate a Byzantine node.",
                           {}};
-    return Limitation{"byzantine",
-                      Count(conditions.byzantine.size(), "node") +
-                          " lied, but these masking quorums tolerate only "
-                          "f = " +
-                          std::to_string(setup.f) + ".",
-                      {}};
+    return Limitation{
+        "byzantine",
+        Format("{} lied, but these masking quorums tolerate only f = {}.",
+               Count(conditions.byzantine.size(), "node"), setup.f),
+        {}};
 }
 
 // Returns the limitation, if any, that lets the replicas permanently lose or
@@ -86,10 +85,10 @@ std::optional<Limitation> LostState(const NodeSetup &setup,
     if (FactsOf(setup.program).plain_clocks &&
         MayTruncateClocks(history, conditions))
         return Limitation{"truncation",
-                          "More than " + std::to_string(VCLOCK_PAIRS_MAX) +
-                              " nodes coordinated puts of one key, so its "
-                              "clocks are truncated. That can cause false "
-                              "conflicts and lost writes.",
+                          Format("More than {} nodes coordinated puts of one "
+                                 "key, so its clocks are truncated. That can "
+                                 "cause false conflicts and lost writes.",
+                                 VCLOCK_PAIRS_MAX),
                           {}};
     return std::nullopt;
 }

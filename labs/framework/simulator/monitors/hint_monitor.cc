@@ -45,8 +45,7 @@ std::optional<std::string> UncoveredDot(const Counters &clock,
 {
     for (const auto &[actor, counter] : clock)
         if (stores::CounterOf(other, actor) < counter)
-            return "(" + ActorText(actor) + ", " + std::to_string(counter) +
-                   ")";
+            return Format("({}, {})", ActorText(actor), counter);
     return std::nullopt;
 }
 
@@ -158,8 +157,8 @@ class HintMonitor : public Monitor
                 UncoveredDot(ClockOfHint(old), ClockOfHint(updated)))
             Break("a node merges new versions into its existing hint",
                   "replaced", hint, old,
-                  "with " + SetText(Slice(updated)) +
-                      ", which does not cover " + *dot);
+                  Format("with {}, which does not cover {}",
+                         SetText(Slice(updated)), *dot));
     }
 
     void CheckDeletion(const Hint &hint, std::string_view set)

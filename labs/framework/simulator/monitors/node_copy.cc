@@ -195,9 +195,9 @@ SentMessages ProbeCopy(const NodeSetup &setup, const Entries &store,
         // Rethrow leaks unchanged: the allocation site identifies the bug.
         if (violation.kind == ViolationKind::Leak)
             throw;
-        violation.seen = "on a copy of node " + std::to_string(setup.self) +
-                         " that was restarted with the node's current store: " +
-                         violation.seen;
+        violation.seen = Format("on a copy of node {} that was restarted with "
+                                "the node's current store: {}",
+                                setup.self, violation.seen);
         throw;
     }
     if (cached_bytes > kMaxCachedProbeBytes) {
@@ -225,10 +225,9 @@ Violation NoReplyViolation(node_id node, const std::string &key)
 {
     return {ViolationKind::Expectation,
             "a replica replies to a request immediately, even after a restart",
-            "a copy of node " + std::to_string(node) +
-                " that was restarted from its disk did not reply to a read "
-                "request for " +
-                KeyText(key)};
+            Format("a copy of node {} that was restarted from its disk did not "
+                   "reply to a read request for {}",
+                   node, KeyText(key))};
 }
 
 std::optional<OwnedMessage> AskCopy(MonitoredCluster &cluster, node_id node,

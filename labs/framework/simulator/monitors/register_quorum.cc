@@ -171,8 +171,8 @@ class RegisterQuorum : public Monitor
         std::vector<std::string> replies;
 
         for (const auto &[from, version] : pending.replies)
-            replies.push_back("version " + Shown(version) + " at " +
-                              NodeName(from));
+            replies.push_back(
+                Format("version {} at {}", Shown(version), NodeName(from)));
         return replies.empty() ? "none" : Listed(replies);
     }
 
@@ -183,10 +183,10 @@ class RegisterQuorum : public Monitor
             cluster_.Break(
                 {"an operation waits until R distinct replicas have replied to "
                  "queries that were sent after the operation began",
-                 DescribeOperation(operation) + " " + action + " with " +
-                     std::to_string(pending.replies.size()) +
-                     " of R = " + std::to_string(config_.r) +
-                     " such replies (" + ListReplies(pending) + ")",
+                 Format("{} {} with {} of R = {} such replies ({})",
+                        DescribeOperation(operation), action,
+                        pending.replies.size(), config_.r,
+                        ListReplies(pending)),
                  IfOverlapping(Harm::Unsafe),
                  operation.node,
                  {operation.id}});
@@ -228,9 +228,9 @@ class RegisterQuorum : public Monitor
             cluster_.Break(
                 {"a new version is higher than every version that was "
                  "acknowledged or returned before the put began",
-                 seen + ", but op " + std::to_string(pending.completed.op) +
-                     " had already completed with version " +
-                     Shown(pending.completed.version),
+                 Format("{}, but op {} had already completed with version {}",
+                        seen, pending.completed.op,
+                        Shown(pending.completed.version)),
                  Harm::Unsafe,
                  node,
                  {put->id, pending.completed.op}});
@@ -290,9 +290,9 @@ class RegisterQuorum : public Monitor
         if (versions.empty() ||
             (!get.values.empty() && PutsOfValue(get) > versions.size()))
             return;
-        const std::string seen = DescribeOperation(get) + " returned " +
-                                 Outcome(get) + ", which has version " +
-                                 Shown(versions.back());
+        const std::string seen = Format("{} returned {}, which has version {}",
+                                        DescribeOperation(get), Outcome(get),
+                                        Shown(versions.back()));
         if (!CoversQuorum(pending, versions.back()))
             cluster_.Break(
                 {"a get returns the value with the highest version among the "
@@ -307,9 +307,9 @@ class RegisterQuorum : public Monitor
             cluster_.Break(
                 {"if R + W > N, a get returns no version older than that of an "
                  "operation that completed before the get began",
-                 seen + ", but op " + std::to_string(pending.completed.op) +
-                     " had already completed with version " +
-                     Shown(pending.completed.version),
+                 Format("{}, but op {} had already completed with version {}",
+                        seen, pending.completed.op,
+                        Shown(pending.completed.version)),
                  Harm::Unsafe,
                  get.node,
                  {get.id, pending.completed.op}});
@@ -339,9 +339,9 @@ class RegisterQuorum : public Monitor
             cluster_.Break(
                 {"a get returns only a value that f + 1 distinct replicas have "
                  "vouched for",
-                 DescribeOperation(get) + " returned " + Outcome(get) +
-                     ", which only " + Count(replies, "replica") +
-                     " had reported; f is " + std::to_string(config_.f),
+                 Format("{} returned {}, which only {} had reported; f is {}",
+                        DescribeOperation(get), Outcome(get),
+                        Count(replies, "replica"), config_.f),
                  Harm::Unsafe,
                  get.node,
                  {get.id}});
@@ -384,13 +384,13 @@ class RegisterQuorum : public Monitor
         if (holders.size() < needed)
             cluster_.Break(
                 {rule,
-                 DescribeOperation(operation) + " completed, but " +
-                     (version == kHighestVersion
-                          ? "its value"
-                          : "version " + Shown(version)) +
-                     " must be on " + Count(needed, "replica") + ", and " +
-                     NodeName(node) + " knew of " +
-                     (holders.empty() ? "none" : "only " + Listed(holders)),
+                 Format("{} completed, but {} must be on {}, and {} knew of {}",
+                        DescribeOperation(operation),
+                        version == kHighestVersion
+                            ? "its value"
+                            : "version " + Shown(version),
+                        Count(needed, "replica"), NodeName(node),
+                        holders.empty() ? "none" : "only " + Listed(holders)),
                  harm,
                  node,
                  {operation.id}});

@@ -57,11 +57,10 @@ class RegisterReplica : public Monitor
         if (message.kind != MESSAGE_STORED && version < promise.version)
             cluster_.Break({"a replica keeps the highest version that it has "
                             "acknowledged or reported, even across a crash",
-                            NodeName(node) + " reported version " +
-                                Shown(version) + " of " + KeyText(key) +
-                                ", but its reply at " + At(promise.event) +
-                                " showed that it held version " +
-                                Shown(promise.version),
+                            Format("{} reported version {} of {}, but its "
+                                   "reply at {} showed that it held version {}",
+                                   NodeName(node), Shown(version), KeyText(key),
+                                   At(promise.event), Shown(promise.version)),
                             Harm::Unsafe, node});
         if (version <= promise.version)
             return;
@@ -132,10 +131,10 @@ class RegisterReplica : public Monitor
 
     std::string DescribeRequest() const
     {
-        return Quoted(message_label(request_->kind)) + " for " +
-               Quoted(request_->key) + " with operation " +
-               std::to_string(request_->operation) + " from " +
-               NodeName(request_->from);
+        return Format("{} for {} with operation {} from {}",
+                      Quoted(message_label(request_->kind)),
+                      Quoted(request_->key), request_->operation,
+                      NodeName(request_->from));
     }
 
     void CheckEcho(node_id node, const message &reply)
@@ -152,14 +151,15 @@ class RegisterReplica : public Monitor
         request_->wrong_echo = BrokenRule{
             "a reply has the kind that message.def lists and echoes the "
             "operation and the key, and \"stored\" also echoes the version",
-            NodeName(node) + " replied to " + DescribeRequest() +
-                (expected == MESSAGE_STORED
-                     ? " and version " + Shown(request_->version)
-                     : "") +
-                " with " + Quoted(message_label(reply.kind)) + " for " +
-                Quoted(std::string(View(reply.key))) + " with operation " +
-                std::to_string(reply.operation) + " and version " +
-                Shown(VersionIn(reply)),
+            Format("{} replied to {}{} with {} for {} with operation {} and "
+                   "version {}",
+                   NodeName(node), DescribeRequest(),
+                   expected == MESSAGE_STORED
+                       ? " and version " + Shown(request_->version)
+                       : "",
+                   Quoted(message_label(reply.kind)),
+                   Quoted(std::string(View(reply.key))), reply.operation,
+                   Shown(VersionIn(reply))),
             Harm::None,
             node,
             {},

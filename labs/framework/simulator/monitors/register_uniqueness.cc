@@ -136,20 +136,21 @@ class RegisterUniqueness : public Monitor
                    const std::function<bool(const message &)> &is_reuse)
     {
         const std::optional<SavedCounter> &saved = nodes_[node].saved;
-        const std::string use =
-            NodeName(node) + " used " + what + " for " + KeyText(demo.key);
+        const std::string use = Format("{} used {} for {}", NodeName(node),
+                                       what, KeyText(demo.key));
         std::string advice = "It saved no counter before sending: save one "
                              "first, and load it in on_open";
 
         demo.blames_restarted_node = saved && saved->value >= used;
         if (saved)
-            advice =
-                "It had saved the counter " + std::to_string(saved->value) +
-                (demo.blames_restarted_node
-                     ? ", but did not continue from there: check that on_open "
-                       "loads it, and that the next number is higher"
-                     : ", which is too low: save at least " +
-                           std::to_string(used) + " before sending");
+            advice = Format(
+                "It had saved the counter {}{}", saved->value,
+                demo.blames_restarted_node
+                    ? ", but did not continue from there: check that on_open "
+                      "loads it, and that the next number is higher"
+                    : Format(
+                          ", which is too low: save at least {} before sending",
+                          used));
         demo.explain = [&](const message &sent) {
             return is_reuse(sent) ? use +
                                         ", and reused it after the test "
@@ -188,10 +189,10 @@ class RegisterUniqueness : public Monitor
         if (first < state.opened)
             cluster_.Break(
                 {rule,
-                 NodeName(node) + " sent " + Quoted(message_label(query.kind)) +
-                     " for " + KeyText(key) + " with operation " +
-                     std::to_string(query.operation) +
-                     ", as it did before its restart, at " + At(first),
+                 Format("{} sent {} for {} with operation {}, as it did before "
+                        "its restart, at {}",
+                        NodeName(node), Quoted(message_label(query.kind)),
+                        KeyText(key), query.operation, At(first)),
                  Harm::Unsafe, node});
         if (std::exchange(state.has_queried, true) ||
             cluster_.AssumesNoCrashes())
@@ -205,7 +206,7 @@ class RegisterUniqueness : public Monitor
             if (to != node &&
                 state.queries.count({sent.kind, sent.operation, key}) > 0)
                 FailReuse(rule, node, sent.operation,
-                          "operation number " + std::to_string(sent.operation),
+                          Format("operation number {}", sent.operation),
                           {is_get ? CrashDemo::Get : CrashDemo::Put, key, {}},
                           [used = sent.operation](const message &again) {
                               return IsRegisterQuery(again.kind) &&
@@ -231,12 +232,11 @@ class RegisterUniqueness : public Monitor
             const std::string sent(View(message.value));
             const std::string difference =
                 sent.size() > kMaxShortValue && value->rfind(sent, 0) == 0
-                    ? "only the first " + Count(sent.size(), "byte") +
-                          " of its " + std::to_string(value->size()) +
-                          "-byte value"
-                    : "the value " + Quoted(sent) +
-                          ", but that version was already used for " +
-                          Quoted(*value);
+                    ? Format("only the first {} of its {}-byte value",
+                             Count(sent.size(), "byte"), value->size())
+                    : Format("the value {}, but that version was already used "
+                             "for {}",
+                             Quoted(sent), Quoted(*value));
 
             cluster_.Break({"a version never names two different values",
                             NodeName(node) + " sent version " + Shown(version) +
@@ -250,9 +250,9 @@ class RegisterUniqueness : public Monitor
     void CheckOrigin(node_id node, const std::string &key,
                      const TraceVersion &version, const std::string &value)
     {
-        const std::string seen = NodeName(node) + " sent version " +
-                                 Shown(version) + " of " + KeyText(key) +
-                                 " with the value " + Quoted(value);
+        const std::string seen =
+            Format("{} sent version {} of {} with the value {}", NodeName(node),
+                   Shown(version), KeyText(key), Quoted(value));
         std::vector<int> puts;
         std::vector<std::string> others;
 
@@ -264,8 +264,8 @@ class RegisterUniqueness : public Monitor
             cluster_.Break(
                 {"a version carries the value of a put, and its writer is the "
                  "node that coordinated that put",
-                 seen + ", but node " + std::to_string(version.second) +
-                     " has coordinated no put of that value",
+                 Format("{}, but node {} has coordinated no put of that value",
+                        seen, version.second),
                  Harm::Unsafe, node});
         for (const TraceVersion &other : keys_[key].VersionsOf(value))
             if (other != version && other.second == version.second)
@@ -309,9 +309,9 @@ class RegisterUniqueness : public Monitor
         demo.is_delayed = [below](const message &reply) {
             return reply.version.counter > below;
         };
-        for (const auto &[to, sent] : ProbeCopy(
-                 cluster_.ConfigOf(node), cluster_.StoreOf(node),
-                 "put after " + std::to_string(below) + " " + key, put_again))
+        for (const auto &[to, sent] :
+             ProbeCopy(cluster_.ConfigOf(node), cluster_.StoreOf(node),
+                       Format("put after {} {}", below, key), put_again))
             if (sent.kind == MESSAGE_STORE &&
                 TraceVersion(sent.version.counter, sent.version.writer) ==
                     version)

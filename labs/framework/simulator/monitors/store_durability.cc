@@ -29,9 +29,9 @@ class DurabilityRules : public StoreRules
             (needed == set || !Covers(*stored, put.version)))
             Fail("a coordinator stores a new version before it sends the "
                  "version to any node",
-                 NodeText(node) + " sent the new version of " +
-                     KeyText(key.name) + " from " + state_.NameOf(put) +
-                     " without having stored it",
+                 Format("{} sent the new version of {} from {} without having "
+                        "stored it",
+                        NodeText(node), KeyText(key.name), state_.NameOf(put)),
                  node, put.node, key, *stored, *needed);
         CheckPromises(node, put.node, key);
     }
@@ -102,9 +102,9 @@ class DurabilityRules : public StoreRules
 
         if (const SetRef stored = state_.FindShortfall(node, key, promised))
             Fail(kKeepsRule,
-                 NodeText(node) + " no longer stores versions of " +
-                     KeyText(key.name) +
-                     " that it had acknowledged or reported",
+                 Format("{} no longer stores versions of {} that it had "
+                        "acknowledged or reported",
+                        NodeText(node), KeyText(key.name)),
                  node, peer, key, *stored, *promised);
     }
 
@@ -129,8 +129,8 @@ class DurabilityRules : public StoreRules
         if (const SetRef stored =
                 state_.FindShortfall(sent.node, sent.key, sent.set))
             Fail("a replica reports only versions that it has stored",
-                 NodeText(sent.node) + " reported versions of " +
-                     KeyText(sent.key.name) + " that it had not stored",
+                 Format("{} reported versions of {} that it had not stored",
+                        NodeText(sent.node), KeyText(sent.key.name)),
                  sent.node, sent.peer, sent.key, *stored, *sent.set);
     }
 };

@@ -25,12 +25,12 @@ class FanoutRules : public StoreRules
             return;
         if (raw.kind == MESSAGE_HINT || raw.kind == MESSAGE_STAND_IN) {
             if (!key.IsOwner(raw.owner))
-                state_.Break({"a message to a fallback node names the owner "
-                              "that the node stands in for",
-                              SendText(sent) + " and named " +
-                                  NodeText(raw.owner) +
-                                  ", which does not own the key",
-                              Harm::Unsafe, sent.node});
+                state_.Break(
+                    {"a message to a fallback node names the owner "
+                     "that the node stands in for",
+                     Format("{} and named {}, which does not own the key",
+                            SendText(sent), NodeText(raw.owner)),
+                     Harm::Unsafe, sent.node});
         } else if (!key.IsOwner(sent.peer)) {
             state_.Break({state_.sloppy
                               ? "a fallback node is sent \"hint\" instead of "
@@ -38,9 +38,9 @@ class FanoutRules : public StoreRules
                                 "\"forward\""
                               : "puts and sets are sent only to the key's "
                                 "replicas",
-                          SendText(sent) + ", but " + NodeText(sent.peer) +
-                              " is not among the first N nodes of the key's "
-                              "preference list",
+                          Format("{}, but {} is not among the first N nodes of "
+                                 "the key's preference list",
+                                 SendText(sent), NodeText(sent.peer)),
                           Harm::None, sent.node});
         }
     }
@@ -78,7 +78,7 @@ class FanoutRules : public StoreRules
                 if (owner != round.node && !round.contacted.Has(owner))
                     missing = ". It skipped the replica " + NodeText(owner);
         } else if (round.contacted.Size() + 1 < state_.config.n) {
-            missing = ", but N = " + std::to_string(state_.config.n);
+            missing = Format(", but N = {}", state_.config.n);
         }
         if (missing.empty())
             return;
@@ -112,15 +112,15 @@ class FanoutRules : public StoreRules
         const NodeSet repliers = state_.Repliers(round);
         if (repliers.Size() < needed[round.kind])
             return;
-        state_.Break(
-            {kRules[round.kind],
-             NodeText(round.node) + " kept " + state_.NameOf(round.op) +
-                 " waiting, although it could count " + repliers.Text(),
-             Harm::None,
-             round.node,
-             {round.op},
-             round.replies.empty() ? round.started
-                                   : round.replies.back().event});
+        state_.Break({kRules[round.kind],
+                      Format("{} kept {} waiting, although it could count {}",
+                             NodeText(round.node), state_.NameOf(round.op),
+                             repliers.Text()),
+                      Harm::None,
+                      round.node,
+                      {round.op},
+                      round.replies.empty() ? round.started
+                                            : round.replies.back().event});
     }
 };
 

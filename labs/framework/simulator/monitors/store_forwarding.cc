@@ -62,10 +62,10 @@ class ForwardingRules : public StoreRules
         } else if (sent.raw.kind == MESSAGE_FORWARDED && sent.put == nullptr) {
             state_.Break({"\"forwarded\" echoes the operation and the key of a "
                           "forwarded put",
-                          SendText(sent) + ", but " + NodeText(sent.peer) +
-                              " has not forwarded a put of that key with "
-                              "operation " +
-                              std::to_string(sent.raw.operation),
+                          Format("{}, but {} has not forwarded a put of that "
+                                 "key with operation {}",
+                                 SendText(sent), NodeText(sent.peer),
+                                 sent.raw.operation),
                           Harm::None, sent.node});
         }
     }
@@ -89,11 +89,11 @@ class ForwardingRules : public StoreRules
             Fail("a node does not execute a put that was forwarded to one of "
                  "its earlier disks",
                  put.coordinator, put,
-                 NodeText(put.coordinator) + " is on disk " +
-                     std::to_string(put.disk) + ", but created the version " +
-                     Text(*put.version, state_.dotted) + " for " +
-                     state_.NameOf(put) + ", whose " + Label(forward.kind) +
-                     " names disk " + std::to_string(forward.disk),
+                 Format("{} is on disk {}, but created the version {} for {}, "
+                        "whose {} names disk {}",
+                        NodeText(put.coordinator), put.disk,
+                        Text(*put.version, state_.dotted), state_.NameOf(put),
+                        Label(forward.kind), forward.disk),
                  Harm::Unsafe);
         Discharge(put.coordinator, put, Duty::Execute);
 
@@ -135,18 +135,18 @@ class ForwardingRules : public StoreRules
         const std::set<int> &codes = results_[put.op];
         if ((code == DYN_OK || IsRejection(code)) && codes.count(code) == 0)
             Fail(kRelayRule, node, put,
-                 NodeText(node) + " answered " + state_.NameOf(put) + " with " +
-                     CodeName(code) +
-                     ", but has not received that result from " +
-                     NodeText(put.forward->to),
+                 Format("{} answered {} with {}, but has not received that "
+                        "result from {}",
+                        NodeText(node), state_.NameOf(put), CodeName(code),
+                        NodeText(put.forward->to)),
                  Harm::Unsafe);
         if (code == DYN_EUNAVAILABLE && !codes.empty() &&
             !interrupted_.Has(node) && HasTimeLeft(put))
             Fail(kRelayRule, node, put,
-                 NodeText(node) + " answered " + state_.NameOf(put) +
-                     " with DYN_EUNAVAILABLE, but received " +
-                     CodeName(*codes.begin()) + " from " +
-                     NodeText(put.forward->to),
+                 Format("{} answered {} with DYN_EUNAVAILABLE, but received {} "
+                        "from {}",
+                        NodeText(node), state_.NameOf(put),
+                        CodeName(*codes.begin()), NodeText(put.forward->to)),
                  Harm::None);
     }
 
@@ -180,16 +180,16 @@ class ForwardingRules : public StoreRules
 
         for (const Duty &duty : duties_)
             if (duty.key->monitored && !StoreState::IsLarge(*duty.key))
-                state_.Break({kRules[duty.kind],
-                              NodeText(duty.node) + kFailures[duty.kind] +
-                                  state_.NameOf(*duty.put) + ", which " +
-                                  NodeText(duty.put->node) +
-                                  " forwarded as operation " +
-                                  std::to_string(duty.put->forward->number),
-                              Harm::None,
-                              duty.node,
-                              {duty.put->op},
-                              duty.event});
+                state_.Break(
+                    {kRules[duty.kind],
+                     Format("{}{}{}, which {} forwarded as operation {}",
+                            NodeText(duty.node), kFailures[duty.kind],
+                            state_.NameOf(*duty.put), NodeText(duty.put->node),
+                            duty.put->forward->number),
+                     Harm::None,
+                     duty.node,
+                     {duty.put->op},
+                     duty.event});
         duties_.clear();
     }
 
@@ -270,8 +270,8 @@ class ForwardingRules : public StoreRules
 
         if (put.forward->number == 0)
             Fail(kNumberRule, put.node, put,
-                 NodeText(put.node) + " forwarded " + state_.NameOf(put) +
-                     " as operation 0",
+                 Format("{} forwarded {} as operation 0", NodeText(put.node),
+                        state_.NameOf(put)),
                  Harm::None);
         if (after != origin.highest.begin())
             if (const Put &earlier = *std::prev(after)->second;
@@ -289,16 +289,16 @@ class ForwardingRules : public StoreRules
                        second = later.forward->number;
         const bool restarted = earlier.arrived < origins_[later.node].crashed;
 
-        state_.Break({kNumberRule,
-                      NodeText(later.node) + " forwarded " +
-                          state_.NameOf(earlier) + " as operation " +
-                          std::to_string(first) + ", and " +
-                          state_.NameOf(later) +
-                          (restarted ? " after a restart" : " later") +
-                          " as operation " + std::to_string(second),
-                      first == second || restarted ? Harm::Unsafe : Harm::None,
-                      later.node,
-                      {later.op, earlier.op}});
+        state_.Break(
+            {kNumberRule,
+             Format(
+                 "{} forwarded {} as operation {}, and {} {} as operation {}",
+                 NodeText(later.node), state_.NameOf(earlier), first,
+                 state_.NameOf(later), restarted ? "after a restart" : "later",
+                 second),
+             first == second || restarted ? Harm::Unsafe : Harm::None,
+             later.node,
+             {later.op, earlier.op}});
     }
 
     void CheckChoice(const Key &key, const Put &put)
@@ -308,8 +308,8 @@ class ForwardingRules : public StoreRules
         if (state_.lab4 && state_.IsFixedOwner(key, put.node))
             Fail("an owner of a key coordinates the puts that it receives",
                  put.node, put,
-                 NodeText(put.node) + " owns the key, but forwarded " +
-                     state_.NameOf(put) + " to " + NodeText(to),
+                 Format("{} owns the key, but forwarded {} to {}",
+                        NodeText(put.node), state_.NameOf(put), NodeText(to)),
                  Harm::None);
         for (const Round &seek : state_.rounds)
             if (seek.put == &put && seek.kind == Round::Seek &&
@@ -357,25 +357,23 @@ class ForwardingRules : public StoreRules
     {
         const uint64_t used = put.forward->number;
         const std::string cause =
-            NodeText(put.node) +
-            "'s operation numbers did not survive a restart. It forwarded " +
-            state_.NameOf(put) + " with number " + std::to_string(used);
+            Format("{}'s operation numbers did not survive a restart. It "
+                   "forwarded {} with number {}",
+                   NodeText(put.node), state_.NameOf(put), used);
         const auto explain = [&](const message &sent) -> std::string {
             if (!IsForward(sent.kind) || sent.operation > used)
                 return "";
-            return cause +
-                   ". The test then crashed it, and it forwarded its next put "
-                   "with number " +
-                   std::to_string(sent.operation);
+            return Format("{}. The test then crashed it, and it forwarded its "
+                          "next put with number {}",
+                          cause, sent.operation);
         };
         CrashDemo demo = {CrashDemo::Put, key.name, explain};
 
         demo.blames_restarted_node = true;
         state_.Break({kNumberRule,
-                      cause +
-                          ", and a copy that was restarted from its disk "
-                          "continued with " +
-                          std::to_string(next),
+                      Format("{}, and a copy that was restarted from its disk "
+                             "continued with {}",
+                             cause, next),
                       Harm::Unsafe,
                       put.node,
                       {put.op},
@@ -464,15 +462,15 @@ class ForwardingRules : public StoreRules
     {
         const node_id node = put.coordinator;
         const auto change = [&](const VersionSet &set) {
-            std::string text = " treated a retransmitted " +
-                               Label(forward.kind) + " from " +
-                               NodeText(put.node) + " as new";
+            std::string text =
+                Format(" treated a retransmitted {} from {} as new",
+                       Label(forward.kind), NodeText(put.node));
 
             for (const Version *version : set.versions)
                 if (!Covers(before, version))
-                    return text + ", and created the version " +
-                           Text(version->clock) + " after " +
-                           Text(put.version->clock);
+                    return Format("{}, and created the version {} after {}",
+                                  text, Text(version->clock),
+                                  Text(put.version->clock));
             return text;
         };
         const auto explain = [&](const message &) -> std::string {
@@ -488,16 +486,16 @@ class ForwardingRules : public StoreRules
         demo.blames_restarted_node = true;
         demo.original = links_[{node, put.node}].received[forward.operation];
         demo.bytes = BytesOf(forward);
-        state_.Break({"a forwarded put is executed at most once, even if its "
-                      "coordinator crashes",
-                      NodeText(node) + " executed " + state_.NameOf(put) +
-                          ". A copy that was restarted from its disk" +
-                          change(after),
-                      Harm::Unsafe,
-                      node,
-                      {put.op},
-                      {},
-                      demo});
+        state_.Break(
+            {"a forwarded put is executed at most once, even if its "
+             "coordinator crashes",
+             Format("{} executed {}. A copy that was restarted from its disk{}",
+                    NodeText(node), state_.NameOf(put), change(after)),
+             Harm::Unsafe,
+             node,
+             {put.op},
+             {},
+             demo});
     }
 
     std::map<node_id, Origin> origins_;

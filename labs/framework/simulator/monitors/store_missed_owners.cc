@@ -74,18 +74,18 @@ class MissedOwnerRules : public StoreRules
 
         if (set == nullptr || Covers(*set, version))
             return;
-        state_.Break({"soon after a put has succeeded, its coordinator "
-                      "keeps a hint for each owner for which no node has "
-                      "acknowledged the put",
-                      "no node has acknowledged " + Text(*version, true) +
-                          " of " + state_.NameOf(round.op) + " for the owner " +
-                          NodeText(owner) + ", and " + NodeText(round.node) +
-                          " has no hint with that version for " +
-                          NodeText(owner),
-                      Harm::None,
-                      round.node,
-                      {round.op},
-                      round.finished});
+        state_.Break(
+            {"soon after a put has succeeded, its coordinator "
+             "keeps a hint for each owner for which no node has "
+             "acknowledged the put",
+             Format("no node has acknowledged {} of {} for the owner {}, and "
+                    "{} has no hint with that version for {}",
+                    Text(*version, true), state_.NameOf(round.op),
+                    NodeText(owner), NodeText(round.node), NodeText(owner)),
+             Harm::None,
+             round.node,
+             {round.op},
+             round.finished});
     }
 
     // By put and owner: the fallback nodes that were sent a hint, and whether

@@ -49,16 +49,16 @@ std::optional<node_id> ActorOf(const Version &version, const Put &put,
 {
     BrokenRule broken = {
         "every version comes from a put, and keeps that put's value and clock",
-        how + ". No node has sent " + Text(version, state.dotted) +
-            " before, and " + NodeText(node) +
-            " has not received a put of that value",
+        Format("{}. No node has sent {} before, and {} has not received a put "
+               "of that value",
+               how, Text(version, state.dotted), NodeText(node)),
         Harm::Unsafe, node};
 
     for (const Put &put : key.puts)
         if (put.version != nullptr && (put.version->clock == version.clock ||
                                        put.value == version.value)) {
-            broken.seen += "; " + state.NameOf(put) + " has the version " +
-                           Text(*put.version, state.dotted);
+            broken.seen += Format("; {} has the version {}", state.NameOf(put),
+                                  Text(*put.version, state.dotted));
             broken.ops = {put.op};
             break;
         }
@@ -106,13 +106,13 @@ Put *MatchVersion(StoreState &state, node_id node, Key &key,
     Put &put = *best.put;
     const auto fail = [&](const std::string &rule, const std::string &detail,
                           Harm harm) {
-        state.Break({rule,
-                     how() + ". " + Text(*version, state.dotted) +
-                         " is a new version for " + state.NameOf(put) + ", " +
-                         detail,
-                     harm,
-                     node,
-                     {put.op}});
+        state.Break(
+            {rule,
+             Format("{}. {} is a new version for {}, {}", how(),
+                    Text(*version, state.dotted), state.NameOf(put), detail),
+             harm,
+             node,
+             {put.op}});
     };
 
     if (best.rank == Executed)
@@ -211,18 +211,17 @@ Put *MatchForward(StoreState &state, const KeyMessage &sent)
     if (first.to != sent.peer || first.number != raw.operation ||
         first.disk != raw.disk) {
         const auto text = [](node_id to, uint64_t number, uint64_t disk) {
-            return "to " + NodeText(to) + " with operation " +
-                   std::to_string(number) +
-                   (disk != 0 ? " and disk " + std::to_string(disk) : "");
+            return Format("to {} with operation {}{}", NodeText(to), number,
+                          disk != 0 ? Format(" and disk {}", disk) : "");
         };
 
         state.Break({"a put is forwarded to a single replica, and every "
                      "retransmission repeats the same numbers",
-                     NodeText(sent.node) + " forwarded " + state.NameOf(put) +
-                         " " + text(first.to, first.number, first.disk) +
-                         ", and then " +
-                         text(sent.peer, raw.operation, raw.disk) +
-                         ", so the put can be executed twice",
+                     Format("{} forwarded {} {}, and then {}, so the put can "
+                            "be executed twice",
+                            NodeText(sent.node), state.NameOf(put),
+                            text(first.to, first.number, first.disk),
+                            text(sent.peer, raw.operation, raw.disk)),
                      Harm::Unsafe,
                      sent.node,
                      {put.op}});

@@ -51,11 +51,11 @@ class QuorumRules : public StoreRules
             state_.Break(
                 {"a node never reuses an operation number for the same key, "
                  "even after a restart",
-                 SendText(sent) + " for " + state_.NameOf(reuser->op) +
-                     " with operation " + std::to_string(number) +
-                     ", which it already used at " + At(first_use) +
-                     ". A delayed reply to the earlier request would count "
-                     "towards the quorum",
+                 Format("{} for {} with operation {}, which it already used at "
+                        "{}. A delayed reply to the earlier request would "
+                        "count towards the quorum",
+                        SendText(sent), state_.NameOf(reuser->op), number,
+                        At(first_use)),
                  Harm::Unsafe,
                  sent.node,
                  {reuser->op}});
@@ -67,17 +67,16 @@ class QuorumRules : public StoreRules
         if (code != DYN_OK || (put.forward && put.forward->to != node) ||
             put.holders.Size() >= state_.config.w)
             return;
-        std::string seen = NodeText(node) + " reported DYN_OK for " +
-                           state_.NameOf(put) + ", but ";
+        std::string seen = Format("{} reported DYN_OK for {}, but ",
+                                  NodeText(node), state_.NameOf(put));
 
         if (put.version == nullptr)
             seen += "has not stored a version for it";
         else
-            seen += "knew only " + put.holders.Text() +
-                    " to hold its version " +
-                    Text(*put.version, state_.dotted) +
-                    ", and W = " + std::to_string(state_.config.w) +
-                    OwnersText(key);
+            seen +=
+                Format("knew only {} to hold its version {}, and W = {}{}",
+                       put.holders.Text(), Text(*put.version, state_.dotted),
+                       state_.config.w, OwnersText(key));
         state_.Break({"a put succeeds only after W distinct replicas have "
                       "acknowledged or reported its version",
                       seen,
@@ -101,8 +100,8 @@ class QuorumRules : public StoreRules
             Fail("a get is answered only after R distinct replicas have "
                  "replied to it",
                  get, context,
-                 ", but it could count only " + repliers.Text() + ", and R = " +
-                     std::to_string(state_.config.r) + OwnersText(key),
+                 Format(", but it could count only {}, and R = {}{}",
+                        repliers.Text(), state_.config.r, OwnersText(key)),
                  Harm::Unsafe);
         const std::optional<VersionSet> result = ResultOf(get, context);
         if (!result)
@@ -216,8 +215,8 @@ class QuorumRules : public StoreRules
 
             if (found < wanted)
                 Fail(kGetResultRule, get, context,
-                     ", but that context covers " + Count(found, "version") +
-                         " with the value " + *value,
+                     Format(", but that context covers {} with the value {}",
+                            Count(found, "version"), *value),
                      Harm::Unsafe);
             ambiguous = ambiguous || found > wanted;
         }
@@ -236,17 +235,17 @@ class QuorumRules : public StoreRules
             for (const Version *other : result.versions)
                 if (other != version && Descends(other->clock, version->clock))
                     Fail(kGetResultRule, get, result.clock,
-                         ", but " + Text(*other, false) + " supersedes " +
-                             Text(*version, false),
+                         Format(", but {} supersedes {}", Text(*other, false),
+                                Text(*version, false)),
                          Harm::Unsafe);
             merged = Merged(merged, version->clock);
         }
         if (merged != result.clock)
             Fail(kGetResultRule, get, result.clock,
-                 ", but the context of " + Text(result) + " is " +
-                     Text(merged) +
-                     ". A put with the returned context would supersede a "
-                     "version that its client has not read",
+                 Format(", but the context of {} is {}. A put with the "
+                        "returned context would supersede a version that its "
+                        "client has not read",
+                        Text(result), Text(merged)),
                  Harm::Unsafe);
     }
 

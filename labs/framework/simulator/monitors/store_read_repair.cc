@@ -93,8 +93,8 @@ class ReadRepairRules : public StoreRules
         for (const auto &[to, set] : get.repairs)
             if (to == reply.from)
                 sent = "was only sent " + Text(*set);
-        return NodeText(reply.from) + " replied with " + Text(*reply.set) +
-               " at " + At(reply.event) + " and " + sent;
+        return Format("{} replied with {} at {} and {}", NodeText(reply.from),
+                      Text(*reply.set), At(reply.event), sent);
     }
 
     [[noreturn]] void Fail(const Round &get, const VersionSet &merged,
@@ -103,9 +103,9 @@ class ReadRepairRules : public StoreRules
         state_.Break(
             {"every replica that replies to a get is sent the versions that it "
              "lacks, including those from late replies",
-             "the replies that " + NodeText(get.node) + " received for " +
-                 state_.NameOf(get.op) + " add up to " + Text(merged) +
-                 ", but " + detail,
+             Format("the replies that {} received for {} add up to {}, but {}",
+                    NodeText(get.node), state_.NameOf(get.op), Text(merged),
+                    detail),
              Harm::None,
              get.node,
              {get.op},

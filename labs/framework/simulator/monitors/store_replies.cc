@@ -19,13 +19,14 @@ class ReplyRules : public StoreRules
                 state_.Break(
                     {"a replica replies to every request immediately, and "
                      "echoes the request's fields",
-                     NodeText(request.node) + " sent no matching reply to " +
-                         Label(request.kind) + " from " +
-                         NodeText(request.from) + " with operation " +
-                         std::to_string(request.number) + " for " +
-                         KeyText(request.key->name) +
-                         (request.set != nullptr ? " with " + Text(*request.set)
-                                                 : ""),
+                     Format("{} sent no matching reply to {} from {} with "
+                            "operation {} for {}{}",
+                            NodeText(request.node), Label(request.kind),
+                            NodeText(request.from), request.number,
+                            KeyText(request.key->name),
+                            request.set != nullptr
+                                ? " with " + Text(*request.set)
+                                : ""),
                      Harm::None,
                      request.node,
                      {},

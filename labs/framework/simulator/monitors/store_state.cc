@@ -135,7 +135,7 @@ bool IsForward(message_kind kind)
 
 std::string NodeText(node_id node)
 {
-    return "n" + std::to_string(node);
+    return Format("n{}", node);
 }
 
 std::string Label(message_kind kind)

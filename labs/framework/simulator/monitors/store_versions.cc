@@ -61,21 +61,21 @@ class VersionRules : public StoreRules
             return;
         if (put.version != nullptr)
             state_.Break({"a put that was rejected never takes effect",
-                          NodeText(node) + " rejected " + state_.NameOf(put) +
-                              " with " + CodeName(code) + ", but " +
-                              NodeText(put.coordinator) +
-                              " has already created its version " +
-                              Text(*put.version, state_.dotted),
+                          Format("{} rejected {} with {}, but {} has already "
+                                 "created its version {}",
+                                 NodeText(node), state_.NameOf(put),
+                                 CodeName(code), NodeText(put.coordinator),
+                                 Text(*put.version, state_.dotted)),
                           Harm::Unsafe,
                           node,
                           {put.op}});
         if (put.context && !StoreState::IsLarge(key) && !HasMaxCounter(key))
             state_.Break({"a put is rejected only if its context is invalid or "
                           "it exceeds a limit",
-                          NodeText(node) + " rejected " + state_.NameOf(put) +
-                              " with " + CodeName(code) + ", but its context " +
-                              Text(*put.context) +
-                              " is valid and the key's set is small",
+                          Format("{} rejected {} with {}, but its context {} "
+                                 "is valid and the key's set is small",
+                                 NodeText(node), state_.NameOf(put),
+                                 CodeName(code), Text(*put.context)),
                           Harm::None,
                           node,
                           {put.op}});
@@ -140,17 +140,16 @@ class VersionRules : public StoreRules
 
         if (!Includes(set, read))
             Fail("a put supersedes all versions that its context covers", put,
-                 ", whose context is " + Text(read.clock) +
-                     ", but the resulting set " + Text(set) + " " +
-                     ShortfallText(set, read),
+                 Format(", whose context is {}, but the resulting set {} {}",
+                        Text(read.clock), Text(set), ShortfallText(set, read)),
                  Harm::Unsafe);
         if (put.handler == state_.handler && !Includes(set, held))
             Fail(state_.lab4 ? "a put is applied to the node's own set merged "
                                "with all its hints for the key"
                              : "a put is applied to the node's whole set",
                  put,
-                 " while it held " + Text(held) + ", but the resulting set " +
-                     Text(set) + " " + ShortfallText(set, held),
+                 Format(" while it held {}, but the resulting set {} {}",
+                        Text(held), Text(set), ShortfallText(set, held)),
                  Harm::Unsafe, MissingPuts(key, set, held));
     }
 };

@@ -70,8 +70,7 @@ class Deadlines : public Monitor
 
         if (!open_.empty() &&
             until_us - open_.front().since_us > limit_ms * 1000)
-            Fail(open_.front(),
-                 "had no reply after " + std::to_string(limit_ms) + " ms",
+            Fail(open_.front(), Format("had no reply after {} ms", limit_ms),
                  open_.front().event);
     }
 
@@ -123,8 +122,7 @@ class Deadlines : public Monitor
         if (code == DYN_EUNAVAILABLE && !may_fail_early_ &&
             ms + kTimingSlackMs < config_.give_up_ms)
             Fail(*found,
-                 "failed with DYN_EUNAVAILABLE after only " +
-                     std::to_string(ms) + " ms",
+                 Format("failed with DYN_EUNAVAILABLE after only {} ms", ms),
                  cluster_.LatestEvent());
         open_.erase(found);
     }
@@ -139,9 +137,9 @@ class Deadlines : public Monitor
     void Fail(const OpenRequest &request, const std::string &outcome,
               uint64_t at)
     {
-        const std::string seen = " at " + At(request.event) + " and " +
-                                 outcome + ", but give_up_ms is " +
-                                 std::to_string(config_.give_up_ms);
+        const std::string seen =
+            Format(" at {} and {}, but give_up_ms is {}", At(request.event),
+                   outcome, config_.give_up_ms);
 
         if (request.op >= 0)
             cluster_.Break(
@@ -156,9 +154,10 @@ class Deadlines : public Monitor
         cluster_.Break(
             {"a forwarded put that cannot complete fails with DYN_EUNAVAILABLE "
              "give_up_ms after it first arrived",
-             "the put that " + NodeName(request.forwarder) +
-                 " forwarded with operation " + std::to_string(request.number) +
-                 " first reached " + NodeName(request.node) + seen,
+             Format("the put that {} forwarded with operation {} first reached "
+                    "{}{}",
+                    NodeName(request.forwarder), request.number,
+                    NodeName(request.node), seen),
              Harm::None,
              request.node,
              {},

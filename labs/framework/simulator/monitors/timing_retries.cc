@@ -151,14 +151,14 @@ class Retries : public Monitor
         cluster_.Break(
             {"a node keeps retrying while it waits for replies, because any "
              "message may have been lost",
-             NodeName(node) + " is still working on " +
-                 (forwarder == 0
-                      ? Name(cluster_.Operations()[number])
-                      : "the put that " + NodeName(forwarder) + " forwarded") +
-                 ", but sent no request for " + Quoted(name) + " in the " +
-                 std::to_string(MaxPauseUs(key) / 1000) + " ms after " +
-                 At(key.sent_event) + "; retry_ms is " +
-                 std::to_string(config_.retry_ms),
+             Format("{} is still working on {}, but sent no request for {} in "
+                    "the {} ms after {}; retry_ms is {}",
+                    NodeName(node),
+                    forwarder == 0
+                        ? Name(cluster_.Operations()[number])
+                        : "the put that " + NodeName(forwarder) + " forwarded",
+                    Quoted(name), MaxPauseUs(key) / 1000, At(key.sent_event),
+                    config_.retry_ms),
              Harm::None, node, ops, key.sent_event});
     }
 };

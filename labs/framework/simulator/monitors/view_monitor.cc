@@ -107,11 +107,11 @@ class ViewMonitor : public Monitor
     {
         if (m.kind != MESSAGE_VIEW)
             return;
-        const std::string sent = "sent node " + std::to_string(to) + " a view";
+        const std::string sent = Format("sent node {} a view", to);
 
         if (const auto change = Unstored(node, View(m.view)))
             Break(node, "a node stores its view before it sends it",
-                  sent + " with " + *change + ", which it has not stored");
+                  Format("{} with {}, which it has not stored", sent, *change));
         if (const auto change = MissingChange(stored_[node], View(m.view)))
             Break(node,
                   "a node's view contains every change that the node has "
@@ -158,8 +158,7 @@ class ViewMonitor : public Monitor
     void Break(node_id node, const std::string &rule, const std::string &action,
                Harm harm = Harm::Unsafe)
     {
-        cluster_.Break(
-            {rule, "node " + std::to_string(node) + " " + action, harm, node});
+        cluster_.Break({rule, Format("node {} {}", node, action), harm, node});
     }
 
     const std::string key_ = {static_cast<char>(GOSSIP_VIEW_KEY)};

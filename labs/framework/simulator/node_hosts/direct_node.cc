@@ -105,8 +105,8 @@ class DirectNode : public NodeHost
         node_ = nullptr;
         if (direct_heap_held(heap_) > 0)
             throw Violation{ViolationKind::Leak, "",
-                            std::to_string(direct_heap_held(heap_)) +
-                                " blocks had not been freed"};
+                            Format("{} blocks had not been freed",
+                                   direct_heap_held(heap_))};
     }
 
   private:

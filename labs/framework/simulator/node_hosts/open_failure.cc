@@ -24,8 +24,8 @@ std::string DescribeOpenFailure(const NodeSetup &setup, int code,
         return text + "; its last note was: " +
                Printable(std::string(View(note->bytes)));
     if (code == DYN_ETODO)
-        return text + ": the program \"" + setup.program +
-               "\" is not fully implemented yet";
+        return Format("{}: the program \"{}\" is not fully implemented yet",
+                      text, setup.program);
     return text;
 }
 

@@ -19,7 +19,7 @@ std::string FormatSetting(const std::string &name,
 
     for (const uint64_t number : numbers)
         list += (list.empty() ? "" : ",") + std::to_string(number);
-    return " " + name + " " + list;
+    return Format(" {} {}", name, list);
 }
 
 [[noreturn]] void RejectSetting(const std::string &name)

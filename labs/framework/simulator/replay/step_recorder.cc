@@ -63,34 +63,34 @@ void StepRecorder::Start(node_id node, uint32_t incarnation, uint64_t seed)
 void StepRecorder::Link(node_id from, node_id to, bool cut)
 {
     const std::string start =
-        (cut ? "cut " : "reconnect ") + std::to_string(from) + " to ";
+        Format("{}{} to ", cut ? "cut " : "reconnect ", from);
 
     if (from == to)
         return;
     if (!entries_.empty() && entries_.back().time_us == now_us_ &&
         entries_.back().line.starts_with(start))
-        entries_.back().line += " " + std::to_string(to);
+        entries_.back().line += Format(" {}", to);
     else
         Add(Kind::Action, start + std::to_string(to));
 }
 
 void StepRecorder::Postpone(const std::string &description, uint64_t us)
 {
-    Add(Kind::Action, "postpone " + description + " by " +
-                          NemesisMs(std::min(us, kMaxStepUs)));
+    Add(Kind::Action, Format("postpone {} by {}", description,
+                             NemesisMs(std::min(us, kMaxStepUs))));
 }
 
 void StepRecorder::Invoke(const std::function<bool(int op)> &is_pending)
 {
     const Operation &operation = history_.back();
     const std::string base =
-        operation.client < 0 ? "test" : "c" + std::to_string(operation.client);
+        operation.client < 0 ? "test" : Format("c{}", operation.client);
     std::string client = base;
     std::optional<int> last_get;
 
     // A scenario's client has one pending operation at a time.
     for (int i = 2; last_op_.count(client) && is_pending(last_op_[client]); i++)
-        client = base + "-" + std::to_string(i);
+        client = Format("{}-{}", base, i);
     last_op_[client] = operation.id;
     clients_.push_back(client);
     for (const Operation &get : history_)
@@ -106,8 +106,7 @@ void StepRecorder::Invoke(const std::function<bool(int op)> &is_pending)
     const std::string request =
         operation.is_put ? " put " + key + " " + ScriptWord(operation.value)
                          : " get " + key;
-    Add(Kind::Handler,
-        client + request + " at " + std::to_string(operation.node));
+    Add(Kind::Handler, Format("{}{} at {}", client, request, operation.node));
 }
 
 void StepRecorder::CountEffects(size_t count)
@@ -117,15 +116,15 @@ void StepRecorder::CountEffects(size_t count)
 
 void StepRecorder::Crash(node_id node, size_t kept)
 {
-    Add(Kind::Action, "crash " + std::to_string(node) +
-                          (kept > 0 ? " keep " + std::to_string(kept) : ""));
+    Add(Kind::Action,
+        Format("crash {}{}", node, kept > 0 ? Format(" keep {}", kept) : ""));
 }
 
 void StepRecorder::CrashInHandler()
 {
     if (too_long_)
         return;
-    entries_.back().line += " after " + std::to_string(effects_);
+    entries_.back().line += Format(" after {}", effects_);
     entries_.back().event = entries_[handler_].event;
     std::rotate(entries_.begin() + static_cast<std::ptrdiff_t>(handler_),
                 entries_.end() - 1, entries_.end());
@@ -157,7 +156,7 @@ void StepRecorder::Expect(int op, const std::string &outcome)
                        (history_[op].returned != kNever || !is_last);
 
     if (waits && last_op_[clients_[op]] == op)
-        ending_ = "finish " + clients_[op] + "\nexpect " + outcome + "\n";
+        ending_ = Format("finish {}\nexpect {}\n", clients_[op], outcome);
     else if (is_last)
         ending_ = "expect " + outcome + "\n";
 }
@@ -179,8 +178,8 @@ void StepRecorder::ExpectRecovery()
 
 std::string StepRecorder::Header() const
 {
-    std::string text = "cluster program " + setup_.program + " nodes " +
-                       std::to_string(setup_.nodes);
+    std::string text =
+        Format("cluster program {} nodes {}", setup_.program, setup_.nodes);
 
     // A `first` setting would enable gossip, even with the value 0.
 #define CONFIG_VALUE(name, least, most, usual, help)                           \

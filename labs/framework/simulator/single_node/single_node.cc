@@ -27,9 +27,8 @@ SingleNode::SingleNode(Trial &t, const NodeSetup &setup, Entries stored,
     trace_.Record(t.Tracing());
     if (trace_.On())
         BeginTrace(&trace_,
-                   t.TraceHead() +
-                       ",\"tested\":" + std::to_string(setup_.self) +
-                       (is_relayed ? ",\"relayed\":true" : ""),
+                   Format("{},\"tested\":{}{}", t.TraceHead(), setup_.self,
+                          is_relayed ? ",\"relayed\":true" : ""),
                    setup_, setup_.members);
     t.AtEnd(ReuseCrashedHosts);
     Open();
@@ -118,9 +117,9 @@ SentMessages SingleNode::ApplyAndDeliver(const Effects &effects)
 
         self_messages_.pop_front();
         if (delivered == kMaxSelfMessages)
-            t_.Fail("a node eventually stops sending messages to itself",
-                    "the node sent itself " + std::to_string(delivered) +
-                        " messages in a row");
+            t_.Fail(
+                "a node eventually stops sending messages to itself",
+                Format("the node sent itself {} messages in a row", delivered));
         Log("recv", setup_.self)
             .Number("from", setup_.self)
             .Number("m", number);
@@ -188,11 +187,9 @@ SentMessages SingleNode::ApplyEffects(const Effects &effects)
     if (effect_bytes_ > 2 * kMaxRetainedBytes +
                             polls_ * kEffectsPerPoll * kBytesPerEffect ||
         trace_.CountedBytes() > kMaxTraceBytes)
-        t_.Fail(
-            "a node stores and sends a bounded amount of data",
-            "the node's writes and messages add up to " +
-                std::to_string((effect_bytes_ + trace_.CountedBytes()) >> 20) +
-                " MB");
+        t_.Fail("a node stores and sends a bounded amount of data",
+                Format("the node's writes and messages add up to {} MB",
+                       (effect_bytes_ + trace_.CountedBytes()) >> 20));
     if (trace_.On())
         for (const std::string &text : PrintedNotes(host_->TakePrinted()))
             trace_.Debug((now_ms_ - kBeginMs) * 1000, self, text);
@@ -298,10 +295,10 @@ SentMessages SingleNode::FireTimers(uint64_t ms, size_t max_timers)
     for (uint64_t fired = 0; max_timers > 0 && effect_limit_ > 0;
          max_timers--) {
         if (fired > kMaxFirings)
-            t_.Fail("a node's timers fire at a reasonable rate",
-                    "within " + std::to_string(ms) + " ms, more than " +
-                        std::to_string(kMaxFirings) +
-                        " of the node's timers fired");
+            t_.Fail(
+                "a node's timers fire at a reasonable rate",
+                Format("within {} ms, more than {} of the node's timers fired",
+                       ms, kMaxFirings));
         auto next = timers_.end();
 
         for (auto at = timers_.begin(); at != timers_.end(); ++at)
@@ -348,9 +345,9 @@ OwnedMessage SingleNode::Ask(node_id from, const OwnedMessage &message,
     if (const auto reply =
             FindAttemptedReply(Tell(from, message), from, message))
         return *reply;
-    t_.Fail(rule, "the node sent " + NodeName(from) + " no reply to \"" +
-                      message_label(message.kind) + "\" for " +
-                      Quoted(message.key));
+    t_.Fail(rule,
+            Format("the node sent {} no reply to \"{}\" for {}", NodeName(from),
+                   message_label(message.kind), Quoted(message.key)));
 }
 
 std::optional<int> SingleNode::SendCommand(node_id who, uint32_t weight)
@@ -372,8 +369,7 @@ SentMessages SingleNode::Get(const std::string &key)
     client_request.key = Slice(key);
     const std::string bytes = RequestBytes(client_request);
     Log("note", setup_.self)
-        .Whole("text",
-               kClientRequest + std::string("get \"") + TraceBytes(key) + "\"")
+        .Whole("text", Format("{}get \"{}\"", kClientRequest, TraceBytes(key)))
         .Number("request", requests_ + 1);
     return Settle(
         host_->Request(now_ms_, received_.Add(++requests_), Slice(bytes)));
@@ -388,8 +384,8 @@ SentMessages SingleNode::Put(const std::string &key, const std::string &value)
     client_request.value = Slice(value);
     const std::string bytes = RequestBytes(client_request);
     Log("note", setup_.self)
-        .Whole("text", kClientRequest + std::string("put \"") +
-                           TraceBytes(key) + "\" \"" + TraceBytes(value) + "\"")
+        .Whole("text", Format("{}put \"{}\" \"{}\"", kClientRequest,
+                              TraceBytes(key), TraceBytes(value)))
         .Number("request", requests_ + 1);
     return Settle(
         host_->Request(now_ms_, received_.Add(++requests_), Slice(bytes)));
@@ -539,12 +535,9 @@ void ExpectOpenValidatesConfig(Trial &t, const NodeSetup &good)
     expect(DYN_EINVAL, "in which self is not a member",
            [](NodeSetup *s) { s->self = 9; });
     expect(DYN_EINVAL, "whose members are not in ascending order",
-           [](NodeSetup *s) {
-               s->members = {1, 3, 2, 4};
-           });
-    expect(DYN_EINVAL, "that lists a member twice", [](NodeSetup *s) {
-        s->members = {1, 2, 2, 4};
-    });
+           [](NodeSetup *s) { s->members = {1, 3, 2, 4}; });
+    expect(DYN_EINVAL, "that lists a member twice",
+           [](NodeSetup *s) { s->members = {1, 2, 2, 4}; });
     expect(DYN_EINVAL, "whose ring has no tokens",
            [](NodeSetup *s) { s->ring.tokens = 0; });
 }

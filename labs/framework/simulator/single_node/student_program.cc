@@ -165,12 +165,12 @@ void StudentProgram::Handle(const std::string &text,
     ignored_reply_.clear();
     ApplyEffects(AnswerBytes(t_.Host().Call(text, function, arguments), 1),
                  served, sent);
-    t_.Host().Answered(
-        "sends " + std::to_string(sent->size() - sent_before) + " messages" +
-        (before || !served->replied
-             ? ""
-             : ", replies to the client with " + CodeText(*served->replied)) +
-        ignored_reply_);
+    t_.Host().Answered(Format(
+        "sends {} messages{}{}", sent->size() - sent_before,
+        before || !served->replied
+            ? ""
+            : ", replies to the client with " + CodeText(*served->replied),
+        ignored_reply_));
 }
 
 StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
@@ -190,9 +190,9 @@ StudentProgram::Questions StudentProgram::BeginGets(const std::string &key,
     req.kind = REQUEST_GET;
     req.key = Slice(key);
     const json bytes = Binary(RequestBytes(req));
-    t_.Host().Remark(count == 1 ? "client request: get " + key
-                                : std::to_string(count) +
-                                      " client requests: get " + key);
+    t_.Host().Remark(count == 1
+                         ? "client request: get " + key
+                         : Format("{} client requests: get {}", count, key));
     is_quiet_ = true;
     for (int i = 0; i < count; i++) {
         std::vector<Sent> sent;
@@ -217,13 +217,12 @@ StudentProgram::GetFromAllReplicas(const std::string &key,
     std::map<node_id, std::string> sets; // of the replicas that have replied
     const auto expect_waiting = [&](size_t answered) {
         if (served.replied)
-            t_.Fail("a get waits for the replies of R replicas (N=" +
-                        std::to_string(setup_.n) +
-                        ", R=" + std::to_string(setup_.r) +
-                        ", W=" + std::to_string(setup_.w) + ")",
-                    "the node returned " + CodeText(*served.replied) +
-                        " to the client after " + std::to_string(answered) +
-                        (answered == 1 ? " reply" : " replies"));
+            t_.Fail(Format("a get waits for the replies of R replicas (N={}, "
+                           "R={}, W={})",
+                           setup_.n, setup_.r, setup_.w),
+                    Format("the node returned {} to the client after {} {}",
+                           CodeText(*served.replied), answered,
+                           answered == 1 ? "reply" : "replies"));
     };
     // The trace of an earlier node must not be shown as this get's story.
     t_.KeepRun("", "", 0, t_.NextMoment());
@@ -256,9 +255,8 @@ StudentProgram::Served StudentProgram::Deliver(node_id from,
     Served served;
     std::vector<Sent> sent;
 
-    Handle("node " + std::to_string(from) + " sends \"" +
-               message_label(message.kind) + "\" for operation " +
-               std::to_string(message.operation),
+    Handle(Format("node {} sends \"{}\" for operation {}", from,
+                  message_label(message.kind), message.operation),
            "node_message",
            json::array({now_ms_, from, Binary(BytesOf(message))}), &served,
            &sent);
@@ -324,8 +322,8 @@ void StudentProgram::DeliverAll(std::vector<Sent> sent, bool peers_reply,
             next = peers_reply ? StubReply(one.to, *next) : std::nullopt;
         }
         if (next)
-            Handle("node " + std::to_string(one.to) + " sends \"" +
-                       message_label(next->kind) + "\"",
+            Handle(Format("node {} sends \"{}\"", one.to,
+                          message_label(next->kind)),
                    "node_message",
                    json::array({now_ms_, one.to, Binary(BytesOf(*next))}),
                    served, &sent);
@@ -345,7 +343,7 @@ bool StudentProgram::FireTimer(uint64_t until_ms, Served *served,
     const auto [id, timer] = *next;
     timers_.erase(next);
     now_ms_ = std::max(now_ms_, timer.at_ms);
-    Handle("timer " + std::to_string(id) + " fires", "node_timer",
+    Handle(Format("timer {} fires", id), "node_timer",
            json::array({now_ms_, id, timer.kind, timer.arg}), served, sent);
     return true;
 }
@@ -460,8 +458,7 @@ void ExpectSurvivesAllocationFailures(
                      CodeName(*code));
         };
 
-        FailEachAllocation(
-            t, [&] { code = serve().replied; }, check);
+        FailEachAllocation(t, [&] { code = serve().replied; }, check);
         t.ExpectCode(DYN_OK, serve().replied.value_or(DYN_EUNAVAILABLE),
                      "the next request, once memory is available again,");
     }

@@ -21,13 +21,12 @@ namespace
     std::string text = "usage: " + program;
 
     for (const NumberFlag &flag : flags)
-        text += " [--" + flag.name + "=" +
-                (flag.max == UINT64_MAX ? "K"
-                                        : std::to_string(flag.min) + ".." +
-                                              std::to_string(flag.max)) +
-                "]";
+        text += Format(" [--{}={}]", flag.name,
+                       flag.max == UINT64_MAX
+                           ? "K"
+                           : Format("{}..{}", flag.min, flag.max));
     if (!more.empty())
-        text += "\n       " + program + " " + more;
+        text += Format("\n       {} {}", program, more);
     std::fprintf(stderr, "%s\n", text.c_str());
     std::exit(2);
 }
@@ -83,8 +82,8 @@ int PrintFigures(const std::function<std::string()> &measure,
     try {
         std::printf("%s", measure().c_str());
     } catch (const Violation &violation) {
-        StopFigures(code + " fails: " + violation.seen + ". " + command +
-                    " gives more details.");
+        StopFigures(Format("{} fails: {}. {} gives more details.", code,
+                           violation.seen, command));
     } catch (const std::exception &error) {
         StopFigures(std::string(error.what()) + ".");
     }

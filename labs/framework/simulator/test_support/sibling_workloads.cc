@@ -144,10 +144,8 @@ static bool RunWithCrash(Trial &t, const Setup &setup, bool is_put,
     const uint64_t wait_ms = 3 * setup.retry_ms;
     // All writes survive. Losing the last write is equivalent to crashing
     // before it.
-    const Nemesis crash =
-        ParseNemesis("at 0 crash " + std::to_string(IdOf(victim)) + " after " +
-                         std::to_string(effects) + " keep 1000",
-                     "");
+    const Nemesis crash = ParseNemesis(
+        Format("at 0 crash {} after {} keep 1000", IdOf(victim), effects), "");
     World world(t, setup);
     const auto get = [&](uint32_t node) {
         const int op = world.BeginGet(node, "x");

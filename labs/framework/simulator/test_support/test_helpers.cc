@@ -225,9 +225,8 @@ void ExpectFound(World *world, int op, const std::optional<std::string> &value,
     world->Break(rule,
                  DescribeResult(get) + "; expected " + Outcome(expected) +
                      (value && get.values.size() == 1
-                          ? " (" + std::to_string(get.values[0].size()) +
-                                " bytes, expected " +
-                                std::to_string(value->size()) + ")"
+                          ? Format(" ({} bytes, expected {})",
+                                   get.values[0].size(), value->size())
                           : ""),
                  {op});
 }

@@ -14,7 +14,7 @@ std::string SetText(slice bytes)
     if (bytes.size == 0)
         return "none";
     return VersionSetText(View(bytes))
-        .value_or(std::to_string(bytes.size) + " bytes (not a valid set)");
+        .value_or(Format("{} bytes (not a valid set)", bytes.size));
 }
 
 std::optional<std::string> ShortSetText(std::string_view bytes)
@@ -65,15 +65,15 @@ StaleReplica DescribeStaleReplica(const std::string &key, bool dotted,
         }
     // The sets are equal, too large to compare, or differ in some other way.
     const std::string &own = sets.at(suspect);
-    const std::string text = NodeName(suspect) + " holds " +
-                             (own.empty() ? "nothing" : SetText(Slice(own))) +
-                             " for " + KeyText(key);
+    const std::string text =
+        Format("{} holds {} for {}", NodeName(suspect),
+               own.empty() ? "nothing" : SetText(Slice(own)), KeyText(key));
 
     for (const auto &[holder, bytes] : sets)
         if (bytes != own)
             return {suspect, holder,
-                    text + ", but " + NodeName(holder) + " holds " +
-                        SetText(Slice(bytes))};
+                    Format("{}, but {} holds {}", text, NodeName(holder),
+                           SetText(Slice(bytes)))};
     return {suspect, {}, text + ", and no other reachable owner has more"};
 }
 

@@ -1,8 +1,8 @@
 #include "simulator/trace_log.h"
 
+#include "judge/support/format.h"
 #include "trace/format.h"
 
-#include <cstdio>
 #include <sstream>
 
 namespace judge
@@ -11,17 +11,14 @@ namespace judge
 std::string TraceNote(std::string_view bytes)
 {
     std::string text;
-    char code[8];
 
     for (const char c : bytes) {
         const auto byte = static_cast<unsigned char>(c);
 
-        if (byte >= 0x20 && byte < 0x7f && c != '\\') {
+        if (byte >= 0x20 && byte < 0x7f && c != '\\')
             text += c;
-        } else {
-            std::snprintf(code, sizeof code, "\\x%02x", byte);
-            text += code;
-        }
+        else
+            text += Format("\\x{:02x}", byte);
     }
     return text;
 }
@@ -31,7 +28,7 @@ std::string TraceBytes(std::string_view bytes)
     std::string text = TraceNote(bytes.substr(0, kTracedBytes));
 
     if (bytes.size() > kTracedBytes)
-        text += "...(" + std::to_string(bytes.size()) + " bytes)";
+        text += Format("...({} bytes)", bytes.size());
     return text;
 }
 
@@ -47,16 +44,14 @@ std::vector<std::string> PrintedNotes(const std::string &printed)
         if (++lines < kLines)
             notes.push_back(kPrints + line.substr(0, kBytes));
     if (lines >= kLines)
-        notes.push_back(kPrints +
-                        ("and " + std::to_string(lines - kLines + 1)) +
-                        " more lines");
+        notes.push_back(
+            Format("{}and {} more lines", kPrints, lines - kLines + 1));
     return notes;
 }
 
 std::string JsonString(std::string_view text)
 {
     std::string out = "\"";
-    char code[8];
 
     for (const char c : text) {
         const auto byte = static_cast<unsigned char>(c);
@@ -65,8 +60,7 @@ std::string JsonString(std::string_view text)
             out += '\\';
             out += c;
         } else if (byte < 0x20 || byte >= 0x7f) {
-            std::snprintf(code, sizeof code, "\\u%04x", byte);
-            out += code;
+            out += Format("\\u{:04x}", byte);
         } else {
             out += c;
         }
@@ -113,8 +107,7 @@ TraceLog::Line &TraceLog::Line::Whole(const char *name, std::string_view value)
 TraceLog::Line &TraceLog::Line::Version(const char *name, const version &value)
 {
     if (text_ != nullptr)
-        *Name(name).text_ += "\"" + std::to_string(value.counter) + "." +
-                             std::to_string(value.writer) + "\"";
+        *Name(name).text_ += Format("\"{}.{}\"", value.counter, value.writer);
     return *this;
 }
 

@@ -27,8 +27,8 @@ std::string Truncate(const std::string &words)
 
     return words.size() <= kMaxLength
                ? words
-               : words.substr(0, kMaxLength) + "...(" +
-                     std::to_string(words.size()) + " bytes)";
+               : Format("{}...({} bytes)", words.substr(0, kMaxLength),
+                        words.size());
 }
 
 // Formats a range name as a list of numbers, such as "1,2,5".
@@ -58,8 +58,8 @@ std::string PathText(std::string_view path)
 std::string DecodedOrSize(const DecodedText &text, slice bytes,
                           const char *noun)
 {
-    return Truncate(text.value_or(std::to_string(bytes.size) +
-                                  " bytes (not a valid " + noun + ")"));
+    return Truncate(
+        text.value_or(Format("{} bytes (not a valid {})", bytes.size, noun)));
 }
 
 // The sizes of the header and of each change in an encoded view (view.h).
@@ -88,10 +88,10 @@ std::string MembersText(std::string_view view)
         else
             members.erase(NumberAt(view, at + 12, 4));
     for (const uint64_t member : members)
-        text += " " + std::to_string(member);
+        text += Format(" {}", member);
     const size_t count = (view.size() - kViewHead) / kViewChange;
-    return text + ", after " + std::to_string(count) +
-           (count == 1 ? " change" : " changes");
+    return Format("{}, after {} {}", text, count,
+                  count == 1 ? "change" : "changes");
 }
 
 } // namespace
