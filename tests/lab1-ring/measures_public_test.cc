@@ -115,7 +115,7 @@ GRADED_PROPERTY(LoadImbalance, CountsNodesBeyondThreshold, 30,
     const auto is_borderline = [&](double load) {
         return std::abs(std::abs(load - mean) / mean - threshold) < 1e-5;
     };
-    while (std::any_of(loads.begin(), loads.end(), is_borderline))
+    while (std::ranges::any_of(loads, is_borderline))
         threshold += 1e-4;
     for (const double load : loads)
         out += std::abs(load - mean) >= threshold * mean;

@@ -109,7 +109,7 @@ std::vector<std::pair<Position, node_id>> RingModel::Tokens() const
     for (const auto &[node, member] : members_)
         for (const Position &at : member.tokens)
             tokens.push_back({at, node});
-    std::sort(tokens.begin(), tokens.end());
+    std::ranges::sort(tokens);
     return tokens;
 }
 

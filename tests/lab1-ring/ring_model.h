@@ -48,7 +48,7 @@ class RingModel
     Nodes Members() const;
     bool Has(node_id node) const
     {
-        return members_.count(node) > 0;
+        return members_.contains(node);
     }
 
     // Returns the walk of a position, which lists all members in order. The

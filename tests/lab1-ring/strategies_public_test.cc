@@ -127,7 +127,7 @@ void CheckMoves(Trial &t, const TableChange &change)
 
     // Otherwise a ring that never moves a partition would pass.
     for (const node_id member : model.Members())
-        t.Expect(owned.count(member) > 0, "every member owns a partition",
+        t.Expect(owned.contains(member), "every member owns a partition",
                  Format("node {} owns none", member));
     for (size_t p = 0; p < before.size() && p < after.size(); p++)
         moved += before[p] != after[p] && before[p] != node && after[p] != node;

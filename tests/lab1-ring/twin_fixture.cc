@@ -25,7 +25,7 @@ void CheckQuotas(Trial &t, const RingModel &model, const Nodes &owners,
         t.Expect(model.Has(node), "only members own partitions",
                  Format("node {} owns {} but is not a member", node, count));
     for (const auto &[node, quota] : model.Quotas()) {
-        const uint64_t count = counts.count(node) ? counts.at(node) : 0;
+        const uint64_t count = counts.contains(node) ? counts.at(node) : 0;
         const uint64_t min = std::max(quota.least, slack + 1) - slack,
                        max = quota.most + slack;
 
@@ -58,14 +58,14 @@ Position AvoidTokens(const RingModel &model, Position at)
     const auto is_close = [&](const auto &token) {
         return token.first.hi == at.hi;
     };
-    const auto close = std::find_if(tokens.begin(), tokens.end(), is_close);
+    const auto close = std::ranges::find_if(tokens, is_close);
     // Stay on the same side of the token, so that both sides are tested.
     const bool is_after = close != tokens.end() && close->first < at;
 
-    while (std::any_of(tokens.begin(), tokens.end(), is_close))
+    while (std::ranges::any_of(tokens, is_close))
         at.hi = is_after ? at.hi + 1 : at.hi - 1;
     at = AvoidWrap(model, {at})[0];
-    while (std::any_of(tokens.begin(), tokens.end(), is_close))
+    while (std::ranges::any_of(tokens, is_close))
         at.hi++;
     return at;
 }
@@ -436,7 +436,7 @@ Nodes Missing(const Nodes &from, const Nodes &in)
     Nodes missing;
 
     for (const node_id node : from)
-        if (std::find(in.begin(), in.end(), node) == in.end())
+        if (!std::ranges::contains(in, node))
             missing.push_back(node);
     return missing;
 }

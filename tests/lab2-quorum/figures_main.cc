@@ -65,7 +65,7 @@ json Percentiles(std::vector<uint64_t> us)
 {
     json list = json::array();
 
-    std::sort(us.begin(), us.end());
+    std::ranges::sort(us);
     for (const double part : kPercentiles) {
         const auto index =
             static_cast<size_t>(part * static_cast<double>(us.size()) + 0.5);

@@ -27,13 +27,12 @@ GRADED_TEST(MaskingChoose, DistinguishesSimilarReplies,
 {
     t.Guards(Harm::Unsafe);
     for (const auto &[first, second] : SimilarValues()) {
-        const auto differ = std::mismatch(first.begin(), first.end(),
-                                          second.begin(), second.end());
+        const auto differ = std::ranges::mismatch(first, second);
 
         t.Host().Remark(Format(
             "the next values have {} and {}, and first differ at index {}",
             first.size(), Count(second.size(), "byte"),
-            differ.first - first.begin()));
+            differ.in1 - first.begin()));
         CompareChoice(t,
                       {ReplyOf(1, {1, 1}, first), ReplyOf(2, {1, 1}, second)},
                       /*f=*/1);

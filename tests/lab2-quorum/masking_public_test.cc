@@ -255,7 +255,7 @@ void ExpectPutsIgnoreForgeries(Trial &t, Setup setup)
                      "a put adopted a forged counter close to 2^64");
             if (liars.size() < setup.f)
                 liars.insert(to);
-            if (liars.count(to) > 0)
+            if (liars.contains(to))
                 reply.version = {kForged, 1};
             put.Deliver(to, reply);
         });

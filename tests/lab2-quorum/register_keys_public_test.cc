@@ -47,7 +47,7 @@ void ExpectHoldsAll(Trial &t, SingleNode *node, node_id from,
             if (message.kind == ReplyKindOf(kind))
                 replies[message.key] = message;
         for (const auto &[key, copy] : copies) {
-            if (replies.count(key) == 0)
+            if (!replies.contains(key))
                 t.Fail("a replica replies to a request immediately",
                        "the node sent no reply for the key " + Quoted(key));
             ExpectReports(t, replies[key], copy);

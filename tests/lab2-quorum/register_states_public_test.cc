@@ -76,15 +76,14 @@ class ScheduledGet
 
         for (const node_id replica : ids_)
             counters.push_back(replicas_.CopyOf(replica).stamp.counter);
-        std::sort(counters.begin(), counters.end());
+        std::ranges::sort(counters);
         return counters[1];
     }
 
     void Collect(const SentMessages &sent)
     {
         for (const auto &[to, message] : sent)
-            if (IsRegisterRequest(message) &&
-                std::count(ids_.begin(), ids_.end(), to) > 0)
+            if (IsRegisterRequest(message) && std::ranges::contains(ids_, to))
                 pending_.emplace_back(to, message);
     }
 

@@ -37,7 +37,7 @@ void RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
     for (const node_id id : ids)
         replicas.Store(id, id == ids[holder] ? special : common);
     op.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
-        if (reachable.count(to) > 0 && !op.result)
+        if (reachable.contains(to) && !op.result)
             op.Deliver(to, replicas.Reply(to, request));
         if (is_put)
             op.ExpectVersionAbove(t, special.stamp);
@@ -85,7 +85,8 @@ void ExpectWaitsFor(Trial &t, const Setup &setup, const Phase &phase,
         vote = ReplyTo(request);
         if (voters.size() + 1 < needed)
             voters.insert(to);
-        for (int copy = 0; copy < 2 && voters.count(to) && !op.result; copy++)
+        for (int copy = 0; copy < 2 && voters.contains(to) && !op.result;
+             copy++)
             op.Deliver(to, replicas.Reply(to, request));
     });
     if (vote && !op.result)

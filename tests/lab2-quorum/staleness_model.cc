@@ -50,7 +50,7 @@ void CompareDistributions(Trial &t, const std::string &what,
     for (const uint64_t time : seen)
         counts[time]++;
     for (const auto &[time, count] : counts)
-        t.Expect(expected.count(time) > 0,
+        t.Expect(expected.contains(time),
                  what + " is a value that can result from some combination of "
                         "the samples",
                  Format("{} us, {} times, but no combination of the samples "
@@ -85,9 +85,8 @@ staleness_outcome OutcomeOf(const quorum_sizes &sizes,
     }
     outcome.put_us = TimeOfNthArrival(acks, sizes.w);
     outcome.get_us = TimeOfNthArrival(answers, sizes.r);
-    std::stable_sort(order.begin(), order.end(), [&](size_t a, size_t b) {
-        return answers[a] < answers[b];
-    });
+    std::ranges::stable_sort(
+        order, [&](size_t a, size_t b) { return answers[a] < answers[b]; });
     order.resize(sizes.r);
 
     // A get can first become fresh only at time 0, or at a start time for which
@@ -99,7 +98,7 @@ staleness_outcome OutcomeOf(const quorum_sizes &sizes,
         if (of.write_us > asked)
             candidates.push_back(of.write_us - asked);
     }
-    std::sort(candidates.begin(), candidates.end());
+    std::ranges::sort(candidates);
     for (const uint64_t begins : candidates)
         for (const size_t i : order)
             if (outcome.put_us + begins + delays[i].read_us >=

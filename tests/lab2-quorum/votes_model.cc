@@ -54,7 +54,7 @@ std::string ObjectionTo(uint64_t counter,
 
 int VoteModel::Vote(node_id voter, bool yes)
 {
-    if (std::find(voters_.begin(), voters_.end(), voter) == voters_.end())
+    if (!std::ranges::contains(voters_, voter))
         return DYN_ENOENT;
     return votes_.insert({voter, yes}).second ? DYN_OK : DYN_EEXIST;
 }
@@ -81,7 +81,7 @@ std::vector<node_id> VoteModel::Silent() const
     std::vector<node_id> silent;
 
     for (const node_id voter : voters_)
-        if (votes_.count(voter) == 0)
+        if (!votes_.contains(voter))
             silent.push_back(voter);
     return silent;
 }
@@ -129,12 +129,11 @@ void VoteTwin::CompareSilent(size_t capacity)
 
     t_.Expect(count == silent.size(), Format("{} silent voters", silent.size()),
               std::to_string(count));
-    std::sort(silent.begin(), silent.end());
-    std::sort(seen.begin(), seen.end());
-    t_.Expect(
-        std::includes(silent.begin(), silent.end(), seen.begin(), seen.end()),
-        "as many of " + ShowList(silent) + " as fit, in any order",
-        ShowList(seen));
+    std::ranges::sort(silent);
+    std::ranges::sort(seen);
+    t_.Expect(std::ranges::includes(silent, seen),
+              "as many of " + ShowList(silent) + " as fit, in any order",
+              ShowList(seen));
 }
 
 node_id ChooseNode(Trial &t)
@@ -152,7 +151,7 @@ std::vector<node_id> ChooseVoters(Trial &t, size_t min, size_t max)
     while (voters.size() < count) {
         node_id node = ChooseNode(t);
 
-        while (std::find(voters.begin(), voters.end(), node) != voters.end())
+        while (std::ranges::contains(voters, node))
             node++;
         voters.push_back(node);
     }
@@ -225,7 +224,7 @@ void CompareChoice(Trial &t, const std::vector<RegisterReply> &replies,
     const RegisterReply &seen = replies[chosen];
     t.Expect(seen.at.counter == expected.at.counter &&
                  seen.at.writer == expected.at.writer &&
-                 expected.values.count(seen.value) > 0,
+                 expected.values.contains(seen.value),
              description, Format("index {}, {}", chosen, Show(seen)));
 }
 
@@ -243,10 +242,9 @@ void CompareCounter(Trial &t, const std::vector<RegisterReply> &replies,
         Format("masking_counter with replies from {} nodes", counters.size()));
     if (code != DYN_OK || ObjectionTo(seen, counters, f).empty())
         return;
-    const auto expected =
-        std::find_if(counters.begin(), counters.end(), [&](uint64_t each) {
-            return ObjectionTo(each, counters, f).empty();
-        });
+    const auto expected = std::ranges::find_if(counters, [&](uint64_t each) {
+        return ObjectionTo(each, counters, f).empty();
+    });
     t.Fail(Format("{}, the highest counter that {} nodes have reached",
                   *expected, uint64_t{f} + 1),
            Format("{}, which is {}", seen, ObjectionTo(seen, counters, f)));

@@ -292,7 +292,7 @@ GRADED_TEST(Quorum, HandlesAllocationFailure,
     for (const node_id count : {3, 100}) {
         std::vector<node_id> voters(count);
 
-        std::iota(voters.begin(), voters.end(), 1);
+        std::ranges::iota(voters, 1);
         ExpectHandlesAllocationFailures(
             t, "quorum_open",
             [&] { return StudentOpenQuorum(t, voters, count, /*needed=*/2); },

@@ -37,7 +37,7 @@ bool MemoryKeepsGrowing(Trial &t, GetLoad load)
             const std::string key = Format("key{}", keys++);
             const std::vector<node_id> owners = placement.Owners(key, setup.n);
 
-            if (std::count(owners.begin(), owners.end(), kDown) > 0)
+            if (std::ranges::contains(owners, kDown))
                 return key;
         }
     };

@@ -72,9 +72,9 @@ std::optional<Cart> CartOf(const std::string &bytes)
     // the input with the canonical encoding.
     for (const auto &[item, count] : cart)
         if (item.empty() || item.size() > CART_ITEM_MAX || count < 1 ||
-            count > UINT32_MAX ||
-            std::any_of(item.begin(), item.end(),
-                        [](char c) { return c < '!' || c > '~'; }))
+            count > UINT32_MAX || std::ranges::any_of(item, [](char c) {
+                return c < '!' || c > '~';
+            }))
             return std::nullopt;
     if (BytesOf(cart) != bytes)
         return std::nullopt;
@@ -237,7 +237,7 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
             const std::string &item = changes[i].added;
 
             if (Succeeded(put) && Precedes(put, get) &&
-                removed.count(item) == 0 && seen.count(item) == 0)
+                !removed.contains(item) && !seen.contains(item))
                 world.Break("an item that was added stays in the cart until a "
                             "client removes it",
                             Format("{}; '{}' was added by {}", description,
@@ -245,7 +245,7 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
                             {get.id, put.id});
         }
         for (const auto &[item, count] : seen)
-            if (added.count(item) == 0)
+            if (!added.contains(item))
                 world.Break(
                     "the cart contains only items that a client has added",
                     description + "; no client added '" + item + "'", {get.id});

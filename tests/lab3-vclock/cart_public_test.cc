@@ -69,7 +69,7 @@ GRADED_PROPERTY(CartReconcile, MergesAllSiblings, /*cases=*/60,
     t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, values, &cart),
                  "cart_reconcile");
     ExpectSameCart(t, *cart, merged, "the merge of all values");
-    std::reverse(values.begin(), values.end());
+    std::ranges::reverse(values);
     t.ExpectCode(DYN_OK, StudentCart::Reconcile(t, values, &back),
                  "cart_reconcile of the same values in reverse order");
     ExpectSameCart(t, *back, merged, "the merge of all values");

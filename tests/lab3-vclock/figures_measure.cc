@@ -35,7 +35,7 @@ std::set<std::string> Covered(const History &history,
         const std::string value = left.back();
 
         left.pop_back();
-        if (!covered.insert(value).second || puts.count(value) == 0 ||
+        if (!covered.insert(value).second || !puts.contains(value) ||
             !puts[value]->context_of)
             continue;
         const Operation &read = *gets.at(*puts[value]->context_of);
@@ -69,7 +69,7 @@ void Count(const History &history, Measured *sum)
     }
     const std::set<std::string> covered = Covered(history, last);
     for (const Operation &operation : history)
-        sum->lost += operation.is_put && covered.count(operation.value) == 0;
+        sum->lost += operation.is_put && !covered.contains(operation.value);
 }
 
 } // namespace

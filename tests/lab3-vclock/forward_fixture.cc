@@ -29,7 +29,7 @@ ForwardChecker::ForwardChecker(Trial &t, const std::string &program, uint32_t w,
       node_(t, setup_)
 {
     for (const node_id id : members)
-        if (std::count(replicas_.begin(), replicas_.end(), id) == 0)
+        if (!std::ranges::contains(replicas_, id))
             senders_.push_back({id, {}});
 }
 
@@ -160,7 +160,7 @@ void ForwardChecker::RecordMerges(const SentMessages &sent)
                 merge.put = found->second;
         }
         if (merge.put != nullptr && merge.put->unfinished &&
-            std::none_of(merges_.begin(), merges_.end(), [&](const Merge &old) {
+            std::ranges::none_of(merges_, [&](const Merge &old) {
                 return old.to == merge.to && old.operation == merge.operation &&
                        old.put == merge.put;
             }))
@@ -175,7 +175,7 @@ void ForwardChecker::CheckReplies(const SentMessages &sent)
         Put *put = nullptr;
 
         for (Sender &sender : senders_)
-            if (sender.id == to && sender.puts.count(reply.operation) > 0)
+            if (sender.id == to && sender.puts.contains(reply.operation))
                 put = &sender.puts[reply.operation];
         ExpectHarmless(
             put != nullptr && reply.key == kForwardedKey,
@@ -243,7 +243,7 @@ void ForwardChecker::Acknowledge(size_t index)
     // this reply for earlier puts too.
     acknowledged_[merge.to] = std::max(acknowledged_[merge.to], put.version);
     // The node may have sent the put under several operation numbers.
-    if (std::none_of(merges_.begin(), merges_.end(), [&](const Merge &other) {
+    if (std::ranges::none_of(merges_, [&](const Merge &other) {
             return other.to == merge.to && other.put == merge.put;
         }))
         put.acknowledged.insert(merge.to);

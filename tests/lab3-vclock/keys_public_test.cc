@@ -110,7 +110,7 @@ void ExpectEveryKeyRepaired(Trial &t)
         if (to == kStale)
             repaired.insert(merge.key);
     for (const std::string &key : keys)
-        t.Expect(repaired.count(key) > 0,
+        t.Expect(repaired.contains(key),
                  "read repair sends \"a\" to node 2 for each of the keys",
                  "node 2 was not sent the set of " + Quoted(key));
     node.Close();

@@ -237,7 +237,7 @@ void ExpectRejectionFinal(Trial &t, const std::string &program,
     const auto expect_not_in = [&](const std::string &set,
                                    const std::string &where) {
         t.Guards(Harm::Unsafe);
-        if (ValuesOf(set).count(value) > 0)
+        if (ValuesOf(set).contains(value))
             t.Fail(rule, Quoted(value) + " is in " + where);
         t.Guards(Harm::None);
     };
@@ -427,7 +427,7 @@ void ExpectReplicaTruthfulWithoutMemory(Trial &t, const std::string &program)
         const auto values = ValuesOf(reply->versions);
 
         t.Guards(Harm::Unsafe);
-        t.Expect(values.count("a") == 1 && (!stored || values.count(value) > 0),
+        t.Expect(values.count("a") == 1 && (!stored || values.contains(value)),
                  "the set contains every version that the node has "
                  "acknowledged, even if an allocation failed",
                  Format("the node acknowledged the value {}, but it holds {}",

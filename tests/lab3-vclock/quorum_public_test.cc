@@ -129,7 +129,7 @@ void ExpectQuorumsRespected(Trial &t, Setup setup, bool through_replica)
     for (uint32_t i = 0; i < setup.r; i++) {
         const Operation &get = OperationOf(world, first);
 
-        if (std::count(get.values.begin(), get.values.end(), values[i]) == 1)
+        if (std::ranges::count(get.values, values[i]) == 1)
             continue;
         t.Guards(Harm::Unsafe);
         world.Break("a get returns the versions of all replicas that replied",

@@ -62,7 +62,7 @@ GRADED_REAL(RealStore, NoLostWritesWhenProcessesAreKilled,
     const std::vector<node_id> owners = OwnersOf(store, key);
     node_id outsider = 1;
 
-    while (std::count(owners.begin(), owners.end(), outsider) > 0)
+    while (std::ranges::contains(owners, outsider))
         outsider++;
     store.Put(outsider, key, store.RandomValue("a"));
     store.KillAndRestart({outsider, owners[0]});

@@ -276,7 +276,7 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
         repliers.push_back(self);
         t.Guards(Harm::Unsafe);
         for (const std::string &value : written.Values())
-            t.Expect(known[self].count(value) > 0,
+            t.Expect(known[self].contains(value),
                      "read repair keeps the versions that the coordinator "
                      "stored during the get, such as " +
                          Quoted(value),
@@ -285,7 +285,7 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     }
     for (const node_id replica : repliers)
         for (const std::string &value : replies.Values())
-            t.Expect(known[replica].count(value) > 0,
+            t.Expect(known[replica].contains(value),
                      "every replica that replies within retry_ms of the get's "
                      "completion receives the merged set",
                      Format("node {} replied without {} and never received "
@@ -358,7 +358,7 @@ class StaleCoordinator
                     is_merge && to == stale && HasValue(request.versions);
                 // The get may be queued behind the stalled operation, so stop
                 // withholding replies if it does not complete in time.
-                if ((is_merge || stalled_.count(request.operation) > 0) &&
+                if ((is_merge || stalled_.contains(request.operation)) &&
                     (done_ms || ms < 2 * setup.retry_ms))
                     continue;
                 OwnedMessage reply = *EmptyReplyTo(request);
@@ -397,7 +397,7 @@ class StaleCoordinator
     }
     bool HasValue(const std::string &set) const
     {
-        return ValuesOf(set).count(value_) > 0;
+        return ValuesOf(set).contains(value_);
     }
 
     Trial &t_;
@@ -470,7 +470,7 @@ void ExpectWholeSetReplicated(Trial &t)
     const Clock clock = ClockInContext(std::string_view(set).substr(
         std::min<size_t>(4, set.size()),
         BytesOf(model.Context()).size() + sizeof(Digest)));
-    model.Put(read, self, clock.count(self) > 0 ? clock.at(self).time_ms : 0,
+    model.Put(read, self, clock.contains(self) ? clock.at(self).time_ms : 0,
               "a");
     // With other counters in its clock, superseded versions would reappear.
     if (ShowSet(set) != ShowSet(model.Bytes()))

@@ -29,8 +29,7 @@ std::string ListSurplus(const std::string &label, Items items,
                         const Items &others)
 {
     for (const std::string &other : others)
-        if (const auto at = std::find(items.begin(), items.end(), other);
-            at != items.end())
+        if (const auto at = std::ranges::find(items, other); at != items.end())
             items.erase(at);
     return items.empty() ? "" : label + ListItems(items);
 }

@@ -205,7 +205,7 @@ bool ChecksTruncation(Trial &t)
 {
     if (CanTruncate(t))
         return true;
-    if (TheLab().tests.count("Truncation.DropsOldestEntries") > 0)
+    if (TheLab().tests.contains("Truncation.DropsOldestEntries"))
         t.Await("vclock_truncate"); // unless the course omits that part
     return false;
 }
@@ -224,8 +224,8 @@ GRADED_TEST(SiblingsPut, ToleratesClockSkew,
     twin.Add(read, "a");
     twin.Put(read, /*node=*/1, /*time_ms=*/6, "slow", most);
     const std::vector<ClockedVersion> all = twin.set.All();
-    if (std::none_of(all.begin(), all.end(), [](const auto &each) {
-            return each.value == "slow" && each.clock.count(1) > 0;
+    if (std::ranges::none_of(all, [](const auto &each) {
+            return each.value == "slow" && each.clock.contains(1);
         }))
         t.Guards(Harm::Unsafe);
     ExpectVersions(t, all, twin.model, "the set after the put");

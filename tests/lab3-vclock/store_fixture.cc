@@ -168,7 +168,7 @@ SentMessages Carrying(const SentMessages &sent, message_kind kind,
     for (const auto &[to, message] : OfKind(sent, kind))
         if (kind == MESSAGE_FORWARD
                 ? message.value == value
-                : ValuesOf(message.versions).count(value) > 0)
+                : ValuesOf(message.versions).contains(value))
             found.emplace_back(to, message);
     return found;
 }

@@ -108,7 +108,7 @@ GRADED_WORLD(Store, KeepsLaterPutWhenContextIsReused, /*cases=*/1,
     const int found = world.BeginGet(Node(3), "x");
     Await(&world, found, kGetMs);
     const std::vector<std::string> values = OperationOf(world, found).values;
-    const bool both = std::count(values.begin(), values.end(), "earlier") > 0;
+    const bool both = std::ranges::contains(values, "earlier");
     client.ExpectLatest(Node(3), "x",
                         both ? std::vector<std::string>{"earlier", "later"}
                              : std::vector<std::string>{"later"});

@@ -16,9 +16,8 @@ namespace
 
 std::string ShowText(const std::string &text)
 {
-    const bool plain = std::all_of(text.begin(), text.end(), [](char c) {
-        return c >= ' ' && c <= '~' && c != '\'';
-    });
+    const bool plain = std::ranges::all_of(
+        text, [](char c) { return c >= ' ' && c <= '~' && c != '\''; });
 
     return plain && text.size() <= 80 ? "'" + text + "'" : ShowBytes(text);
 }

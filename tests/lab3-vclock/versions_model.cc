@@ -45,7 +45,7 @@ std::vector<std::string> ItemsOf(const Clock &clock)
 // Returns true if some node has a higher counter in `a` than in `b`.
 bool HasMore(const Clock &a, const Clock &b)
 {
-    return std::any_of(a.begin(), a.end(), [&](const auto &pair) {
+    return std::ranges::any_of(a, [&](const auto &pair) {
         return pair.second.counter > CounterOf(b, pair.first);
     });
 }
@@ -214,7 +214,7 @@ std::vector<PutOutcome> OutcomesOfPut(const SiblingsModel &set,
     // the counter does not affect truncation
     clock[node] = {UINT64_MAX, time_ms};
     clock = Truncated(clock, most);
-    if (kept.code != DYN_OK || most == 0 || clock.count(node) > 0)
+    if (kept.code != DYN_OK || most == 0 || clock.contains(node))
         return {kept};
     earlier.code = earlier.set.Add(clock, value);
     return {kept, {DYN_EEXIST, set}, earlier};
@@ -250,7 +250,7 @@ int DvvModel::Put(const Clock &context, node_id node, uint64_t time_ms,
 void DvvModel::Merge(const DvvModel &from)
 {
     for (const auto &write : from.history_)
-        if (std::count(history_.begin(), history_.end(), write) == 0)
+        if (!std::ranges::contains(history_, write))
             history_.push_back(write);
 }
 
@@ -382,7 +382,7 @@ Clock ExpectTruncates(Trial &t, StudentClock *made, const Clock &clock,
     t.ExpectCode(DYN_OK, made->Truncate(most), "vclock_truncate");
     const Clock all = made->All();
     for (const auto &entry : clock)
-        if (all.count(entry.first) > 0)
+        if (all.contains(entry.first))
             kept.insert(entry);
     ExpectClock(t, *made, all, times(kept) == times(example) ? kept : example,
                 Format("{}, truncated to {} with ties broken in any way",
@@ -418,7 +418,7 @@ bool HasVersions(const StudentSiblings &seen, const SiblingsModel &expected)
     const auto &versions = expected.Versions();
 
     return all.size() == versions.size() &&
-           std::all_of(all.begin(), all.end(), [&](const ClockedVersion &each) {
+           std::ranges::all_of(all, [&](const ClockedVersion &each) {
                const auto found = versions.find(BytesOf(each.clock));
 
                return found != versions.end() &&

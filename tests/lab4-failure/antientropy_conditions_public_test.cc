@@ -108,8 +108,8 @@ void ExpectChainsConverge(Trial &t)
     Owners chain = {1, 2, 3, 4};
     uint64_t counter = 0;
     const auto network = [&](const SyncCluster::Packet &packet) {
-        if (std::abs(std::find(chain.begin(), chain.end(), packet.from) -
-                     std::find(chain.begin(), chain.end(), packet.to)) == 1)
+        if (std::abs(std::ranges::find(chain, packet.from) -
+                     std::ranges::find(chain, packet.to)) == 1)
             cluster.Post(packet);
     };
 
@@ -271,7 +271,7 @@ class QuietPair
 
         Update();
         cluster_.faulty_network = [&](const SyncCluster::Packet &packet) {
-            if (BytesOf(packet.message).find(Value()) == std::string::npos)
+            if (!BytesOf(packet.message).contains(Value()))
                 cluster_.Post(packet);
         };
         cluster_.Run(rounds * round_ms_);
@@ -434,7 +434,7 @@ void ExpectManyRangesRefilled(Trial &t)
     std::vector<node_id> members(setup.nodes);
 
     setup.ring.tokens = 64;
-    std::iota(members.begin(), members.end(), 11);
+    std::ranges::iota(members, 11);
     SyncCluster cluster(t, setup, members);
     const node_id survivor = members[t.Choose(6)],
                   wiped = members[6 + t.Choose(6)];
@@ -444,8 +444,8 @@ void ExpectManyRangesRefilled(Trial &t)
         if (node != survivor && node != wiped)
             cluster.Stop(node);
     for (const auto &[owners, key] : KeyPerRange(cluster, "key"))
-        if (std::count(owners.begin(), owners.end(), survivor) > 0 &&
-            std::count(owners.begin(), owners.end(), wiped) > 0)
+        if (std::ranges::contains(owners, survivor) &&
+            std::ranges::contains(owners, wiped))
             shared[key] = SetNumber(1);
     cluster.Write(survivor, shared);
     cluster.ExpectConvergence(Format("if node {} has an empty disk, and shares "

@@ -73,14 +73,14 @@ void SyncCluster::Start(node_id node)
 
 bool SyncCluster::IsReachable(node_id node) const
 {
-    return nodes_.count(node) > 0 && unreachable.count(node) == 0;
+    return nodes_.contains(node) && !unreachable.contains(node);
 }
 
 Owners SyncCluster::OwnersOf(const std::string &key) const
 {
     Owners owners = placement_.Owners(key, setup_.n);
 
-    std::sort(owners.begin(), owners.end());
+    std::ranges::sort(owners);
     return owners;
 }
 
@@ -95,7 +95,7 @@ std::string SyncCluster::Held(node_id node, const std::string &key)
     if (const auto reply = FindAttemptedReply(sent, kTestSender, query))
         return reply->versions;
     if (const Owners owners = OwnersOf(key);
-        std::count(owners.begin(), owners.end(), node) > 0)
+        std::ranges::contains(owners, node))
         Fail("a replica replies to \"versions?\"",
              NodeName(node) + " sent no reply for " + KeyText(key));
     // Any other node may ignore the request, so look for the set in its store.
@@ -200,7 +200,7 @@ void SyncCluster::Diverge(uint64_t count)
             SetOf({{7, 2, "b"}});
     }
     for (const auto &[owner, sets] : stores)
-        if (nodes_.count(owner) > 0)
+        if (nodes_.contains(owner))
             Write(owner, sets);
 }
 
@@ -238,7 +238,7 @@ void SyncCluster::Send(node_id from, const SentMessages &sent)
         pair.messages++;
         pair.last_round = round_;
         RecordRoot(from, message, &pair);
-        if (differing_.count(message.key) > 0)
+        if (differing_.contains(message.key))
             pair.latest[message.key] = {from, message.kind};
         for (Traffic *sum : {&total_, &traffic_[message.kind]}) {
             sum->messages++;
@@ -248,7 +248,7 @@ void SyncCluster::Send(node_id from, const SentMessages &sent)
             FailFlood();
         if ((message.kind == MESSAGE_ASK_VERSIONS ||
              message.kind == MESSAGE_MERGE) &&
-            !IsBackground(message) && coordinator_keys_.count(message.key) == 0)
+            !IsBackground(message) && !coordinator_keys_.contains(message.key))
             Fail("anti-entropy sets the highest bit of its operation "
                  "numbers, so that no reply counts towards a client's "
                  "quorum",
@@ -280,7 +280,7 @@ void SyncCluster::Run(uint64_t ms)
     for (const uint64_t end_ms = now_ms_ + ms; now_ms_ < end_ms;) {
         now_ms_ += step_ms;
         for (auto &[id, node] : nodes_)
-            if (only_incoming_links_fail || unreachable.count(id) == 0)
+            if (only_incoming_links_fail || !unreachable.contains(id))
                 Send(id, node.Wait(step_ms));
         DeliverDuePackets();
     }
@@ -347,7 +347,7 @@ void SyncCluster::ExpectOnlyOnOwners(const std::string &key)
     const Owners owners = OwnersOf(key);
 
     for (const auto &[id, node] : nodes_)
-        if (std::count(owners.begin(), owners.end(), id) == 0 &&
+        if (!std::ranges::contains(owners, id) &&
             Held(id, key) == merged_[key]) {
             t_.Concerns(key);
             Fail("anti-entropy copies a key only to its owners",
@@ -414,7 +414,7 @@ std::string SyncCluster::DescribeExchange(const std::string &key, node_id a,
                       Quoted(message_label(latest->second.second)),
                       NodeName(latest->second.first));
     // The payload of a student's own protocol is opaque.
-    if (traffic_.count(MESSAGE_SYNC) > 0)
+    if (traffic_.contains(MESSAGE_SYNC))
         return text;
     return text +
            ", but never requested or sent the versions of this key, which is "
@@ -438,11 +438,11 @@ std::string SyncCluster::DescribeStuckKey(const std::string &key, node_id node)
     if (holder) {
         const auto &latest = pairs_[std::minmax(stale, *holder)].latest;
 
-        if (latest.count(key) > 0 && latest.at(key).first == stale)
+        if (latest.contains(key) && latest.at(key).first == stale)
             shown = *holder;
     }
     (void)Held(shown, key);
-    if (unrepaired_.count(stale) > 0)
+    if (unrepaired_.contains(stale))
         text += wipes_[stale] == 1
                     ? ", after the first wipe of " + NodeName(stale) + "'s disk"
                     : Format(", after wipe {} of {}'s disk (earlier wipes were "

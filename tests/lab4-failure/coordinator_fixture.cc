@@ -92,11 +92,11 @@ class WatchedOperation
         t_.Guards(Harm::Unsafe);
         t_.Expect(
             versions.size() == VersionsOf(t_, earlier.Bytes()).size() + 1 &&
-                std::any_of(versions.begin(), versions.end(),
-                            [&](const DottedValue &version) {
-                                return version.counter == counter &&
-                                       version.value == kValue;
-                            }),
+                std::ranges::any_of(versions,
+                                    [&](const DottedValue &version) {
+                                        return version.counter == counter &&
+                                               version.value == kValue;
+                                    }),
             Format("the put is applied to the node's own set merged with its "
                    "hints, {}, and adds a version with the counter {}",
                    SetText(Slice(earlier.Bytes())), counter),
@@ -116,8 +116,8 @@ class WatchedOperation
             if (!requests_.empty())
                 Reply(t_.Choose(requests_.size()));
         } else {
-            const auto first = std::find_if(
-                requests_.begin(), requests_.end(), [&](const auto &sent) {
+            const auto first =
+                std::ranges::find_if(requests_, [&](const auto &sent) {
                     return IsOwner(sent.first) ==
                            (event == Disturbance::OwnerReplies);
                 });
@@ -176,7 +176,7 @@ class WatchedOperation
 
     bool IsOwner(node_id node) const
     {
-        return std::count(owners_.begin(), owners_.end(), node) > 0;
+        return std::ranges::contains(owners_, node);
     }
 
     OwnedMessage StandIn() const
@@ -327,13 +327,14 @@ class WatchedOperation
         const std::string held = Held();
 
         for (const std::string &value : SetValues(held))
-            t_.Expect(
-                std::any_of(owners_.begin(), owners_.end(),
-                            [&](node_id owner) {
-                                return owner == self_ || HasHint(owner, value);
-                            }),
-                "a node that does not own a key stores it only in hints",
-                "the node holds \"" + TraceBytes(value) + "\" as its own data");
+            t_.Expect(std::ranges::any_of(owners_,
+                                          [&](node_id owner) {
+                                              return owner == self_ ||
+                                                     HasHint(owner, value);
+                                          }),
+                      "a node that does not own a key stores it only in hints",
+                      "the node holds \"" + TraceBytes(value) +
+                          "\" as its own data");
         if (IsGet() || is_done_elsewhere_)
             return;
         // An acknowledgement from a node that was contacted for several owners
@@ -342,7 +343,7 @@ class WatchedOperation
             bool is_held = owner == self_ || HasHint(owner, kValue);
 
             for (const node_id node : contacted_for_[owner])
-                is_held |= replied_.count(node) > 0;
+                is_held |= replied_.contains(node);
             t_.Expect(is_held,
                       Format("within 2 * retry_ms of its reply, the "
                              "coordinator calls `missed` for node {}, because "

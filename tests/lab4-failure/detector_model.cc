@@ -78,7 +78,7 @@ void CheckedDetector::Check(const std::vector<node_id> &nodes, uint64_t now_ms)
 
 void CheckedDetector::RecordProbe(node_id node, uint64_t now_ms)
 {
-    t_.Expect(outages_.count(node) > 0,
+    t_.Expect(outages_.contains(node),
               "only nodes with an outstanding request are probed",
               Format("node {} is listed", node));
     Outage &outage = outages_.at(node);

@@ -65,9 +65,9 @@ bool IsStale(const Operation &get, const std::vector<const Operation *> &puts,
         if (found != history.superseded.end())
             seen.insert(found->second.begin(), found->second.end());
     }
-    return std::any_of(puts.begin(), puts.end(), [&](const Operation *put) {
+    return std::ranges::any_of(puts, [&](const Operation *put) {
         return Succeeded(*put) && Precedes(*put, get) &&
-               seen.count(put->value) == 0;
+               !seen.contains(put->value);
     });
 }
 
@@ -108,12 +108,11 @@ std::vector<SecondStats> Outage(bool sloppy, uint64_t seed)
             else if (period.until_ms == ms)
                 End(&world, period);
         for (const uint32_t node : AllNodes(setup))
-            if (std::none_of(OutagePeriods().begin(), OutagePeriods().end(),
-                             [&](const OutagePeriod &period) {
-                                 return IsActive(period, ms) &&
-                                        std::count(period.down.begin(),
-                                                   period.down.end(), node) > 0;
-                             }))
+            if (std::ranges::none_of(
+                    OutagePeriods(), [&](const OutagePeriod &period) {
+                        return IsActive(period, ms) &&
+                               std::ranges::contains(period.down, node);
+                    }))
                 up.push_back(node);
         // The client picks any running node, on either side of a partition.
         const uint32_t node = up[trial.Choose(up.size())];

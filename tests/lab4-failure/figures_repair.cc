@@ -222,7 +222,7 @@ Repair RunComparison(const Tree &first, const Tree &second,
         for (const slice &name : differing) {
             OwnedMessage request, versions;
             const std::string key(View(name));
-            const bool second_has = ahead.count(key) > 0;
+            const bool second_has = ahead.contains(key);
 
             request.kind = MESSAGE_ASK_VERSIONS;
             versions = MergeOf(key, second_has ? revision : 1);

@@ -34,21 +34,21 @@ std::vector<std::string> KeysOf(const Setup &setup, uint32_t owner,
             tokens.emplace_back(Md5(BigEndian(setup.ring.seed, 8) +
                                     BigEndian(IdOf(node), 4) + BigEndian(i, 4)),
                                 node);
-    std::sort(tokens.begin(), tokens.end());
+    std::ranges::sort(tokens);
     for (uint64_t i = 0; keys.size() < count; i++) {
         const std::string key = ManyKey(i);
-        auto at = std::lower_bound(tokens.begin(), tokens.end(),
-                                   std::make_pair(Md5(key), uint32_t(0)));
+        auto at = std::ranges::lower_bound(
+            tokens, std::make_pair(Md5(key), uint32_t(0)));
         std::vector<uint32_t> owners;
 
         while (owners.size() < setup.n) {
             if (at == tokens.end())
                 at = tokens.begin();
-            if (std::count(owners.begin(), owners.end(), at->second) == 0)
+            if (!std::ranges::contains(owners, at->second))
                 owners.push_back(at->second);
             ++at;
         }
-        if (std::count(owners.begin(), owners.end(), owner) > 0)
+        if (std::ranges::contains(owners, owner))
             keys.push_back(key);
     }
     return keys;

@@ -251,7 +251,7 @@ void GossipNode::ExpectSurvivesCrash(const std::string &revealed,
     // A node that returns to an earlier ring reads from former owners.
     t->Guards(Harm::Unsafe);
     for (const Change &change : was->All())
-        t->Expect(std::count(kept.begin(), kept.end(), change) > 0,
+        t->Expect(std::ranges::contains(kept, change),
                   Format("after a crash, the node still has the change \"{}\", "
                          "because it must store its view before {}",
                          Show(change), how),
@@ -370,8 +370,7 @@ std::vector<uint32_t> ExpectViewsAgree(World *world, const Setup &setup)
     for (const uint32_t node : AllNodes(setup)) {
         const std::optional<bool> joined = world->Joined(IdOf(node));
 
-        if (joined &&
-            *joined != (std::count(members.begin(), members.end(), node) > 0))
+        if (joined && *joined != (std::ranges::contains(members, node)))
             world->Break(
                 "a change that an administrator submits to one node "
                 "reaches all nodes",

@@ -234,10 +234,10 @@ GRADED_WORLD(
     // them (handoff.h).
     peers.Run(12 * subject.setup.handoff_ms);
     t.Expect(
-        std::any_of(peers.history.begin(), peers.history.end(),
-                    [](const auto &sent) {
-                        return sent.first >= 4 && IsWrite(sent.second);
-                    }),
+        std::ranges::any_of(peers.history,
+                            [](const auto &sent) {
+                                return sent.first >= 4 && IsWrite(sent.second);
+                            }),
         "within 12 * handoff_ms of learning that nodes 4 to 8 have joined, "
         "the node hands off some of its 20 keys to them",
         "no key was handed off (does gossip_take set *changed to true when "
@@ -323,10 +323,9 @@ void ExpectViewIsMerged(Trial &t, GossipNode *subject, const ViewModel &theirs)
     const bool changed = subject->view.Bytes() != before;
     // If *changed is true, the provided node asks its peers to confirm the view
     // (view_barrier.h). Unlike a probe, that "ping" has an operation number.
-    const bool is_switching =
-        std::any_of(sent.begin(), sent.end(), [](const auto &one) {
-            return one.second.kind == MESSAGE_PING && one.second.operation != 0;
-        });
+    const bool is_switching = std::ranges::any_of(sent, [](const auto &one) {
+        return one.second.kind == MESSAGE_PING && one.second.operation != 0;
+    });
 
     t.Guards(changed ? Harm::Unsafe : Harm::None);
     t.Expect(changed == is_switching,

@@ -110,7 +110,7 @@ void ExpectPairsKeptApart(HintHolder *holder, bool first_grows,
         holder->Keep({owner, key}, SetOf({{7, counter + 1, "a"}}));
     holder->RunRound();
     for (const HintHolder::Handoff &handoff : sent)
-        if (growing.count(handoff.second.key) > 0)
+        if (growing.contains(handoff.second.key))
             holder->Acknowledge(handoff);
     holder->ExpectDelivered();
 }
@@ -137,7 +137,7 @@ GRADED_WORLD(Handoff, KeepsManyKeysApart, /*cases=*/0, /*explored=*/0,
         next = holder.history.size();
         // The replies arrive in reverse order. The first time that a hint is
         // sent, it may be updated while in flight, or its "merge" may be lost.
-        std::reverse(sent.begin(), sent.end());
+        std::ranges::reverse(sent);
         for (const HintHolder::Handoff &handoff : sent) {
             const std::string &key = handoff.second.key;
             const bool is_first = seen.insert(key).second;

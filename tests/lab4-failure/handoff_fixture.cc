@@ -27,7 +27,7 @@ std::vector<node_id> SortedOwners(const NodeSetup &setup,
 {
     auto owners = Placement(setup.ring, setup.members).Owners(key, setup.n);
 
-    std::sort(owners.begin(), owners.end());
+    std::ranges::sort(owners);
     return owners;
 }
 
@@ -156,7 +156,7 @@ void HintHolder::Keep(const Hint &hint, const std::string &set)
     if (!replied || Includes(*Stored(hint), *merged))
         return;
     // A hint that is stored under the wrong key is not lost.
-    if (hints_.count(HintStoreKey(hint.first, hint.second)) > 0 ||
+    if (hints_.contains(HintStoreKey(hint.first, hint.second)) ||
         hints_.empty())
         t_.Guards(Harm::Unsafe);
     t_.Concerns(hint.second);
@@ -229,7 +229,7 @@ void HintHolder::RunRound()
     Observe(node.Wait(setup.handoff_ms - 1));
     suspected_ = timed_out;
     for (const node_id owner : owners)
-        if (down.count(owner) == 0)
+        if (!down.contains(owner))
             (void)Tell(owner, MessageOf(MESSAGE_PONG));
     sent_count_.clear();
     sent_sets_.clear();
@@ -279,7 +279,7 @@ HintHolder::Handoff HintHolder::AwaitHandoff(const Hint &hint)
 void HintHolder::ExpectDelivered(const Hint &ignored)
 {
     const auto is_wanted = [&](const Hint &hint) {
-        return hint != ignored && down.count(hint.first) == 0;
+        return hint != ignored && !down.contains(hint.first);
     };
 
     const size_t first = history.size() - unanswered_.size();
@@ -294,10 +294,9 @@ void HintHolder::ExpectDelivered(const Hint &ignored)
             if (is_wanted({next.first, next.second.key}))
                 Acknowledge(next);
         }
-        const auto kept =
-            std::find_if(hints_.begin(), hints_.end(), [&](const auto &each) {
-                return is_wanted(HintOf(each.first));
-            });
+        const auto kept = std::ranges::find_if(hints_, [&](const auto &each) {
+            return is_wanted(HintOf(each.first));
+        });
 
         if (kept == hints_.end())
             return;
@@ -349,7 +348,7 @@ void HintHolder::Observe(const SentMessages &sent)
         if (message.kind != MESSAGE_MERGE || !IsBackground(message))
             continue;
         // An empty set is not a hint, and may serve as a probe.
-        if (IsWrite(message) && suspected_.count(to) > 0)
+        if (IsWrite(message) && suspected_.contains(to))
             t_.Fail(
                 Format("node {} is sent no hints, because an earlier one has "
                        "timed out (see detector_asked and detector_suspects)",
@@ -418,7 +417,7 @@ void HintHolder::CheckStore()
     const uint64_t generation = StoredGeneration(node.Stored());
     const bool is_justified =
         generation == generation_ ||
-        std::any_of(hints_.begin(), hints_.end(), [&](const auto &each) {
+        std::ranges::any_of(hints_, [&](const auto &each) {
             return stores::CounterOf(Decode(each.second)->clock, ActorId()) > 0;
         });
     auto old = hints_.begin();

@@ -113,8 +113,8 @@ class BusyCluster
         const std::vector<node_id> owners = placement_.Owners(key, setup_.n);
 
         for (const node_id owner : owners)
-            if (std::count(owners.begin(), owners.end(), IdOf(stale_)) > 0 &&
-                std::count(core_.begin(), core_.end(), Node(owner)) > 0)
+            if (std::ranges::contains(owners, IdOf(stale_)) &&
+                std::ranges::contains(core_, Node(owner)))
                 return Node(owner);
         return std::nullopt;
     }

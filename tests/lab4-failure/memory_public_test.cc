@@ -117,7 +117,7 @@ GRADED_TEST(HandoffMemory, HandlesResourceExhaustion,
     deliver(put, [&] {
         const bool is_sent =
             (reply && reply->code == DYN_OK) ||
-            std::any_of(sent.begin(), sent.end(), [&](const auto &one) {
+            std::ranges::any_of(sent, [&](const auto &one) {
                 return HasValue(one.second.versions, put.value);
             });
         const std::vector<DottedValue> versions = VersionsOf(t, hint());

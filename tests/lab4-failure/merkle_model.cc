@@ -123,7 +123,7 @@ void MerkleModel::PutMany(uint64_t first, uint64_t count, uint64_t revision)
     // Inserting the keys in order is several times faster in a large map.
     for (uint64_t i = first; i < first + count; i++)
         numbers.emplace_back(Md5(ManyKey(i)), i);
-    std::sort(numbers.begin(), numbers.end(), [](const auto &a, const auto &b) {
+    std::ranges::sort(numbers, [](const auto &a, const auto &b) {
         return ByPosition()(a.first, b.first);
     });
     known_.clear();
@@ -261,7 +261,7 @@ int MerkleModel::Compare(const MerkleNode &node, const std::string &description,
             differ[it->first] = it->second.key;
     }
     for (const auto &[position, key] : theirs.keys_)
-        if (keys_.count(position) == 0)
+        if (!keys_.contains(position))
             differ[position] = key.key;
     for (const auto &[position, key] : differ)
         difference->keys.push_back(key);
@@ -366,7 +366,7 @@ static std::string MissingKeyText(const MerkleDifference &right,
                                   const MerkleDifference &seen)
 {
     for (const std::string &key : right.keys)
-        if (std::count(seen.keys.begin(), seen.keys.end(), key) == 0)
+        if (!std::ranges::contains(seen.keys, key))
             return ". Key " + ShowValue(key) + " is missing";
     return "";
 }
@@ -377,7 +377,7 @@ MerkleDifference MerkleTwin::ExpectDifference(const MerkleNode &node,
     MerkleDifference right, seen;
     const int code = tree.Compare(node, description, &seen);
     const auto same = [](const auto &a, const auto &b) {
-        return std::is_permutation(a.begin(), a.end(), b.begin(), b.end());
+        return std::ranges::is_permutation(a, b);
     };
 
     if (model.Compare(node, description, &right) == DYN_OK)

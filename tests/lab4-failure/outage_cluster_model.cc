@@ -60,7 +60,7 @@ class OutageCluster::Random
     {
         std::array<node_id, OUTAGE_NODES> nodes;
 
-        std::iota(nodes.begin(), nodes.end(), 0);
+        std::ranges::iota(nodes, 0);
         Shuffle(&nodes);
         return nodes;
     }

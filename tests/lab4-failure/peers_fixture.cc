@@ -64,7 +64,7 @@ void ScriptedPeers::Answer(const SentMessages &sent)
          i++) {
         const auto [peer, request] = history[i];
 
-        if (silent.count(peer) > 0)
+        if (silent.contains(peer))
             continue;
         if (const auto reply = Execute(peer, request))
             Record(node_.Tell(peer, *reply, &request));

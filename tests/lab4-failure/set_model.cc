@@ -89,7 +89,7 @@ bool HasValue(const std::string &set, const std::string &value)
 {
     const std::vector<std::string> values = SetValues(set);
 
-    return std::count(values.begin(), values.end(), value) > 0;
+    return std::ranges::contains(values, value);
 }
 
 void ExpectSet(Trial &t, const std::string &seen, const std::string &expected,

@@ -57,7 +57,7 @@ class SetModel
     void Merge(const SetModel &other);
     bool Covers(node_id actor) const
     {
-        return is_live_.count(actor) > 0;
+        return is_live_.contains(actor);
     }
     const std::string &Bytes() const // zero bytes for the empty set
     {

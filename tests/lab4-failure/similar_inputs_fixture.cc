@@ -33,8 +33,7 @@ std::vector<node_id> SimilarNodeIds(size_t count)
     for (node_id i = 0; nodes.size() < count; i++)
         for (const node_id stride : strides)
             if (const node_id node = 1 + i * stride;
-                nodes.size() < count &&
-                std::count(nodes.begin(), nodes.end(), node) == 0)
+                nodes.size() < count && !std::ranges::contains(nodes, node))
                 nodes.push_back(node);
     return nodes;
 }

@@ -34,21 +34,21 @@ class TargetRules
             const node_id node = targets[i].node;
             const bool replaced = node != owners_.at(i);
             const auto is_better = [&](node_id other) {
-                return used.count(other) == 0 &&
+                return !used.contains(other) &&
                        (!replaced || rank_.at(other) < rank_.at(node));
             };
 
             if (targets[i].owner != owners_[i])
                 return "targets[i].owner is list[i]";
-            if (replaced && healthy_.count(owners_[i]) > 0)
+            if (replaced && healthy_.contains(owners_[i]))
                 return "an owner that is not suspected is its own target";
-            if (replaced && healthy_.count(node) == 0)
+            if (replaced && !healthy_.contains(node))
                 return "a fallback node is in the list and is not suspected";
             if (replaced && !used.insert(node).second)
                 return "a fallback node is neither an owner nor the fallback "
                        "node for another owner";
-            if (healthy_.count(owners_[i]) == 0 &&
-                std::any_of(healthy_.begin(), healthy_.end(), is_better))
+            if (!healthy_.contains(owners_[i]) &&
+                std::ranges::any_of(healthy_, is_better))
                 return "a suspected owner is replaced by the first available "
                        "node";
         }

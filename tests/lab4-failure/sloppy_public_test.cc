@@ -27,7 +27,7 @@ void ExpectTargetsAvoiding(Trial &t, const std::vector<node_id> &list,
     std::vector<bool> flags;
 
     for (const node_id node : list)
-        flags.push_back(suspected.count(node) > 0);
+        flags.push_back(suspected.contains(node));
     ExpectTargets(t, list, flags, n);
 }
 

@@ -154,7 +154,7 @@ int StudentMerkle::Hash(const MerkleNode &node, Digest *hash) const
 
     t_->Expect(bytes.size() == seen.size(), "16 bytes",
                std::to_string(bytes.size()));
-    std::copy(bytes.begin(), bytes.end(), seen.begin());
+    std::ranges::copy(bytes, seen.begin());
     t_->Host().Answered(code == DYN_OK ? Show(seen) : CodeText(code));
     ExpectUntouched(*t_, code, AnswerBool(answer, 2), "merkle_hash");
     if (code == DYN_OK)
@@ -216,7 +216,7 @@ int StudentMerkle::Compare(const MerkleNode &node,
                    "each entry of nodes[] is a valid subtree",
                    "an entry has an invalid depth or path");
         below.depth = static_cast<uint32_t>(depth);
-        std::copy(path.begin(), path.end(), below.path.begin());
+        std::ranges::copy(path, below.path.begin());
         seen.nodes.push_back(below);
     }
     for (size_t i = 0; i < names.size(); i++)

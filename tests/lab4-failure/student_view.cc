@@ -205,7 +205,7 @@ std::vector<node_id> StudentView::AllMembers(size_t count) const
 
     t_->Expect(seen <= count + 4, Format("{} members", count),
                std::to_string(seen));
-    std::sort(nodes.begin(), nodes.end());
+    std::ranges::sort(nodes);
     return nodes;
 }
 

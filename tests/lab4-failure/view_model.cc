@@ -38,9 +38,7 @@ void ExpectSameChanges(Trial &t, const Changes &seen, const Changes &right,
                        const std::string &of)
 {
     const size_t same = static_cast<size_t>(
-        std::mismatch(seen.begin(), seen.end(), right.begin(), right.end())
-            .first -
-        seen.begin());
+        std::ranges::mismatch(seen, right).in1 - seen.begin());
     const auto at = [&](const Changes &changes) {
         return same < changes.size() ? Show(changes[same]) : "none";
     };
@@ -87,8 +85,7 @@ void ExpectSamePlacement(Trial &t, const SeenRing &seen, const SeenRing &right)
 {
     const std::string weights = ShowWeights(right.encoding);
     const auto [ours, theirs] =
-        std::mismatch(right.places.begin(), right.places.end(),
-                      seen.places.begin(), seen.places.end());
+        std::ranges::mismatch(right.places, seen.places);
 
     t.Expect(seen.members == right.members,
              "the ring's members: " + ShowNodes(right.members),

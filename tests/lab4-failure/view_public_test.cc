@@ -127,9 +127,8 @@ GRADED_TEST(ViewMembers, RespectsOutputCapacity,
         t.Expect(count == 3,
                  "view_members returns 3, regardless of the capacity",
                  std::to_string(count));
-        std::sort(nodes.begin(), nodes.end());
-        t.Expect(std::includes(members.begin(), members.end(), nodes.begin(),
-                               nodes.end()),
+        std::ranges::sort(nodes);
+        t.Expect(std::ranges::includes(members, nodes),
                  "as many of these members as fit: " + ShowNodes(members),
                  ShowNodes(nodes));
         const uint64_t total = view.view.ListChanges(capacity, &changes);
@@ -150,8 +149,7 @@ void IssueRandomChange(Trial &t, ViewTwin *view, node_id by)
 {
     const node_id node = static_cast<node_id>(t.Between(5, 8));
     const std::vector<node_id> members = view->model.Members();
-    const bool member =
-        std::find(members.begin(), members.end(), node) != members.end();
+    const bool member = std::ranges::contains(members, node);
 
     if (member)
         view->Leave(by, node);

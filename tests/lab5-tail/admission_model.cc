@@ -136,7 +136,7 @@ SharedDiskResult SimulateSharedDisk(Trial &t, StudentAdmission *admission,
     }
     for (; !ending.empty(); ending.pop())
         shared.latencies_us.push_back(ending.front().second);
-    std::sort(shared.latencies_us.begin(), shared.latencies_us.end());
+    std::ranges::sort(shared.latencies_us);
     return shared;
 }
 

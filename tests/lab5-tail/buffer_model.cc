@@ -29,7 +29,7 @@ void CheckedBuffer::Put(const std::string &key, const std::string &value,
 
     // The first condition only avoids a slow scan.
     if (puts_.size() >= capacity_ && UnwrittenKeys().size() == capacity_ &&
-        UnwrittenKeys().count(key) == 0) {
+        !UnwrittenKeys().contains(key)) {
         t_.ExpectCode(DYN_ERANGE, put(), "buffer_put into a full buffer");
         return;
     }
@@ -45,9 +45,9 @@ void CheckedBuffer::Get(const std::string &key) const
     const std::optional<std::string> value = seen.Get(key);
     const std::string result = value ? ShowValue(*value) : "DYN_ENOENT";
 
-    if (latest_.count(key) == 0)
+    if (!latest_.contains(key))
         t_.Expect(!value, "DYN_ENOENT, because the key was never put", result);
-    else if (value || UnwrittenKeys().count(key) > 0)
+    else if (value || UnwrittenKeys().contains(key))
         t_.Expect(value == latest_.at(key),
                   ShowValue(latest_.at(key)) + ", the latest value of the key",
                   result);
@@ -57,7 +57,7 @@ void CheckedBuffer::ExpectFairOrder(const std::string &key)
 {
     const auto urgent =
         KeysWith([](const LoggedPut &put) { return put.durable; });
-    const bool skips = !urgent.empty() && urgent.count(key) == 0;
+    const bool skips = !urgent.empty() && !urgent.contains(key);
 
     if (skips && skipped_urgent_)
         t_.Fail("at least every second write is for a waiting durable put, "
@@ -90,7 +90,7 @@ bool CheckedBuffer::Next()
         Format("write {} = {}", ShowValue(object.key), ShowValue(object.value));
 
     t_.Expect(!writing_, "DYN_ENOENT, because a write is in progress", result);
-    t_.Expect(dirty.count(object.key) > 0, "only dirty objects are written",
+    t_.Expect(dirty.contains(object.key), "only dirty objects are written",
               result);
     t_.Expect(object.value == latest_[object.key],
               "a write of the latest value, " + ShowValue(latest_[object.key]),

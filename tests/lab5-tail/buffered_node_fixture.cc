@@ -91,7 +91,7 @@ bool BufferedNode::Acknowledge()
 
     if (!number)
         return false;
-    t_.Expect(puts_.count(*number) > 0,
+    t_.Expect(puts_.contains(*number),
               "buffer_answer returns the number of an accepted put",
               Format("put {}", *number));
     waiting_.erase(*number);

@@ -10,11 +10,6 @@ namespace judge
 
 // ---- The guarantees ----
 
-static bool HasNode(const std::vector<uint32_t> &nodes, uint32_t node)
-{
-    return std::count(nodes.begin(), nodes.end(), node) > 0;
-}
-
 std::vector<uint32_t> CheckedClient::ReplicasOf(uint32_t partition) const
 {
     const auto first = view_->replicas.begin() + partition * view_->n;
@@ -31,7 +26,7 @@ void CheckedClient::ExpectAvoidsMissing(
     uint32_t node, const std::vector<uint32_t> &candidates) const
 {
     for (const uint32_t other : candidates)
-        if (missing_.count(node) > 0 && maybe_missing_.count(other) == 0)
+        if (missing_.contains(node) && !maybe_missing_.contains(other))
             t_.Fail("a node that is not missing, such as " + ShowNodes({other}),
                     ShowNodes({node}) + ", which is missing");
 }
@@ -82,8 +77,8 @@ std::optional<uint32_t> CheckedClient::Ask(uint64_t now_us, uint64_t random)
     now_us_ = now_us;
     if (!node)
         return node;
-    t_.Expect(HasNode(config_.seeds, *node) ||
-                  (view_ && HasNode(view_->nodes, *node)),
+    t_.Expect(std::ranges::contains(config_.seeds, *node) ||
+                  (view_ && std::ranges::contains(view_->nodes, *node)),
               "the poll goes to a member or a seed", ShowNodes({*node}));
     if (view_)
         ExpectAvoidsMissing(*node, view_->nodes);
@@ -111,8 +106,8 @@ void CheckedClient::Learn(const StoreView &view)
 
 void CheckedClient::Missing(uint32_t node)
 {
-    const bool member = view_ && HasNode(view_->nodes, node);
-    const bool first = member && maybe_missing_.count(node) == 0;
+    const bool member = view_ && std::ranges::contains(view_->nodes, node);
+    const bool first = member && !maybe_missing_.contains(node);
 
     call("client_missing", [&] {
         const int code = seen.Missing(node);
@@ -142,8 +137,7 @@ StartedGet CheckedClient::Start(uint32_t partition)
     call("client_get", [&] { return seen.Get(partition, &begun); });
     LoggedGet get = {begun.get, partition, ReplicasOf(partition)};
 
-    t_.Expect(std::is_permutation(begun.nodes.begin(), begun.nodes.end(),
-                                  get.queried.begin(), get.queried.end()),
+    t_.Expect(std::ranges::is_permutation(begun.nodes, get.queried),
               "the get queries the replicas in the newest view, " +
                   ShowNodes(get.queried),
               ShowNodes(begun.nodes));
@@ -166,7 +160,8 @@ void CheckedClient::Answer(uint64_t index, uint32_t node)
     bool over = false, completes = false;
     const auto answer = [&] { return seen.Answered(get.number, node, &over); };
 
-    if (get.open && HasNode(get.queried, node) && !HasNode(get.replied, node)) {
+    if (get.open && std::ranges::contains(get.queried, node) &&
+        !std::ranges::contains(get.replied, node)) {
         call("client_answered", answer);
         get.replied.push_back(node);
         completes = get.replied.size() == config_.r;
@@ -207,7 +202,7 @@ void CheckedClient::Coordinator(uint32_t partition) const
         return;
     const std::vector<uint32_t> replicas = ReplicasOf(partition);
 
-    t_.Expect(HasNode(replicas, node),
+    t_.Expect(std::ranges::contains(replicas, node),
               "one of the partition's replicas, " + ShowNodes(replicas),
               ShowNodes({node}));
     ExpectAvoidsMissing(node, replicas);
@@ -294,7 +289,7 @@ CoordinationLatencies CompareCoordination(Trial &t, uint64_t gets)
                      Format("node {}", node));
             answers.emplace_back(2 * hop_us + service_us[node], node);
         }
-        std::sort(answers.begin(), answers.end());
+        std::ranges::sort(answers);
         for (size_t a = 0; a < answers.size() && !over; a++) {
             t.ExpectCode(DYN_OK,
                          client.Answered(get.get, answers[a].second, &over),
@@ -314,12 +309,12 @@ CoordinationLatencies CompareCoordination(Trial &t, uint64_t gets)
             reply_us.push_back(
                 node == coordinator ? 0 : 2 * hop_us + service_us[node]);
         }
-        std::sort(reply_us.begin(), reply_us.end());
+        std::ranges::sort(reply_us);
         by_server.push_back(2 * hop_us + service_us[coordinator] +
                             reply_us[r - 1]);
     }
-    std::sort(by_client.begin(), by_client.end());
-    std::sort(by_server.begin(), by_server.end());
+    std::ranges::sort(by_client);
+    std::ranges::sort(by_server);
     return {{by_client}, {by_server}};
 }
 

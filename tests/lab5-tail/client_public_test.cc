@@ -190,7 +190,7 @@ std::vector<uint32_t> FirstNodes(size_t count)
 {
     std::vector<uint32_t> nodes(count);
 
-    std::iota(nodes.begin(), nodes.end(), 1);
+    std::ranges::iota(nodes, 1);
     return nodes;
 }
 

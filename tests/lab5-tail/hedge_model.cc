@@ -170,7 +170,7 @@ void CheckedHedge::GiveUp(uint64_t number, uint64_t now_us)
         return;
     Advance(now_us);
     call("hedge_give_up", [&] { return seen.GiveUp(number, now_us); });
-    if (read.in_flight.count(read.replicas[0]) > 0)
+    if (read.in_flight.contains(read.replicas[0]))
         RecordFirst(now_us - read.begun_us);
     if (!read.answered)
         latency_.Record(now_us - read.begun_us, 1);
@@ -221,7 +221,7 @@ class HedgeSimulation
     {
         while (begun_ < workload_.reads || !in_flight_.empty())
             Step();
-        std::sort(result_.latencies_us.begin(), result_.latencies_us.end());
+        std::ranges::sort(result_.latencies_us);
         return result_;
     }
 

@@ -348,7 +348,7 @@ GRADED_TEST(HedgeInput, RejectsInvalidArguments,
     std::vector<uint32_t> many(HEDGE_REPLICAS_MAX + 1);
     uint64_t read;
 
-    std::iota(many.begin(), many.end(), 1);
+    std::ranges::iota(many, 1);
     for (const hedge_config &config :
          {hedge_config{1000001, 1, 1}, hedge_config{1, HEDGE_US_MAX + 1, 1},
           hedge_config{1, 1, 1001}})

@@ -168,10 +168,8 @@ static std::string ShowHistogram(const std::string &bytes, size_t from)
 void ExpectEncoding(Trial &t, const std::string &seen,
                     const std::string &expected, const std::string &what)
 {
-    const size_t same = std::mismatch(seen.begin(), seen.end(),
-                                      expected.begin(), expected.end())
-                            .first -
-                        seen.begin();
+    const size_t same =
+        std::ranges::mismatch(seen, expected).in1 - seen.begin();
 
     if (seen != expected)
         t.Fail(what + ": " + ShowHistogram(expected, same),

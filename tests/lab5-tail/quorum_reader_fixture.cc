@@ -32,14 +32,14 @@ std::optional<StartedGet> QuorumReader::Get(uint32_t partition)
     const auto first = newest_->replicas.begin() + partition * newest_->n;
     const std::set<uint32_t> replicas(first, first + newest_->n);
     for (const uint32_t node : begun.nodes)
-        if (replicas.count(node) == 0)
+        if (!replicas.contains(node))
             FailStale(Format("the get queries only the replicas of partition "
                              "{} in the newest view, which has stamp {}: {}",
                              partition, newest_->stamp,
                              ShowNodes({first, first + newest_->n})),
                       ShowNodes(begun.nodes));
     t_.Expect(!begun.nodes.empty(), "the get queries its replicas", "no nodes");
-    if (gets_.count(begun.get) > 0)
+    if (gets_.contains(begun.get))
         FailStale("a new number for this get, so that it cannot take the "
                   "replies to an earlier get for its own",
                   Format("get {}, which has been used before", begun.get));
@@ -58,7 +58,7 @@ void QuorumReader::Answer(uint64_t get, uint32_t node)
     if (found == gets_.end() || code == DYN_ENOMEM)
         return;
     Replies &replies = found->second;
-    if (replies.queried.count(node) > 0)
+    if (replies.queried.contains(node))
         replies.replied.insert(node);
     if (over && replies.open && replies.replied.size() < r_)
         FailStale(Format("get {} completes only when {} different replicas "
@@ -72,7 +72,7 @@ void QuorumReader::Answer(uint64_t get, uint32_t node)
 void QuorumReader::GiveUp(uint64_t get)
 {
     client_.GiveUp(get);
-    if (gets_.count(get) > 0)
+    if (gets_.contains(get))
         gets_[get].open = false;
 }
 

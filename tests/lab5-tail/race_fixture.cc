@@ -110,16 +110,15 @@ uint64_t RaceStore::ReplyTime(uint64_t get, uint32_t node, uint64_t now_us)
 
 uint64_t RaceResult::Within(uint64_t us) const
 {
-    return static_cast<uint64_t>(
-        std::upper_bound(latencies_us.begin(), latencies_us.end(), us) -
-        latencies_us.begin());
+    return static_cast<uint64_t>(std::ranges::upper_bound(latencies_us, us) -
+                                 latencies_us.begin());
 }
 
 void RaceResult::Add(const RaceResult &other)
 {
     latencies_us.insert(latencies_us.end(), other.latencies_us.begin(),
                         other.latencies_us.end());
-    std::sort(latencies_us.begin(), latencies_us.end());
+    std::ranges::sort(latencies_us);
     requests += other.requests;
     took_us += other.took_us;
     if (other.slowest_us > slowest_us) {
@@ -156,7 +155,7 @@ class RaceSimulation
         while (result_.latencies_us.size() < race_.gets)
             Step();
         result_.took_us = now_;
-        std::sort(result_.latencies_us.begin(), result_.latencies_us.end());
+        std::ranges::sort(result_.latencies_us);
         return result_;
     }
 
@@ -285,14 +284,13 @@ class RaceSimulation
                   name);
         const std::vector<uint32_t> nodes = store_.NodesOf(number);
         std::vector<Asked> &asked = get->second.asked;
-        t_.Expect(std::count(nodes.begin(), nodes.end(), node) > 0,
+        t_.Expect(std::ranges::contains(nodes, node),
                   name + " is sent to one of its replicas: " + AnyOf(nodes),
                   Format("node {}", node));
-        t_.Expect(
-            std::none_of(asked.begin(), asked.end(),
-                         [node](const Asked &a) { return a.node == node; }),
-            name + " is sent to each node at most once",
-            Format("node {} again", node));
+        t_.Expect(std::ranges::none_of(
+                      asked, [node](const Asked &a) { return a.node == node; }),
+                  name + " is sent to each node at most once",
+                  Format("node {} again", node));
         asked.push_back({node, now_, busy_.at(node)++});
         result_.requests++;
         in_flight_.emplace(store_.ReplyTime(number, node, now_), number, node);

@@ -222,7 +222,7 @@ GRADED_REAL(
     };
     const auto begin = [&] {
         t.ExpectCode(DYN_OK, client.Get(0, &get), "client_get");
-        std::sort(get.nodes.begin(), get.nodes.end());
+        std::ranges::sort(get.nodes);
         t.Expect(get.nodes == nodes.cluster.Nodes(),
                  "the get goes to nodes 1, 2 and 3", ShowNodes(get.nodes));
         for (const node_id node : get.nodes)

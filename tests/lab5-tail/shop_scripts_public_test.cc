@@ -87,7 +87,7 @@ void ExpectNoLoss(Trial &t, ScriptedShop &shop, uint32_t key,
 
     t.Guards(Harm::LostWrite);
     for (const auto &[item, add] : adds)
-        shop.Expect(!shop.HasSucceeded(add) || shown.count(item) > 0, key,
+        shop.Expect(!shop.HasSucceeded(add) || shown.contains(item), key,
                     "no acknowledged item is lost",
                     "the final page lacks " + item);
     t.Guards(Harm::None);
@@ -233,7 +233,7 @@ void ExpectPopularCartToExpire(ScriptedShop &shop)
             shop.ServeUntil(kIntervalMs, Never);
             page = shop.Complete(shop.Submit(kTested, SHOP_VIEW, kKey));
         }
-        return shop.Shown(page).count(item) > 0;
+        return shop.Shown(page).contains(item);
     };
 
     is_shown_after_polling(); // fills the cache

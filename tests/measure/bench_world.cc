@@ -128,7 +128,7 @@ int main(int argc, char **argv)
         total += events;
     }
     judge::StopIdleHosts();
-    std::sort(rates.begin(), rates.end());
+    std::ranges::sort(rates);
     std::printf("%s: %.0f events/s (median of %d runs of %.0f s, range %.0f to "
                 "%.0f), %.1f us of CPU time per event\n",
                 NodeKind(), rates[kMeasurements / 2], kMeasurements, kSeconds,

@@ -132,7 +132,7 @@ void RealClients::Abandon(int op)
 
 bool RealClients::IsPending(int op) const
 {
-    return pending_.count(op) > 0;
+    return pending_.contains(op);
 }
 
 std::optional<std::string> RealClients::Rejection(int op) const

@@ -44,7 +44,7 @@ class RealClients
     // Returns the hex-encoded context that a get returned, if any.
     std::string HexContextOf(int op) const
     {
-        return contexts_.count(op) > 0 ? contexts_.at(op) : "";
+        return contexts_.contains(op) ? contexts_.at(op) : "";
     }
     const History &Operations() const
     {

@@ -197,7 +197,7 @@ class HostedProgram
         if (effect.kind != EFFECT_SEND)
             return true;
         if (!(effect.to == kRuntimeSender && sender == kRuntimeSender) &&
-            std::count(members.begin(), members.end(), effect.to) == 0)
+            !std::ranges::contains(members, effect.to))
             throw Violation{
                 ViolationKind::Expectation,
                 "messages are sent only to members of the cluster",

@@ -67,7 +67,7 @@ void RemoveTrailers(const std::filesystem::path &folder, Content *content)
 
     if (checkpoint != content->end()
             ? wal_checkpoint_is_format_2(Slice(checkpoint->second))
-            : std::none_of(content->begin(), content->end(), is_intact))
+            : std::ranges::none_of(*content, is_intact))
         return;
     for (auto &entry : *content) {
         if (!is_intact(entry))

@@ -71,7 +71,7 @@ std::vector<pid_t> ProcessTree(pid_t root)
         for (auto at = first; at != last; ++at)
             tree.push_back(at->second);
     }
-    std::reverse(tree.begin(), tree.end());
+    std::ranges::reverse(tree);
     return tree;
 }
 

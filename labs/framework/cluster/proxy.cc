@@ -99,8 +99,8 @@ struct Proxy::State {
                 for (ProxyLink::Frame &frame : link->Frames())
                     if (frame.rank == 0 && frame.due_ms <= context.NowMs())
                         due.push_back(&frame);
-        std::sort(due.begin(), due.end(),
-                  [](const auto *a, const auto *b) { return *a < *b; });
+        std::ranges::sort(due,
+                          [](const auto *a, const auto *b) { return *a < *b; });
         for (ProxyLink::Frame *frame : due)
             frame->rank = ++context.last_rank;
     }
@@ -201,9 +201,8 @@ void Proxy::Join(node_id from, node_id to)
 
 void Proxy::Delay(node_id from, node_id to, uint32_t ms)
 {
-    state_->RunInLoop([=, this] {
-        state_->context.rules[{from, to}].delay_ms = ms;
-    });
+    state_->RunInLoop(
+        [=, this] { state_->context.rules[{from, to}].delay_ms = ms; });
 }
 
 void Proxy::Fault(node_id from, node_id to, FrameFault fault, uint64_t k)
@@ -277,9 +276,8 @@ LinkCounts Proxy::Counts(node_id from, node_id to)
 {
     LinkCounts counts;
 
-    state_->RunInLoop([&] {
-        counts = state_->context.rules[{from, to}].counts;
-    });
+    state_->RunInLoop(
+        [&] { counts = state_->context.rules[{from, to}].counts; });
     return counts;
 }
 

@@ -85,7 +85,7 @@ class ProxyLink
     }
     bool CanDeliver(const std::set<node_id> &paused) const
     {
-        return connected_ && paused.count(to_) == 0;
+        return connected_ && !paused.contains(to_);
     }
     std::deque<Frame> &Frames()
     {

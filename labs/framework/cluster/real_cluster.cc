@@ -43,7 +43,7 @@ std::string FileText(const fs::path &path)
 
 std::string Option(std::string name, uint64_t value)
 {
-    std::replace(name.begin(), name.end(), '_', '-');
+    std::ranges::replace(name, '_', '-');
     return Format("--{}={}", name, value);
 }
 
@@ -508,15 +508,14 @@ void RealCluster::AwaitConnected()
             if (Ask(node, {"PING"}))
                 running.push_back(node);
         if (!state_->proxy)
-            return std::all_of(
-                running.begin(), running.end(), [&](node_id node) {
-                    return std::stoull("0" + Info(node)["peers_up"]) + 1 >=
-                           running.size();
-                });
+            return std::ranges::all_of(running, [&](node_id node) {
+                return std::stoull("0" + Info(node)["peers_up"]) + 1 >=
+                       running.size();
+            });
         const auto links = state_->proxy->Connections();
         for (const node_id from : running)
             for (const node_id to : running)
-                if (from != to && links.count({from, to}) == 0)
+                if (from != to && !links.contains({from, to}))
                     return false;
         return true;
     });

@@ -135,7 +135,7 @@ class MessageIds
 
     bool Known(const std::string &name) const
     {
-        return numbers_.count(name) != 0;
+        return numbers_.contains(name);
     }
 
   private:
@@ -272,10 +272,10 @@ std::string MergeTraces(const TraceParts &parts)
         AddNode(node, &events);
     for (const ProxyEvent &event : parts.proxy)
         events.push_back({event.time_us, Event(event)});
-    std::stable_sort(events.begin(), events.end(),
-                     [](const TimedEvent &a, const TimedEvent &b) {
-                         return a.time_us < b.time_us;
-                     });
+    std::ranges::stable_sort(events,
+                             [](const TimedEvent &a, const TimedEvent &b) {
+                                 return a.time_us < b.time_us;
+                             });
     text << parts.header << "\n";
     for (TimedEvent &timed : events) {
         if (!AssignMessageIds(&numbers, &timed.event))

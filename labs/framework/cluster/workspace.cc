@@ -54,7 +54,7 @@ void Sweep()
          at != end; at.increment(ignored)) {
         const std::string name = at->path().filename();
 
-        if (name.compare(0, prefix.size(), prefix) != 0)
+        if (!name.starts_with(prefix))
             continue;
         const int fd = Lock(at->path());
         if (fd < 0)

@@ -62,9 +62,8 @@ Finding AcknowledgedSurvive(const History &history)
 
     for (const auto &[name, key] : SplitByKey(history)) {
         const uint64_t quiet = QuietFrom(key);
-        const bool acknowledged =
-            std::any_of(key.Puts().begin(), key.Puts().end(),
-                        [](const Operation *put) { return Succeeded(*put); });
+        const bool acknowledged = std::ranges::any_of(
+            key.Puts(), [](const Operation *put) { return Succeeded(*put); });
         bool was_read = false;
 
         for (const Operation *get : key.Gets()) {

@@ -18,9 +18,9 @@ bool OlderThan(const KeyHistory &key, const Operation &get,
 {
     const Puts sources = key.Sources(get);
 
-    return std::all_of(
-        sources.begin(), sources.end(),
-        [&](const Operation *source) { return Precedes(*source, put); });
+    return std::ranges::all_of(sources, [&](const Operation *source) {
+        return Precedes(*source, put);
+    });
 }
 
 // Reports a stale read by `get`. The anomaly is classified as a lost write
@@ -65,9 +65,9 @@ std::string WhyOlder(const KeyHistory &key, const Operation &get,
         return "A key that has been written cannot become empty again";
     if (sources.empty() || earlier_sources.empty())
         return "";
-    if (std::all_of(
-            earlier_sources.begin(), earlier_sources.end(),
-            [&](const Operation *put) { return OlderThan(key, get, *put); }))
+    if (std::ranges::all_of(earlier_sources, [&](const Operation *put) {
+            return OlderThan(key, get, *put);
+        }))
         return Outcome(get) + " is older: " + Name(*sources.back()) +
                " was acknowledged at " + At(sources.back()->returned) +
                ", before " + Name(*earlier_sources.front()) +

@@ -154,15 +154,12 @@ class CausalChecker
     {
         const auto &puts = key_.Puts();
 
-        return std::any_of(
-            puts.begin(), puts.end(), [this](const Operation *put) {
-                return Succeeded(*put) &&
-                       std::none_of(key_.Gets().begin(), key_.Gets().end(),
-                                    [&](const Operation *get) {
-                                        return Succeeded(*get) &&
-                                               MustSee(*get, *put);
-                                    });
-            });
+        return std::ranges::any_of(puts, [this](const Operation *put) {
+            return Succeeded(*put) &&
+                   std::ranges::none_of(key_.Gets(), [&](const Operation *get) {
+                       return Succeeded(*get) && MustSee(*get, *put);
+                   });
+        });
     }
 
   private:
@@ -173,14 +170,12 @@ class CausalChecker
 
     bool Sees(const Operation &get, size_t put) const
     {
-        return std::any_of(get.values.begin(), get.values.end(),
-                           [&](const std::string &value) {
-                               const auto source = ancestry_.IndexOf(value);
+        return std::ranges::any_of(get.values, [&](const std::string &value) {
+            const auto source = ancestry_.IndexOf(value);
 
-                               return source &&
-                                      (*source == put ||
-                                       ancestry_.Replaces(*source, put));
-                           });
+            return source &&
+                   (*source == put || ancestry_.Replaces(*source, put));
+        });
     }
 
     bool Misses(const Operation &get, size_t put) const
@@ -263,7 +258,7 @@ class CausalChecker
         const std::string text = ContextText(put, gets_);
         const std::string &old = ancestry_.Put(earlier).value;
 
-        if (std::count(read.values.begin(), read.values.end(), old) > 0)
+        if (std::ranges::contains(read.values, old))
             return text;
         for (const std::string &value : read.values) {
             const auto source = ancestry_.IndexOf(value);
@@ -319,19 +314,17 @@ class CausalChecker
     // Appends the get whose context `put` carried, unless it is already listed.
     static void AddContext(const Operation &put, std::vector<int> *operations)
     {
-        if (put.context_of && std::count(operations->begin(), operations->end(),
-                                         *put.context_of) == 0)
+        if (put.context_of &&
+            !std::ranges::contains(*operations, *put.context_of))
             operations->push_back(*put.context_of);
     }
 
     bool SeenAgain(const Operation &get, size_t put) const
     {
-        return std::any_of(key_.Gets().begin(), key_.Gets().end(),
-                           [&](const Operation *other) {
-                               return Succeeded(*other) &&
-                                      other->returned > get.returned &&
-                                      Sees(*other, put);
-                           });
+        return std::ranges::any_of(key_.Gets(), [&](const Operation *other) {
+            return Succeeded(*other) && other->returned > get.returned &&
+                   Sees(*other, put);
+        });
     }
 
     const KeyHistory &key_;
@@ -388,7 +381,7 @@ std::set<std::string> DescendantValues(const History &history,
         else if (operation.key == put.key && operation.context_of)
             for (const std::string &read :
                  gets.at(*operation.context_of)->values)
-                if (values.count(read) > 0) {
+                if (values.contains(read)) {
                     values.insert(operation.value);
                     break;
                 }

@@ -34,7 +34,7 @@ KeyHistory::KeyHistory(std::vector<const Operation *> operations)
         return a->returned < b->returned;
     };
 
-    std::stable_sort(operations.begin(), operations.end(), by_invocation);
+    std::ranges::stable_sort(operations, by_invocation);
     for (const Operation *operation : operations) {
         if (operation->is_put) {
             puts_.push_back(operation);
@@ -45,8 +45,8 @@ KeyHistory::KeyHistory(std::vector<const Operation *> operations)
             gets_.push_back(operation);
         }
     }
-    std::stable_sort(gets_.begin(), gets_.end(), by_return);
-    std::stable_sort(returned_.begin(), returned_.end(), by_return);
+    std::ranges::stable_sort(gets_, by_return);
+    std::ranges::stable_sort(returned_, by_return);
     for (const Operation *put : returned_)
         latest_.push_back(latest_.empty() ||
                                   latest_.back()->invoked < put->invoked

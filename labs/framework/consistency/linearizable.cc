@@ -43,10 +43,10 @@ Register ToRegister(const KeyHistory &key)
     for (const Operation *get : key.Gets())
         if (Succeeded(*get))
             result.originals.push_back(get);
-    std::sort(result.originals.begin(), result.originals.end(),
-              [](const Operation *a, const Operation *b) {
-                  return a->invoked < b->invoked;
-              });
+    std::ranges::sort(result.originals,
+                      [](const Operation *a, const Operation *b) {
+                          return a->invoked < b->invoked;
+                      });
     for (const Operation *it : result.originals) {
         const int value = it->is_put           ? number(it->value)
                           : it->values.empty() ? 0
@@ -86,10 +86,9 @@ const Operation &FirstViolatingGet(const Register &all, uint64_t max_steps)
     for (const Operation *it : all.originals)
         if (!it->is_put)
             gets.push_back(it);
-    std::sort(gets.begin(), gets.end(),
-              [](const Operation *a, const Operation *b) {
-                  return a->returned < b->returned;
-              });
+    std::ranges::sort(gets, [](const Operation *a, const Operation *b) {
+        return a->returned < b->returned;
+    });
     // Invariant: the prefix that ends with gets[high] is not linearizable.
     size_t low = 0, high = gets.size() - 1;
     while (low < high) {

@@ -212,7 +212,7 @@ class Search
     {
         const auto &all = operations_;
 
-        std::sort(indexes.begin(), indexes.end(), [&](size_t a, size_t b) {
+        std::ranges::sort(indexes, [&](size_t a, size_t b) {
             return all[a].value != all[b].value
                        ? all[a].value < all[b].value
                        : all[a].returned < all[b].returned;
@@ -222,7 +222,7 @@ class Search
                                       return all[a].value == all[b].value;
                                   }),
                       indexes.end());
-        std::sort(indexes.begin(), indexes.end(), [&](size_t a, size_t b) {
+        std::ranges::sort(indexes, [&](size_t a, size_t b) {
             return all[a].returned < all[b].returned;
         });
     }

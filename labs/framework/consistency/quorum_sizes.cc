@@ -160,8 +160,7 @@ class QuorumChecker
     {
         const auto found = setting_.replicas.find(key);
 
-        return found == setting_.replicas.end() ||
-               found->second.count(node) > 0;
+        return found == setting_.replicas.end() || found->second.contains(node);
     }
 
     // Returns the nodes that, as far as the coordinator `self` knows, hold
@@ -178,7 +177,7 @@ class QuorumChecker
 
             if (VersionOf(*response) < version || !IsReplica(key, node))
                 continue;
-            if (setting_.liars.count(node) > 0 ||
+            if (setting_.liars.contains(node) ||
                 Holds(node, key, version, response->number))
                 holders.insert(node);
             else
@@ -250,7 +249,7 @@ class QuorumChecker
                 " that version " + Shown(*version) + " or higher was durable";
         std::set<uint64_t> named;
         for (const TraceEvent *response : false_claims)
-            if (holders.count(*response->n) == 0 &&
+            if (!holders.contains(*response->n) &&
                 named.insert(*response->n).second)
                 text +=
                     Format("; {} sent \"{}\" at #{} without having stored "
@@ -290,7 +289,7 @@ class QuorumChecker
                          "from at most {}{}{}{}",
                          setting_.r, Count(counted.size(), "replica"),
                          Nodes(counted),
-                         counted.count(self) > 0 ? ", including itself" : "",
+                         counted.contains(self) ? ", including itself" : "",
                          late));
     }
 

@@ -40,7 +40,7 @@ std::string HowValueWasLost(const TraceEvent &last)
 bool IsPutOfVersionSet(const Trace &trace, const TraceLinks &links, uint64_t op)
 {
     return trace.run.facts.protocol != PROTOCOL_REGISTER &&
-           links.operations.count(op) > 0 &&
+           links.operations.contains(op) &&
            IsPut(trace, links.operations.at(op));
 }
 
@@ -71,11 +71,9 @@ std::optional<std::string> SetAtReply(const Trace &trace,
 
 bool HasValueOf(const TracedSet &set, const TraceEvent &put)
 {
-    return std::any_of(set.versions.begin(), set.versions.end(),
-                       [&](const TracedVersion &version) {
-                           return ValueId(version.value) ==
-                                  ValueId(put.value.value_or(""));
-                       });
+    return std::ranges::any_of(set.versions, [&](const TracedVersion &version) {
+        return ValueId(version.value) == ValueId(put.value.value_or(""));
+    });
 }
 
 } // namespace

@@ -43,10 +43,10 @@ RealSetup ChaosCluster(const LaunchOptions &options)
 {
     RealSetup setup;
 
-    setup.program = ProgramOf(options, options.Has("node") ||
-                                               options.hosts.count("lab2") > 0
-                                           ? "register"
-                                           : "dvv");
+    setup.program =
+        ProgramOf(options, options.Has("node") || options.hosts.contains("lab2")
+                               ? "register"
+                               : "dvv");
     const program_facts &program = FactsOf(setup.program);
     const guarantee checked =
         setup.HasContexts() ? GUARANTEE_NO_LOST_WRITES : GUARANTEE_LINEARIZABLE;

@@ -60,8 +60,7 @@ std::string WriteTracePage(const std::string &trace, const std::string &path,
     const std::string folder = root + "/labs/framework/trace/viewer";
 
     // Quotes inside JSON strings are escaped, so only a field can match.
-    if (events <= max_events ||
-        trace.find("\"e\":\"violation\"") != trace.npos) {
+    if (events <= max_events || trace.contains("\"e\":\"violation\"")) {
         WriteFile(page, TracePage(trace, page, folder));
         return FileUrl(page);
     }

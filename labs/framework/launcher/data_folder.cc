@@ -342,7 +342,7 @@ void DataFolder::MarkStarted()
 uint32_t DataFolder::PrepareStart(node_id node)
 {
     const bool requested = wiped_.erase(node) > 0;
-    const uint32_t disk = disks_.count(node) > 0 ? disks_[node] : 1;
+    const uint32_t disk = disks_.contains(node) ? disks_[node] : 1;
 
     CheckInPlace();
     if (HasStore(node))

@@ -66,7 +66,7 @@ std::vector<std::string> SettingNames()
 #define CONFIG_VALUE(name, least, most, usual, text) names.push_back(#name);
 #include "dynamo/config.def"
     for (std::string &name : names)
-        std::replace(name.begin(), name.end(), '_', '-');
+        std::ranges::replace(name, '_', '-');
     return names;
 }
 
@@ -137,7 +137,7 @@ void DeclareLabs(LaunchOptions *options)
 uint32_t ConfigValue(const LaunchOptions &options, std::string name,
                      uint32_t fallback, uint32_t min, uint32_t max)
 {
-    std::replace(name.begin(), name.end(), '_', '-');
+    std::ranges::replace(name, '_', '-');
     return static_cast<uint32_t>(
         options.Number(name, std::min(fallback, max), min, max));
 }
@@ -259,7 +259,7 @@ std::string FormatOption(const std::string &name, const std::string &value)
 
 bool LaunchOptions::Has(const std::string &name) const
 {
-    return values.count(name) > 0;
+    return values.contains(name);
 }
 
 std::string LaunchOptions::Text(const std::string &name,
@@ -286,7 +286,7 @@ void LaunchOptions::AddSetting(std::string name, const std::string &value)
 
     for (char &c : name)
         c = c == '_' ? '-' : static_cast<char>(std::tolower(c));
-    if (std::count(known.begin(), known.end(), name) == 0)
+    if (!std::ranges::contains(known, name))
         throw UsageError(
             QuoteWord(name) +
             " is not a setting; the 'cluster' line accepts program, nodes, "
@@ -352,7 +352,7 @@ LaunchOptions ParseLaunchOptions(int argc, char **argv)
             Store(&options, {static_cast<char>(found)},
                   optarg + (optarg[0] == '=' ? 1 : 0));
     }
-    if (optind < argc && commands.count(argv[optind]) > 0)
+    if (optind < argc && commands.contains(argv[optind]))
         options.command = argv[optind++];
     if (optind < argc)
         throw UsageError(QuoteWord(argv[optind]) +
@@ -368,7 +368,7 @@ std::string ProgramOf(const LaunchOptions &options,
     std::vector<std::string> available;
 
     for (size_t i = 0; const program_facts *program = program_at(i); i++)
-        if (options.hosts.count(program->lab) > 0 ||
+        if (options.hosts.contains(program->lab) ||
             (!LinkedNodeOf(options, program->name).empty() &&
              program->protocol != PROTOCOL_PING))
             available.push_back(program->name);
@@ -380,7 +380,7 @@ std::string ProgramOf(const LaunchOptions &options,
         throw UsageError("there is no complete lab to run; check that SRC "
                          "contains all the files of a lab");
     const auto has = [&](const std::string &name) {
-        return std::count(available.begin(), available.end(), name) > 0;
+        return std::ranges::contains(available, name);
     };
 
     if (Speaks(wanted, PROTOCOL_PING) && !has(wanted))
@@ -459,7 +459,7 @@ std::string ClusterLine(const RealSetup &setup)
         Format("cluster program {} nodes {}", setup.program, setup.nodes);
 
 #define CONFIG_VALUE(name, least, most, usual, text)                           \
-    if (quorums.count(#name) > 0 ? has_quorums : setup.name != defaults.name)  \
+    if (quorums.contains(#name) ? has_quorums : setup.name != defaults.name)   \
         line += " " #name " " + std::to_string(setup.name);
 #include "dynamo/config.def"
     for (const auto &[name, value] : RingSettings(setup))
@@ -492,7 +492,7 @@ void UseHostOf(const LaunchOptions &options, const std::string &program)
 
 void UseHostOfLab(const LaunchOptions &options, const std::string &lab)
 {
-    if (options.hosts.count(lab) == 0)
+    if (!options.hosts.contains(lab))
         throw UsageError("the host program for " + lab +
                          " is missing; run this command through make");
     const auto file = options.lab_files.find(lab);

@@ -174,7 +174,7 @@ void LineEditor::Complete()
     std::string common = matches.empty() ? typed + " " : matches.front();
 
     for (const std::string &match : matches) {
-        while (match.compare(0, common.size(), common) != 0)
+        while (!match.starts_with(common))
             common = Utf8Prefix(common, common.size() - 1);
         list += match + " ";
     }

@@ -137,7 +137,7 @@ json AddItemToShop(const json &outcomes)
         for (const ShopActions::Timer &timer : done.timers)
             if (timer.after_ms <= SHOP_DEADLINE_MS)
                 agenda.emplace(ms + timer.after_ms, [&, timer] {
-                    return cancelled.count(timer.id) > 0
+                    return cancelled.contains(timer.id)
                                ? ShopActions{}
                                : shop.OnTimer(now_us, timer);
                 });

@@ -25,7 +25,7 @@ bool IsForAnotherLab(const LaunchOptions &options, const Nemesis &script)
 {
     for (const auto &[name, value] : script.cluster)
         if (name == "program" && !LabOf(value).empty())
-            return options.hosts.count(LabOf(value)) == 0;
+            return !options.hosts.contains(LabOf(value));
     return false;
 }
 
@@ -77,7 +77,7 @@ std::string DescribeScenarioResult(const LaunchOptions &options,
                                    const ScenarioResult &result)
 {
     const std::string source = options.Text("source", "starter");
-    const std::string quote = path.find(' ') == path.npos ? "" : "'";
+    const std::string quote = !path.contains(' ') ? "" : "'";
     const std::string step = "make step SCENARIO=" + quote + path + quote +
                              (source == "starter" ? "" : " SRC=" + source);
 

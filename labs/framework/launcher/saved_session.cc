@@ -236,7 +236,7 @@ std::string SavedSession::Save(const NemesisLine &line)
         path += ".scenario";
     const bool exists = std::filesystem::exists(path);
     const bool is_ours =
-        written_.count(path) > 0 && FileHolds(path, written_[path]);
+        written_.contains(path) && FileHolds(path, written_[path]);
     if (exists && !is_ours && !line.Has("overwrite"))
         throw CommandError(path + " already exists; choose another name, or "
                                   "add 'overwrite' after it");

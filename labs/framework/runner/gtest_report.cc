@@ -140,7 +140,7 @@ void WriteGtestReport()
     std::string filter;
 
     for (const Verdict &verdict : RecordedVerdicts()) {
-        if (tests.count(verdict.test) == 0)
+        if (!tests.contains(verdict.test))
             RegisterEarlierTest(verdict.test);
         tests[verdict.test] = true;
     }

@@ -63,7 +63,7 @@ static void ExcludeUngradedTests()
             const std::string name =
                 std::string(suite.name()) + "." + suite.GetTestInfo(j)->name();
 
-            if (judge::TheLab().tests.count(name) == 0) {
+            if (!judge::TheLab().tests.contains(name)) {
                 filter += separator + name;
                 separator = ':';
             }

@@ -84,14 +84,13 @@ using Taken = std::atomic<bool>;
 // moves ahead of the slow tests that passed, unless the run goes step by step.
 void SortPlan()
 {
-    std::stable_sort(
-        plan.begin(), plan.end(), [](const Planned &a, const Planned &b) {
-            return GradedAs(a.Name()).place < GradedAs(b.Name()).place;
-        });
+    std::ranges::stable_sort(plan, [](const Planned &a, const Planned &b) {
+        return GradedAs(a.Name()).place < GradedAs(b.Name()).place;
+    });
     const auto failed = [](const Planned &p) {
         return LastRun::Failed(p.Name());
     };
-    const auto current = std::find_if(plan.begin(), plan.end(), failed);
+    const auto current = std::ranges::find_if(plan, failed);
 
     if (current != plan.end() && !StopsAtFirstFailingStep())
         std::stable_partition(plan.begin(), current + 1, [&](const Planned &p) {
@@ -106,13 +105,13 @@ std::vector<size_t> Order(bool longest_first)
 {
     std::vector<size_t> order(plan.size());
 
-    std::iota(order.begin(), order.end(), size_t{0});
+    std::ranges::iota(order, size_t{0});
     if (longest_first)
-        std::stable_sort(order.begin(), order.end(), [](size_t a, size_t b) {
+        std::ranges::stable_sort(order, [](size_t a, size_t b) {
             return plan[a].IsSlow() && plan[a].LastMs() > plan[b].LastMs();
         });
     if (StopsAtFirstFailingStep())
-        std::stable_sort(order.begin(), order.end(), [](size_t a, size_t b) {
+        std::ranges::stable_sort(order, [](size_t a, size_t b) {
             return GradedAs(plan[a].Name()).Stage() <
                    GradedAs(plan[b].Name()).Stage();
         });
@@ -191,7 +190,7 @@ class Printer
     {
         waiting_.emplace(at, verdict);
         hung_ |= verdict.Hung() && IsReadByPerson();
-        while (!blocked_ && waiting_.count(printed_) > 0)
+        while (!blocked_ && waiting_.contains(printed_))
             PrintFirst();
         ShowProgress(printed_ + waiting_.size(), plan.size());
     }
@@ -208,7 +207,7 @@ class Printer
     void Finish()
     {
         while (printed_ < plan.size())
-            if (!blocked_ && waiting_.count(printed_) > 0)
+            if (!blocked_ && waiting_.contains(printed_))
                 PrintFirst();
             else if (Stopped())
                 SkipFirst();

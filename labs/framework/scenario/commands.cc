@@ -14,14 +14,13 @@ namespace
 
 bool IsNamed(const CommandSpec &command, const std::string &word)
 {
-    return std::count(command.names.begin(), command.names.end(),
-                      FoldCase(word)) > 0;
+    return std::ranges::contains(command.names, FoldCase(word));
 }
 
 bool IsNextCommand(const CommandSpec &command, const LineReader &in)
 {
-    return std::any_of(command.names.begin(), command.names.end(),
-                       [&](const std::string &name) { return in.Is(name); });
+    return std::ranges::any_of(
+        command.names, [&](const std::string &name) { return in.Is(name); });
 }
 
 bool IsOffered(const CommandSpec &command, const CommandScope &scope)
@@ -42,8 +41,7 @@ bool IsTypoOf(std::string a, std::string b)
         a.pop_back();
         b.pop_back();
     }
-    const auto [rest_a, rest_b] =
-        std::mismatch(a.begin(), a.end(), b.begin(), b.end());
+    const auto [rest_a, rest_b] = std::ranges::mismatch(a, b);
 
     a.erase(a.begin(), rest_a);
     b.erase(b.begin(), rest_b);

@@ -236,7 +236,7 @@ bool FaultInterpreter::ApplyReconnect(const Action &action)
     bool applied = false;
 
     for (const auto &[from, to] : LinksOf(action)) {
-        if (cut.count({from, to}) == 0)
+        if (!cut.contains({from, to}))
             continue;
         for (ActiveFault &fault : active_)
             fault.links.erase({from, to});

@@ -23,8 +23,7 @@ void FaultInterpreter::Apply(const NemesisLine &line, uint64_t round,
         if (group.who == Who::Each)
             nodes.push_back(uint32_t(round % target_.NodeCount()) + 1);
         for (uint32_t node = 1; node <= target_.NodeCount(); node++) {
-            const bool is_other =
-                std::count(action.nodes.begin(), action.nodes.end(), node) == 0;
+            const bool is_other = !std::ranges::contains(action.nodes, node);
 
             if (group.who == Who::All ||
                 (group.who == Who::Others && is_other) ||
@@ -79,7 +78,7 @@ bool FaultInterpreter::IsRedundant(const Action &action) const
         }
     };
 
-    return std::all_of(action.nodes.begin(), action.nodes.end(), has_state);
+    return std::ranges::all_of(action.nodes, has_state);
 }
 
 bool FaultInterpreter::Dispatch(const Action &action)
@@ -118,9 +117,8 @@ void FaultInterpreter::Begin(Kind kind, const NemesisLine &line, uint32_t node,
 
 void FaultInterpreter::End(uint64_t id)
 {
-    const auto found =
-        std::find_if(active_.begin(), active_.end(),
-                     [id](const ActiveFault &fault) { return fault.id == id; });
+    const auto found = std::ranges::find_if(
+        active_, [id](const ActiveFault &fault) { return fault.id == id; });
 
     if (found == active_.end())
         return;
@@ -156,7 +154,7 @@ void FaultInterpreter::Update(const ActiveFault &changed)
         const DirectedLinks cut = CutLinks();
 
         for (const auto &[from, to] : changed.links)
-            target_.SetCut(from, to, cut.count({from, to}) > 0);
+            target_.SetCut(from, to, cut.contains({from, to}));
         break;
     }
     case Kind::Slow:

@@ -242,7 +242,7 @@ std::string ScriptWord(const std::string &bytes)
     escaped = Printable(escaped);
     const bool plain =
         !bytes.empty() && escaped == bytes && bytes != "at" &&
-        bytes[0] != '\'' && bytes.find('|') == bytes.npos &&
+        bytes[0] != '\'' && !bytes.contains('|') &&
         std::count(std::begin(kOutcomes), std::end(kOutcomes), bytes) == 0 &&
         LineReader("", 0, bytes).Peek() == bytes;
 
@@ -253,7 +253,7 @@ std::string ExpectedValues(std::vector<std::string> values)
 {
     std::string words;
 
-    std::sort(values.begin(), values.end());
+    std::ranges::sort(values);
     for (const std::string &value : values)
         words += (words.empty() ? "" : " ") + ScriptWord(value);
     return values.empty() ? "nothing" : words;
@@ -268,7 +268,7 @@ Nemesis ParseNemesis(const std::string &text, const std::string &file)
     if (text.size() > kMaxScriptBytes)
         throw NemesisError(file +
                            ": the file is too large; the limit is 1 MiB");
-    if (text.find('\0') != text.npos)
+    if (text.contains('\0'))
         throw NemesisError(file +
                            ": the file is not plain text; save it as UTF-8");
     for (size_t number = 1; std::getline(in, line); number++)
@@ -321,7 +321,7 @@ const std::vector<uint64_t> *RecordedChoices(const std::string &test)
     if (loaded_script == nullptr)
         return nullptr;
     for (const std::string &name : NamesOfTest(test))
-        if (loaded_script->drawn.count(name) != 0)
+        if (loaded_script->drawn.contains(name))
             return &loaded_script->drawn.at(name);
     return nullptr;
 }

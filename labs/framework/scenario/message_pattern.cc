@@ -16,7 +16,7 @@ std::string KindWord(int kind)
 {
     std::string word = message_label(message_kind(kind));
 
-    std::replace(word.begin(), word.end(), ' ', '-');
+    std::ranges::replace(word, ' ', '-');
     return word == "?" ? "malformed" : word;
 }
 

@@ -59,7 +59,7 @@ struct NemesisLine {
 
     bool Has(const std::string &keyword) const
     {
-        return keywords.count(keyword) > 0;
+        return keywords.contains(keyword);
     }
     int64_t Number(const std::string &keyword, int64_t fallback = 0) const
     {

@@ -264,7 +264,7 @@ class SyntaxMatcher
             in_.RejectNext("node numbers, 'any' or 'all'");
         const std::vector<uint32_t> listed = in_.Nodes();
 
-        NoteNode(*std::max_element(listed.begin(), listed.end()));
+        NoteNode(*std::ranges::max_element(listed));
         return {NemesisNodes::Who::Listed, listed};
     }
 
@@ -277,7 +277,7 @@ class SyntaxMatcher
                                         others.listed.end());
 
         for (const uint32_t node : line_.nodes.listed)
-            if (listed.count(node) > 0)
+            if (listed.contains(node))
                 in_.Reject(Format("node {} is on both sides", node));
         return others;
     }

@@ -18,7 +18,7 @@ void CallEvidence::Add(const StoreCall &call,
             if (day_.requests[item].keys[0] == call.key &&
                 day_.requests[item].due_us <= call.done_us)
                 added.items.push_back(item);
-    std::sort(added.items.begin(), added.items.end());
+    std::ranges::sort(added.items);
     stored_.insert(added.items.begin(), added.items.end());
 }
 
@@ -34,8 +34,7 @@ CallEvidence::Recent CallEvidence::RecentCalls(const CustomerRequest &request,
     for (auto call = found->second.rbegin(); call != found->second.rend();
          ++call) {
         recent.calls++;
-        recent.mentions +=
-            std::binary_search(call->items.begin(), call->items.end(), item);
+        recent.mentions += std::ranges::binary_search(call->items, item);
         recent.has_put |= call->is_put && call->done_us >= request.due_us;
         if (call->done_us + kRecentUs < request.due_us)
             break;

@@ -26,7 +26,7 @@ class CallEvidence
 
     bool IsStored(size_t item) const // according to any instance's call
     {
-        return stored_.count(item) > 0;
+        return stored_.contains(item);
     }
 
     // A summary of one instance's recent calls for a key. It covers the calls
@@ -41,7 +41,7 @@ class CallEvidence
                        size_t item) const;
     bool HasRead(uint32_t instance, uint32_t key) const
     {
-        return read_.count({instance, key}) > 0;
+        return read_.contains({instance, key});
     }
 
   private:

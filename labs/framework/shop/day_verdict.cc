@@ -106,7 +106,7 @@ Scorecard ExpectGoalOnAverage(Trial &t, const std::string &name)
         for (size_t rule = 0; rule < day.card.goal.size(); rule++)
             ExpectAverage(t, days, rule);
         if (days.size() == kMinPublicSeeds &&
-            std::all_of(days.begin(), days.end(), IsClearPass))
+            std::ranges::all_of(days, IsClearPass))
             break;
     }
     return days[0].card;

@@ -38,7 +38,7 @@ bool DirectRead::Supersedes(const Dot &dot) const
     const auto entry = clock_.find(dot.first);
 
     return entry != clock_.end() && entry->second.first >= dot.second &&
-           versions_.count(dot) == 0;
+           !versions_.contains(dot);
 }
 
 bool DirectRead::Merge(std::string_view set)

@@ -132,7 +132,7 @@ void ItemChecker::CheckCart(const CustomerRequest &page, uint32_t key,
             CheckShownItem(page, key, item->second, problems);
     }
     for (const auto &[name, item] : items_[key]) {
-        if (!MustBePresent(item, page.due_us, now_us) || shown.count(name) > 0)
+        if (!MustBePresent(item, page.due_us, now_us) || shown.contains(name))
             continue;
         const CallEvidence::Recent recent =
             evidence_.RecentCalls(page, key, item.add);
@@ -186,7 +186,7 @@ void ItemChecker::OnFinalCart(uint32_t key, const std::string &cart)
 
     audited_.insert(key);
     for (auto &[name, item] : items_[key]) {
-        item.is_in_final_cart = shown.count(name) > 0;
+        item.is_in_final_cart = shown.contains(name);
         item.is_confirmed |= item.is_in_final_cart;
     }
 }
@@ -196,13 +196,13 @@ std::vector<uint32_t> ItemChecker::UnconfirmedKeys() const
     std::vector<uint32_t> keys;
 
     for (uint32_t key = 0; key < SHOP_PARTITIONS; key++)
-        if (std::any_of(items_[key].begin(), items_[key].end(),
-                        [&](const Items::value_type &entry) {
-                            return audited_.count(key) == 0 ||
-                                   (MustBePresent(entry.second, kNever,
-                                                  day_.closing_us) &&
-                                    !entry.second.is_confirmed);
-                        }))
+        if (std::ranges::any_of(items_[key],
+                                [&](const Items::value_type &entry) {
+                                    return !audited_.contains(key) ||
+                                           (MustBePresent(entry.second, kNever,
+                                                          day_.closing_us) &&
+                                            !entry.second.is_confirmed);
+                                }))
             keys.push_back(key);
     return keys;
 }
@@ -215,7 +215,7 @@ void ItemChecker::CheckFinalItem(uint32_t key, const Item &item,
             &findings->lost, item.add,
             DescribeItem(item) + " was acknowledged at " +
                 DayTime(item.added_us) +
-                (audited_.count(key) > 0
+                (audited_.contains(key)
                      ? ", but was gone after the day"
                      : ", but a new shop instance failed to show that key "
                        "after the day, on a healthy store"));

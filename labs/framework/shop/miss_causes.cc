@@ -197,7 +197,7 @@ bool IsRetryOf(const StoreCall &call, const StoreCall &earlier)
 bool HasLaterSuccess(const std::vector<StoreCall> &calls,
                      const StoreCall &failed, uint64_t deadline_us)
 {
-    return std::any_of(calls.begin(), calls.end(), [&](const StoreCall &copy) {
+    return std::ranges::any_of(calls, [&](const StoreCall &copy) {
         return copy.origin == failed.origin && copy.is_put == failed.is_put &&
                copy.code == DYN_OK && copy.done_us > failed.done_us &&
                copy.done_us <= deadline_us;
@@ -208,10 +208,9 @@ bool HasLaterSuccess(const std::vector<StoreCall> &calls,
 bool HasUntriedReplicas(const std::vector<StoreCall> &calls, bool is_put,
                         uint32_t n)
 {
-    return std::count_if(calls.begin(), calls.end(),
-                         [&](const StoreCall &call) {
-                             return call.is_put == is_put;
-                         }) < long{n};
+    return std::ranges::count_if(calls, [&](const StoreCall &call) {
+               return call.is_put == is_put;
+           }) < long{n};
 }
 
 } // namespace
@@ -265,9 +264,9 @@ std::vector<StoreCall> MissAnalysis::CallsOf(size_t index) const
         }
     }
     // Omit the calls of earlier requests, unless this one made none of its own.
-    const auto own = std::find_if(
-        slowest.begin(), slowest.end(),
-        [&](const StoreCall &call) { return call.sent_us >= request.due_us; });
+    const auto own = std::ranges::find_if(slowest, [&](const StoreCall &call) {
+        return call.sent_us >= request.due_us;
+    });
 
     if (own != slowest.end())
         slowest.erase(slowest.begin(), own);
@@ -327,10 +326,9 @@ bool MissAnalysis::WasDeniedHedge(size_t index) const
     const uint64_t end_us = std::min(record_.replies[index].at_us,
                                      due_us + SHOP_DEADLINE_MS * kUsPerMs);
     const std::vector<StoreCall> calls = CallsOf(index);
-    const auto slow =
-        std::find_if(calls.begin(), calls.end(), [&](const StoreCall &call) {
-            return TimeInFlight(call, due_us, end_us) >= kLongUs;
-        });
+    const auto slow = std::ranges::find_if(calls, [&](const StoreCall &call) {
+        return TimeInFlight(call, due_us, end_us) >= kLongUs;
+    });
 
     if (slow == calls.end())
         return false;
@@ -351,8 +349,7 @@ bool MissAnalysis::WasDeniedHedge(size_t index) const
                hedge->sent_us <= slow->sent_us + kLongUs;
     };
 
-    return std::count_if(hedges_.begin(), hedges_.end(), is_recent) >=
-           kMinHedges;
+    return std::ranges::count_if(hedges_, is_recent) >= kMinHedges;
 }
 
 } // namespace judge

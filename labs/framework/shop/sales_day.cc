@@ -44,8 +44,8 @@ class WeightedPicker
 
     uint32_t Pick(Choices &random) const
     {
-        const auto found = std::upper_bound(sums_.begin(), sums_.end(),
-                                            random.Choose(sums_.back()));
+        const auto found =
+            std::ranges::upper_bound(sums_, random.Choose(sums_.back()));
 
         return static_cast<uint32_t>(found - sums_.begin());
     }
@@ -159,7 +159,7 @@ void DrawFault(const FaultPlan &plan, Choices &random, SalesDay *day)
     if (fault.begin_us + plan.length_ms * kUsPerMs < day->closing_us)
         fault.begin_us += random.Choose(kMaxShiftMs) * kUsPerMs;
     fault.end_us = fault.begin_us + plan.length_ms * kUsPerMs;
-    std::iota(members.begin(), members.end(), 1);
+    std::ranges::iota(members, 1);
     while (fault.nodes.size() < plan.nodes) {
         const auto member =
             members.begin() + long(random.Choose(members.size()));
@@ -171,7 +171,7 @@ void DrawFault(const FaultPlan &plan, Choices &random, SalesDay *day)
     if (plan.divides_shop)
         fault.instance = uint32_t(random.Choose(SHOP_INSTANCES));
     if (plan.interval_ms == 0) {
-        std::sort(fault.nodes.begin(), fault.nodes.end());
+        std::ranges::sort(fault.nodes);
         day->faults.push_back(fault);
         return;
     }
@@ -226,7 +226,7 @@ SalesDay DrawDay(const DayPlan &plan, uint64_t seed)
 
         times.push_back(period_us + random.Choose(kPeriodUs));
     }
-    std::sort(times.begin(), times.end());
+    std::ranges::sort(times);
     for (const uint64_t due_us : times)
         generator.Append(due_us);
     return day;
@@ -287,7 +287,7 @@ std::string DayFault::Command() const
 
 bool DayFault::Affects(node_id node) const
 {
-    return std::count(nodes.begin(), nodes.end(), node) > 0;
+    return std::ranges::contains(nodes, node);
 }
 
 std::vector<size_t> SalesDay::ItemsIn(std::string_view text) const

@@ -153,19 +153,19 @@ std::vector<CauseCount> CountCauses(const DayRecord &record)
         if (!record.IsMissed(i))
             continue;
         const MissCause *const cause = &analysis.CauseOf(i);
-        auto found = std::find_if(
-            causes.begin(), causes.end(),
-            [&](const CauseCount &each) { return each.cause == cause; });
+        auto found = std::ranges::find_if(causes, [&](const CauseCount &each) {
+            return each.cause == cause;
+        });
 
         if (found == causes.end())
             found = causes.insert(found, {cause, 0, i});
         found->count++;
         found->unhedged += analysis.WasDeniedHedge(i);
     }
-    std::stable_sort(causes.begin(), causes.end(),
-                     [](const CauseCount &a, const CauseCount &b) {
-                         return a.count > b.count;
-                     });
+    std::ranges::stable_sort(causes,
+                             [](const CauseCount &a, const CauseCount &b) {
+                                 return a.count > b.count;
+                             });
     return causes;
 }
 
@@ -217,7 +217,7 @@ Scorecard::Scorecard(const DayRecord &record) : causes(CountCauses(record))
     for (size_t i = 0; i < record.replies.size(); i++)
         if (!record.day.IsExcused(record.day.requests[i]))
             latencies_us.push_back(record.LatencyUs(i));
-    std::sort(latencies_us.begin(), latencies_us.end());
+    std::ranges::sort(latencies_us);
     for (const StoreCall &call : record.calls) {
         gets += !call.is_put && call.code == DYN_OK;
         with_siblings += call.siblings > 1;
@@ -243,11 +243,11 @@ Scorecard::Scorecard(const DayRecord &record) : causes(CountCauses(record))
     }
     // After a collapse, the totals cover only the requests until then.
     const double served = double(std::max<long>(
-        1, std::count_if(record.day.requests.begin(), record.day.requests.end(),
-                         [&](const CustomerRequest &request) {
-                             return request.due_us <=
-                                    record.collapsed_us.value_or(kNever);
-                         })));
+        1, std::ranges::count_if(
+               record.day.requests, [&](const CustomerRequest &request) {
+                   return request.due_us <=
+                          record.collapsed_us.value_or(kNever);
+               })));
 
     cost_ms = double(record.traffic.work_us) / kUsPerMs / served;
     calls_per_request = double(record.calls.size()) / served;
@@ -257,8 +257,8 @@ Scorecard::Scorecard(const DayRecord &record) : causes(CountCauses(record))
 
 bool Scorecard::MeetsGoal() const
 {
-    return std::all_of(goal.begin(), goal.end(),
-                       [](const GoalRow &row) { return row.IsMet(); });
+    return std::ranges::all_of(goal,
+                               [](const GoalRow &row) { return row.IsMet(); });
 }
 
 std::string Scorecard::Verdict() const
@@ -270,7 +270,7 @@ std::string Scorecard::Verdict() const
 
 bool Scorecard::Meets(std::string_view name) const
 {
-    return std::all_of(goal.begin(), goal.end(), [&](const GoalRow &row) {
+    return std::ranges::all_of(goal, [&](const GoalRow &row) {
         return row.name != name || row.IsMet();
     });
 }
@@ -284,8 +284,7 @@ uint64_t Scorecard::PercentileUs(uint32_t per_million) const
 
 uint64_t Scorecard::MeanUs() const
 {
-    const auto end =
-        std::lower_bound(latencies_us.begin(), latencies_us.end(), kNever);
+    const auto end = std::ranges::lower_bound(latencies_us, kNever);
 
     if (end == latencies_us.begin())
         return kNever;

@@ -58,7 +58,7 @@ bool ScriptedShop::IsReplica(node_id node, uint32_t key)
     const auto replicas =
         ScriptedPlacement().Owners(ShopKeyName(key), Settings().n);
 
-    return std::count(replicas.begin(), replicas.end(), node) > 0;
+    return std::ranges::contains(replicas, node);
 }
 
 // ---- Requests ----

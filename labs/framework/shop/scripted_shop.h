@@ -29,7 +29,7 @@ class ScriptedShop
     std::set<std::string> Shown(size_t page) const;
     size_t SiblingCount(uint32_t key) const
     {
-        return store_.count(key) > 0 ? store_.at(key).size() : 0;
+        return store_.contains(key) ? store_.at(key).size() : 0;
     }
     bool IsReplica(node_id node, uint32_t key);
     shop_settings Settings()

@@ -24,7 +24,7 @@ std::optional<Placement> PlacementOfMembers(Stage &stage, uint32_t members)
     const ring_config ring = stage.SetupOf(1).ring;
     std::vector<node_id> nodes(members);
 
-    std::iota(nodes.begin(), nodes.end(), 1);
+    std::ranges::iota(nodes, 1);
     if (ring.strategy != RING_PARTITIONS)
         return Placement(ring, nodes);
     for (const node_id node : nodes) {
@@ -217,7 +217,7 @@ void Storefront::HedgeWithoutLimit(const CallRef &call, node_id last)
             return;
         const auto replicas =
             placement_->Owners(ShopKeyName(call->key), setup_.n);
-        const auto at = std::find(replicas.begin(), replicas.end(), last);
+        const auto at = std::ranges::find(replicas, last);
         const node_id next =
             replicas[size_t(at - replicas.begin() + 1) % replicas.size()];
 
@@ -261,8 +261,7 @@ void Storefront::OnCallArrives(size_t number)
     if (call.is_put) {
         const auto replicas = placement_->Owners(operation.key, setup_.n);
 
-        record.is_forwarded =
-            std::count(replicas.begin(), replicas.end(), record.node) == 0;
+        record.is_forwarded = !std::ranges::contains(replicas, record.node);
         if (!record.is_forwarded && observers_.on_put)
             observers_.on_put(call);
     }

@@ -60,8 +60,7 @@ struct Linker {
 
     void Cause(EventLink &link, size_t index, size_t cause)
     {
-        if (cause < index && std::find(link.causes.begin(), link.causes.end(),
-                                       cause) == link.causes.end())
+        if (cause < index && !std::ranges::contains(link.causes, cause))
             link.causes.push_back(cause);
     }
 
@@ -188,7 +187,7 @@ struct Linker {
     void LinkViolation(size_t index, const TraceEvent &event, EventLink &link)
     {
         links.violations.push_back(index);
-        if (event.n && latest.count(NodeName(*event.n)) > 0)
+        if (event.n && latest.contains(NodeName(*event.n)))
             Cause(link, index, latest[NodeName(*event.n)]);
         for (const uint64_t op : event.ops) {
             const auto found = links.operations.find(op);
@@ -217,7 +216,7 @@ struct Linker {
             latest[link.host] = index;
         }
         if (IsEffect(event.kind) && !BeginsHandler(event) && event.n &&
-            handlers.count(*event.n) > 0) {
+            handlers.contains(*event.n)) {
             link.handler = handlers[*event.n];
             Inherit(link, link.handler);
         }
@@ -316,9 +315,10 @@ std::string RequestLabelOf(const std::string &label)
 
 size_t FindEvent(const Trace &trace, uint64_t number)
 {
-    const auto found = std::find_if(
-        trace.events.begin(), trace.events.end(),
-        [&](const TraceEvent &event) { return event.number == number; });
+    const auto found =
+        std::ranges::find_if(trace.events, [&](const TraceEvent &event) {
+            return event.number == number;
+        });
 
     return found == trace.events.end()
                ? kNoEvent

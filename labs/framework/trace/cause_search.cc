@@ -20,7 +20,7 @@ class CauseSearch
           end_(std::min(links.violations.front(), DetectedAt(trace, links)))
     {
         for (const uint64_t op : violation_.ops)
-            if (links.operations.count(op) > 0 &&
+            if (links.operations.contains(op) &&
                 links.operations.at(op).request < end_ &&
                 links.operations.at(op).invoke != kNoEvent)
                 named_.push_back(op);

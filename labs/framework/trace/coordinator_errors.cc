@@ -265,8 +265,7 @@ std::optional<WrongStep> MissingRepair(const Trace &trace,
                 stale.emplace(*event.from, i);
         }
         for (const auto &[node, recv] : stale)
-            if (repaired.count(node) == 0 &&
-                !value.WasStoredBy(node, value.end))
+            if (!repaired.contains(node) && !value.WasStoredBy(node, value.end))
                 return WrongStep{
                     std::max(recv, links.events[get.reply].handler),
                     Format("the get never repairs {}, whose reply lacks \"{}\"",

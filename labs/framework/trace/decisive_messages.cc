@@ -30,7 +30,7 @@ uint64_t MedianLatencyUs(const Trace &trace, const TraceLinks &links)
             trace.events[it.end].kind == "recv" &&
             IsBetweenNodes(trace.events[it.send]))
             latencies.push_back(TimeInFlightUs(trace, it.send, it.end));
-    std::sort(latencies.begin(), latencies.end());
+    std::ranges::sort(latencies);
     return latencies.empty() ? 0 : latencies[(latencies.size() - 1) / 2];
 }
 
@@ -87,7 +87,7 @@ void AddDeliveriesAround(const StoryScope &scope, const OperationLink &get,
         const auto &value = scope.MessageOf(recv)->value;
 
         if (recv < get.reply && value &&
-            std::count(reply.values.begin(), reply.values.end(), *value) > 0)
+            std::ranges::contains(reply.values, *value))
             source = recv;
         if (recv > get.reply && scope.links.events[recv].send < get.reply) {
             deliveries->insert(recv);
@@ -122,7 +122,7 @@ std::set<size_t> NetworkFaults(const StoryScope &scope)
               lost.insert({*sent->n, *sent->to, *sent->label}).second));
 
         if (is_loss || (event.kind == "copy" && sent != nullptr) ||
-            delayed.count(i) > 0)
+            delayed.contains(i))
             faults.push_back(i);
     }
     return {faults.end() - long(std::min(faults.size(), kMaxFaults)),

@@ -30,7 +30,7 @@ std::string Readable(const std::string &text)
     const auto is_escape = [&](size_t at, std::string_view first_digits) {
         return at + kEscapeSize <= text.size() &&
                text.compare(at, 2, "\\x") == 0 &&
-               first_digits.find(text[at + 2]) != first_digits.npos &&
+               first_digits.contains(text[at + 2]) &&
                std::isxdigit(static_cast<unsigned char>(text[at + 3]));
     };
     std::string readable;

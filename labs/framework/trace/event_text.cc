@@ -47,7 +47,7 @@ std::optional<uint64_t> StoredInteger(std::string bytes)
         return std::nullopt;
     const uint64_t big_endian = FromBigEndian(bytes);
 
-    std::reverse(bytes.begin(), bytes.end());
+    std::ranges::reverse(bytes);
     return std::min(big_endian, FromBigEndian(bytes));
 }
 
@@ -70,9 +70,8 @@ std::string PayloadName(const std::string &bytes)
     const auto is_allowed = [](unsigned char c) {
         return std::isalnum(c) || c == ' ' || c == '_' || c == '-' || c == '?';
     };
-    const std::string name(
-        bytes.begin(),
-        std::find_if_not(bytes.begin(), bytes.end(), is_allowed));
+    const std::string name(bytes.begin(),
+                           std::ranges::find_if_not(bytes, is_allowed));
 
     if (bytes.empty())
         return "";
@@ -383,7 +382,7 @@ struct EventFormatter {
     {
         const std::string &kind = event.kind;
         const auto among = [&](std::initializer_list<const char *> kinds) {
-            return std::find(kinds.begin(), kinds.end(), kind) != kinds.end();
+            return std::ranges::contains(kinds, kind);
         };
 
         if (kind == "send")
@@ -515,7 +514,7 @@ RecordVersion(const TraceRun &run, const std::string &value)
         return std::nullopt;
     const uint64_t writer = FromBigEndian(bytes.substr(8, 4));
 
-    if (std::count(run.nodes.begin(), run.nodes.end(), writer) == 0)
+    if (!std::ranges::contains(run.nodes, writer))
         return std::nullopt;
     return std::pair{FromBigEndian(bytes.substr(0, 8)), writer};
 }

@@ -65,7 +65,7 @@ size_t SuspectOfTestedNode(const Trace &trace, const TraceLinks &links)
     if (last == handlers.rbegin() || last == handlers.rend())
         return handlers.back();
     for (auto at = last; at != handlers.rend() && !is_check(*at); ++at)
-        if (writers.count(*at) > 0)
+        if (writers.contains(*at))
             return *at;
     return *last;
 }
@@ -78,8 +78,7 @@ bool HasNewEffect(const Trace &trace, const TraceLinks &links, size_t handler)
         if (const TraceEvent &effect = trace.events[i];
             links.events[i].handler == handler && effect.kind != "timer" &&
             effect.kind != "cancel" &&
-            (effect.kind != "note" ||
-             effect.text->rfind(kClientReply, 0) == 0) &&
+            (effect.kind != "note" || effect.text->starts_with(kClientReply)) &&
             links.events[i].relation.kind != MessageRelation::kRetransmission)
             return true;
     return false;
@@ -133,7 +132,7 @@ std::vector<size_t> ReplacedWrites(const Trace &trace, const TraceLinks &links,
 bool IsTestSender(const TraceRun &run, uint64_t node)
 {
     return run.tested && !run.nodes.empty() &&
-           std::count(run.nodes.begin(), run.nodes.end(), node) == 0;
+           !std::ranges::contains(run.nodes, node);
 }
 
 bool IsQuery(const Trace &trace, const TraceLinks &links, size_t handler)
@@ -194,7 +193,7 @@ size_t CheckedHandler(const Trace &trace, const TraceLinks &links)
         if (trace.events[i].n == trace.run.tested &&
             BeginsHandler(trace.events[i]))
             handlers.push_back(i);
-    const auto at = std::find(handlers.begin(), handlers.end(), suspect);
+    const auto at = std::ranges::find(handlers, suspect);
 
     if (at == handlers.end())
         return kNoEvent;

@@ -26,7 +26,7 @@ std::optional<KeyReplicas::Entries> KeyReplicas::Apply(size_t index)
     if (event.kind == "put" || event.kind == "delete")
         unsynced.push_back(before);
     if (event.kind == "put" &&
-        (entries.count(*event.key) > 0 ||
+        (entries.contains(*event.key) ||
          StoreKeyOf(trace_, links_, index).client_key == key_))
         entries[*event.key] = index;
     else if (event.kind == "delete")

@@ -122,7 +122,7 @@ class RoleLinker
         const size_t cause =
             handler == kNoEvent ? kNoEvent : links_.events[handler].send;
 
-        if (reply.of && links_.messages.count(*reply.of) > 0)
+        if (reply.of && links_.messages.contains(*reply.of))
             return links_.messages.at(*reply.of).send;
         if (cause != kNoEvent && trace_.events[cause].label == label)
             return cause;

@@ -16,7 +16,7 @@ std::string PrintedLines(const std::string &events)
     std::string printed;
 
     for (std::string line; std::getline(lines, line);) {
-        if (line.find(kPrints) == line.npos)
+        if (!line.contains(kPrints))
             continue;
         const auto event = nlohmann::json::parse(line, nullptr, false);
 

@@ -20,7 +20,7 @@ bool MembershipChanged(const Trace &trace, size_t end)
 {
     for (size_t i = 0; i < end; i++)
         if (const TraceEvent &event = trace.events[i];
-            event.kind == "note" && event.text->rfind(kAdminCommand, 0) == 0)
+            event.kind == "note" && event.text->starts_with(kAdminCommand))
             return true;
     return false;
 }
@@ -195,7 +195,7 @@ std::optional<WrongStep> UnjustifiedDrop(const Trace &trace,
         const uint64_t deprived =
             drop.owner.value_or(*trace.events[drop.event].n);
 
-        if (value.holders.count(deprived) == 0 &&
+        if (!value.holders.contains(deprived) &&
             IsUnjustified(trace, links, value, drop))
             latest = WrongStep{drop.event, DropReason(drop), !latest};
     }

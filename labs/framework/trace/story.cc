@@ -21,7 +21,7 @@ namespace
 
 bool StepHas(const StoryStep &step, size_t index)
 {
-    return std::binary_search(step.events.begin(), step.events.end(), index);
+    return std::ranges::binary_search(step.events, index);
 }
 
 // Returns the number of the first step that describes an event, or 0.
@@ -88,14 +88,13 @@ void AttachNotes(const StoryScope &scope, Story *story)
         const TraceEvent &event = scope.trace.events[i];
         const EventLink &link = scope.links.events[i];
 
-        if (by_event.count(i) > 0 &&
-            (latest == nullptr || by_event[i] > latest))
+        if (by_event.contains(i) && (latest == nullptr || by_event[i] > latest))
             latest = by_event[i];
-        if (link.op && by_event.count(i) > 0)
+        if (link.op && by_event.contains(i))
             by_operation[*link.op] = by_event[i];
-        if (event.kind != "note" || by_event.count(i) > 0)
+        if (event.kind != "note" || by_event.contains(i))
             continue;
-        const bool has_own_step = by_event.count(link.handler) > 0;
+        const bool has_own_step = by_event.contains(link.handler);
 
         if (!has_own_step && !link.op)
             continue;
@@ -135,7 +134,7 @@ RewrittenReference RewriteReference(const StoryScope &scope, const Story &story,
     const auto op = Match(text, R"(^op ([0-9]{1,15}))"
                                 R"(( \((get|put) ("[^"]*"|[^")]|bytes\))*\))?)"
                                 R"(( by [a-z0-9 ]{1,20} at n[0-9]+)?)");
-    if (op.empty() || scope.ops.count(std::stoull(op[1])) == 0)
+    if (op.empty() || !scope.ops.contains(std::stoull(op[1])))
         return {};
     const OperationLink &it = scope.links.operations.at(std::stoull(op[1]));
     const size_t step = StepNumberOf(story, it.invoke);

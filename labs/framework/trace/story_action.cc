@@ -26,10 +26,10 @@ int EffectKindOf(const TraceEvent &event)
                                                      {"put", EFFECT_PUT},
                                                      {"delete", EFFECT_DELETE}};
 
-    if (event.kind == "note" && (event.text->rfind(kClientReply, 0) == 0 ||
-                                 event.text->rfind(kIgnoredReply, 0) == 0))
+    if (event.kind == "note" && (event.text->starts_with(kClientReply) ||
+                                 event.text->starts_with(kIgnoredReply)))
         return EFFECT_REPLY;
-    return kinds.count(event.kind) > 0 ? kinds.at(event.kind) : 0;
+    return kinds.contains(event.kind) ? kinds.at(event.kind) : 0;
 }
 
 std::string PastEffect(const TraceEvent &effect)
@@ -108,8 +108,7 @@ std::optional<StoryAction> ActionToLocate(const StoryScope &scope,
 
     for (const size_t event : {index, handler})
         for (size_t i = 0; i < steps.size() && action.step == 0; i++)
-            if (std::count(steps[i].events.begin(), steps[i].events.end(),
-                           event) > 0)
+            if (std::ranges::contains(steps[i].events, event))
                 action.step = i + 1;
     action.handler_text = PastTrigger(scope, handler);
     action.effect_kind = EffectKindOf(events[index]);

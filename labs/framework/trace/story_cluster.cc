@@ -108,7 +108,7 @@ class ClusterNarrator
         if (last_get)
             ops_.insert(*last_get);
         for (size_t i = 0; i < scope_.end; i++)
-            if (events_[i].kind == "put" || scope_.handlers.count(i) > 0)
+            if (events_[i].kind == "put" || scope_.handlers.contains(i))
                 if (const auto op = OperationOf(i); op && scope_.Follows(i))
                     ops_.insert(*op);
     }
@@ -151,14 +151,14 @@ class ClusterNarrator
             (event.kind == "put" || event.kind == "delete") &&
             RecordWrite(event);
 
-        if (scope_.handlers.count(index) > 0 ||
+        if (scope_.handlers.contains(index) ||
             (event.kind == "note" && event.request))
             groups_.push_back({EventGroup::kHandler, {}, {index}});
-        else if (scope_.network_faults.count(index) > 0)
+        else if (scope_.network_faults.contains(index))
             groups_.push_back({EventGroup::kNetwork, {}, {index}});
-        else if (faults_.count(index) > 0)
+        else if (faults_.contains(index))
             Append(EventGroup::kFault, index);
-        else if (scope_.handlers.count(links_.events[index].handler) > 0)
+        else if (scope_.handlers.contains(links_.events[index].handler))
             return;
         else if (ReportedIn(event))
             Append(EventGroup::kReport, index);
@@ -183,7 +183,7 @@ class ClusterNarrator
         const std::string &kind = events_[index].kind;
         const auto op = OperationOf(index);
 
-        if (op && ops_.count(*op) == 0)
+        if (op && !ops_.contains(*op))
             return;
         if (is_change || IsNotableLoss(index, op))
             return op ? AddToOperation(*op, index)
@@ -214,11 +214,11 @@ class ClusterNarrator
         const auto delivery = deliveries_.find(MessageId(index));
 
         if (delivery == deliveries_.end() ||
-            scope_.handlers.count(delivery->second) > 0)
+            scope_.handlers.contains(delivery->second))
             return;
         const size_t recv = delivery->second, send = links_.events[recv].send;
         const std::string &label = *events_[send].label;
-        const bool is_named = scope_.ops.count(op) > 0;
+        const bool is_named = scope_.ops.contains(op);
         const bool is_late = recv > operation.reply;
         const bool is_relevant =
             IsPut(scope_.trace, operation)
@@ -245,7 +245,7 @@ class ClusterNarrator
         const TraceEvent *message = scope_.MessageOf(index);
 
         if (events_[index].kind != "lose" || message == nullptr ||
-            deliveries_.count(MessageId(index)) > 0)
+            deliveries_.contains(MessageId(index)))
             return false;
         const bool is_write =
             !IsReplyLabel(*message->label) && !IsQueryLabel(*message->label);
@@ -298,8 +298,8 @@ class ClusterNarrator
              at != groups_.rend() && at->kind == EventGroup::kOperation; ++at) {
             if (at->op == op)
                 return at->events.push_back(index);
-            if (!std::all_of(at->events.begin(), at->events.end(),
-                             [&](size_t i) { return Commute(i, index); }))
+            if (!std::ranges::all_of(
+                    at->events, [&](size_t i) { return Commute(i, index); }))
                 break;
         }
         groups_.push_back({EventGroup::kOperation, op, {index}});

@@ -28,7 +28,7 @@ std::set<size_t> DecisiveMoments(const StoryScope &scope)
     std::set<size_t> moments = {scope.faulty, scope.end};
 
     for (size_t i = 0; i < std::min(named.size(), kMaxOperations); i++)
-        if (scope.ops.count(named[i]) > 0)
+        if (scope.ops.contains(named[i]))
             moments.insert(scope.links.operations.at(named[i]).end);
     moments.erase(moments.upper_bound(scope.end), moments.end());
     return moments;
@@ -91,7 +91,7 @@ void MarkEssentialSteps(const StoryScope &scope, std::vector<StoryStep> *steps)
         step.is_essential = step.is_wrong || &step == &steps->back();
         for (const size_t index : step.events)
             step.is_essential |= left.erase(index) > 0 ||
-                                 (index < scope.end && faults.count(index) > 0);
+                                 (index < scope.end && faults.contains(index));
     }
 }
 

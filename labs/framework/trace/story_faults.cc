@@ -63,7 +63,7 @@ std::set<std::set<uint64_t>> PartitionAt(const Trace &trace, size_t index)
     }
     for (const auto &[node, group] : reachable) {
         for (const uint64_t peer : group)
-            if (reachable.count(peer) == 0 || reachable.at(peer) != group)
+            if (!reachable.contains(peer) || reachable.at(peer) != group)
                 return {};
         groups.insert(group);
     }
@@ -132,7 +132,7 @@ std::set<uint64_t> NodesInvolved(const StoryScope &scope)
         const TraceEvent &event = scope.trace.events[i];
 
         if (i < scope.end && !MayAffectStory(scope, i) &&
-            scope.handlers.count(i) == 0)
+            !scope.handlers.contains(i))
             continue;
         for (const auto &node : {event.n, event.to})
             if (node)
@@ -157,7 +157,7 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
         return kind + NodeName(node) + NodeName(peer);
     };
     const auto blame = [&](const std::string &fault) {
-        if (active.count(fault) > 0)
+        if (active.contains(fault))
             faults.insert(active[fault]);
     };
     // Include a recovery only if the corresponding fault was included.
@@ -165,7 +165,7 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
         if (starts)
             active.emplace(fault, i);
         else if (const auto start = active.extract(fault);
-                 start && faults.count(start.mapped()) > 0)
+                 start && faults.contains(start.mapped()))
             faults.insert(i);
         if (starts && shows_all)
             faults.insert(i);
@@ -192,7 +192,7 @@ std::set<size_t> RelevantFaults(const StoryScope &scope)
             update(id("slow", *event.n), *event.factor > 1, i);
         else if (kind == "crash" || kind == "open")
             update(id("crash", *event.n), kind == "crash", i);
-        if (event.n && nodes.count(*event.n) > 0 &&
+        if (event.n && nodes.contains(*event.n) &&
             (kind == "crash" || kind == "wipe" || kind == "fail" ||
              kind == "skew" || (kind == "open" && event.code != 0) ||
              event.text == kStartsLying || event.text == kStopsLying))

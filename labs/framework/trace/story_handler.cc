@@ -19,7 +19,7 @@ namespace
 std::optional<std::string> NoteAfter(const TraceEvent &event,
                                      const std::string &prefix)
 {
-    if (event.kind != "note" || event.text->rfind(prefix, 0) != 0)
+    if (event.kind != "note" || !event.text->starts_with(prefix))
         return std::nullopt;
     return event.text->substr(prefix.size());
 }
@@ -48,7 +48,7 @@ std::string DeliveryRemark(const StoryScope &scope, size_t recv)
 
     if (link.relation.spans_crash && IsReplyLabel(*message.label))
         return " (a reply to a request from before the crash)";
-    if (scope.stray_replies.count(recv) > 0)
+    if (scope.stray_replies.contains(recv))
         return " (a reply to another operation)";
     if (request != kNoEvent &&
         scope.trace.events[request].operation != message.operation)
@@ -56,7 +56,7 @@ std::string DeliveryRemark(const StoryScope &scope, size_t recv)
     if (request != kNoEvent && scope.trace.run.tested &&
         IsSuperseded(scope.trace, request, recv))
         return " (a reply to an older request)";
-    if (scope.network_faults.count(link.send) > 0 &&
+    if (scope.network_faults.contains(link.send) &&
         link.relation.kind != MessageRelation::kNetworkDuplicate)
         return " (the delayed message)";
     switch (link.relation.kind) {
@@ -263,7 +263,7 @@ void AddEffects(const StoryScope &scope, size_t handler,
             step->events.push_back(index);
             break;
         }
-    if (scope.handlers.count(handler) > 0)
+    if (scope.handlers.contains(handler))
         step->rank = StoryStep::kEvidence;
     else if (!step->holds.empty() || scope.trace.events[handler].kind == "note")
         step->rank = StoryStep::kState;

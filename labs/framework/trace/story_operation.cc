@@ -27,7 +27,7 @@ void AddToGroup(NodeGroups *groups, const std::string &phrase, uint64_t node)
             at->second.insert(node);
             return;
         }
-        if (at->second.count(node) > 0)
+        if (at->second.contains(node))
             break; // keep each node's events in order
     }
     groups->push_back({phrase, {node}});
@@ -49,9 +49,8 @@ std::string LossPredicate(const StoryScope &scope, size_t index)
 {
     const TraceEvent &message = *scope.MessageOf(index);
 
-    const auto sends = std::count_if(
-        scope.trace.events.begin(), scope.trace.events.end(),
-        [&](const TraceEvent &it) {
+    const auto sends =
+        std::ranges::count_if(scope.trace.events, [&](const TraceEvent &it) {
             return std::tie(it.n, it.to, it.operation, it.label, it.key) ==
                    std::tie(message.n, message.to, message.operation,
                             message.label, message.key);
@@ -69,7 +68,7 @@ class OperationWriter
         : scope_(scope), events_(scope.trace.events), op_(op),
           operation_(scope.links.operations.at(op)),
           invoke_(events_[operation_.invoke]), is_put_(invoke_.action == "put"),
-          is_named_(scope.ops.count(op) > 0),
+          is_named_(scope.ops.contains(op)),
           name_(first_step == 0 ? ""
                 : is_put_       ? OperationPhrase(scope, op)
                                 : Format("the get from step {}", first_step))
@@ -80,10 +79,9 @@ class OperationWriter
     {
         // If a put succeeds and the violation does not mention it, the exact
         // time at which it returned does not matter.
-        const bool is_brief =
-            is_put_ && !is_named_ && name_.empty() &&
-            std::count(events.begin(), events.end(), operation_.end) > 0 &&
-            events_[operation_.end].code == 0;
+        const bool is_brief = is_put_ && !is_named_ && name_.empty() &&
+                              std::ranges::contains(events, operation_.end) &&
+                              events_[operation_.end].code == 0;
 
         step_ = {"operation", invoke_.n, "", events};
         for (const size_t index : events) {

@@ -163,7 +163,7 @@ std::string NodesClause(const std::set<uint64_t> &nodes, std::string predicate)
 
     if (nodes.size() > 1)
         predicate.replace(0, verb.size(),
-                          irregular.count(verb) > 0
+                          irregular.contains(verb)
                               ? irregular.at(verb)
                               : verb.substr(0, verb.size() - 1));
     return NodesPhrase(nodes) + " " + predicate;

@@ -17,7 +17,7 @@ std::vector<std::string> SplitReport(const std::string &report)
     std::vector<std::string> values;
 
     for (std::string word; words >> word;)
-        if (values.empty() || word.find('=') != word.npos)
+        if (values.empty() || word.contains('='))
             values.push_back(word);
         else
             values.back() += " " + word;
@@ -49,7 +49,7 @@ std::string ChangedValues(const Trace &trace, size_t note)
     std::string changed;
 
     for (const std::string &value : SplitReport(report))
-        if (std::count(before.begin(), before.end(), value) == 0)
+        if (!std::ranges::contains(before, value))
             changed += (changed.empty() ? "" : " ") + value;
     return changed.empty() ? report : changed;
 }

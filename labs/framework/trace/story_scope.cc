@@ -38,13 +38,13 @@ size_t StoryEnd(const Trace &trace, const TraceLinks &links, size_t detected)
 
 bool IsLibraryWarning(const TraceEvent &event)
 {
-    return event.kind == "note" && (event.text->rfind(kIgnoredReply, 0) == 0 ||
-                                    event.text->rfind(kNotSent, 0) == 0);
+    return event.kind == "note" && (event.text->starts_with(kIgnoredReply) ||
+                                    event.text->starts_with(kNotSent));
 }
 
 std::optional<std::string> ReportedIn(const TraceEvent &event)
 {
-    if (event.kind != "note" || event.text->rfind(kReports, 0) != 0)
+    if (event.kind != "note" || !event.text->starts_with(kReports))
         return std::nullopt;
     return event.text->substr(sizeof kReports - 1);
 }
@@ -102,7 +102,7 @@ bool StoryScope::Follows(size_t index) const
 {
     const auto key = KeyOf(index);
 
-    return key && keys.count(*key) > 0;
+    return key && keys.contains(*key);
 }
 
 StoreKey StoryScope::StoreKeyOf(size_t write) const
@@ -132,7 +132,7 @@ void StoryScope::FindOperations()
         if (index != kNoEvent && trace.events[index].op)
             named.push_back(*trace.events[index].op);
     for (const uint64_t op : named)
-        if (links.operations.count(op) > 0 &&
+        if (links.operations.contains(op) &&
             links.operations.at(op).invoke < end)
             ops.insert(op);
 }
@@ -144,7 +144,7 @@ void StoryScope::FindHandlers()
 
     // Skip multi-line messages: they may contain stack frame numbers such as
     // "#1", which would be mistaken for event references.
-    if (violation.text->find("\\x0a") == std::string::npos)
+    if (!violation.text->contains("\\x0a"))
         for (const uint64_t number :
              ReferencesIn(*violation.text, kEventPrefix))
             events.push_back(FindEvent(trace, number));
@@ -273,7 +273,7 @@ void StoryScope::FindStrayReplies(uint64_t op)
         } else if (event.kind == "recv" && reply != nullptr &&
                    IsReplyLabel(*reply->label)) {
             const bool is_reused =
-                reply->key == invoke.key && numbers.count(reply->operation) > 0;
+                reply->key == invoke.key && numbers.contains(reply->operation);
 
             shows_numbers |= is_reused;
             if (is_reused || i == completion)

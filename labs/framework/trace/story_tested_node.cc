@@ -169,16 +169,16 @@ std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
         first = at;
     for (size_t i = 0; i < scope.end; i++)
         if (scope.trace.events[i].n == scope.trace.run.tested &&
-            (BeginsHandler(scope.trace.events[i]) || faults.count(i) > 0))
+            (BeginsHandler(scope.trace.events[i]) || faults.contains(i)))
             handlers.push_back(i);
     for (const size_t index : handlers) {
         const TraceEvent &event = scope.trace.events[index];
         const bool is_evidence =
-            (index == handlers.back() || scope.handlers.count(index) > 0) &&
+            (index == handlers.back() || scope.handlers.contains(index)) &&
             (!IsProbe(scope.MessageOf(index)) || scope.keys.empty() ||
              index == scope.faulty);
 
-        if (faults.count(index) > 0 &&
+        if (faults.contains(index) &&
             (event.kind != "open" || IsRoutine(scope, index))) {
             std::vector<size_t> events;
 
@@ -192,7 +192,7 @@ std::vector<StoryStep> TestedNodeSteps(const StoryScope &scope)
         } else if (is_evidence || !IsRoutine(scope, index)) {
             steps.push_back(HandlerStep(scope, index));
             if (is_evidence || IsLastFiring(scope, index) ||
-                std::count(causes.begin(), causes.end(), index) > 0)
+                std::ranges::contains(causes, index))
                 steps.back().rank = StoryStep::kEvidence;
             if (index == first || index == suspect || index == last_input)
                 steps.back().rank = StoryStep::kDecisive;

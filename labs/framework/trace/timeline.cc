@@ -73,7 +73,7 @@ class TimelineWriter
                 continue;
             lines.push_back(LineOfEvent(trace_, links_, i));
             lines.back().focus = event.kind == "violation" ||
-                                 (link.op && ops_.count(*link.op) > 0 &&
+                                 (link.op && ops_.contains(*link.op) &&
                                   i < links_.violations.back());
         }
         // Reserve up to a third of the lines for the most recent faults.
@@ -161,10 +161,10 @@ class TimelineWriter
         };
 
         for (const uint64_t op : mentioned_)
-            if (ops_.count(op) == 0 && begin(op) != kNoEvent)
+            if (!ops_.contains(op) && begin(op) != kNoEvent)
                 order.push_back(op);
-        std::stable_sort(order.begin(), order.end(),
-                         [&](auto a, auto b) { return begin(a) < begin(b); });
+        std::ranges::stable_sort(
+            order, [&](auto a, auto b) { return begin(a) < begin(b); });
         return order;
     }
 
@@ -190,7 +190,7 @@ class TimelineWriter
             columns_);
 
         std::vector<std::string> lines;
-        if (missing_.count(op) > 0)
+        if (missing_.contains(op))
             lines.push_back("This is the put whose value is missing.");
         const std::vector<std::string> replies = ReplyLines(operation);
         const std::vector<std::string> reused = ReusedNumbers(op);
@@ -272,7 +272,7 @@ class TimelineWriter
         size_t omitted = 0;
 
         for (size_t i = 0; i <= lines.size(); i++) {
-            if (i < lines.size() && chosen.count(i) == 0) {
+            if (i < lines.size() && !chosen.contains(i)) {
                 omitted++;
                 continue;
             }

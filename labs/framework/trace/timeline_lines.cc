@@ -71,8 +71,8 @@ std::set<size_t> SelectTimelineLines(const std::vector<TimelineLine> &lines,
     for (size_t i = lines.size(); budget > 0 && i-- > 0;)
         budget -= chosen.insert(i).second;
     for (size_t i = 0; i < lines.size(); i++)
-        if ((i == 0 || chosen.count(i - 1) > 0) &&
-            (i + 1 == lines.size() || chosen.count(i + 1) > 0))
+        if ((i == 0 || chosen.contains(i - 1)) &&
+            (i + 1 == lines.size() || chosen.contains(i + 1)))
             // Replacing one line with an omission marker saves no space.
             chosen.insert(i);
     return chosen;

@@ -49,7 +49,7 @@ bool Flag(const std::string &argument, const std::string &name,
 {
     const std::string prefix = "--" + name + "=";
 
-    if (argument.compare(0, prefix.size(), prefix) != 0)
+    if (!argument.starts_with(prefix))
         return false;
     *value = argument.substr(prefix.size());
     return true;

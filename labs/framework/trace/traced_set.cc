@@ -47,10 +47,9 @@ bool TracedSet::Covers(const TracedVersion &version) const
 {
     if (seen)
         return ClockIncludes(*seen, version.clock);
-    return std::any_of(versions.begin(), versions.end(),
-                       [&](const TracedVersion &own) {
-                           return ClockIncludes(own.clock, version.clock);
-                       });
+    return std::ranges::any_of(versions, [&](const TracedVersion &own) {
+        return ClockIncludes(own.clock, version.clock);
+    });
 }
 
 std::optional<TracedSet> ParseTracedSet(const std::string &text)
@@ -94,7 +93,7 @@ std::optional<TracedSet> SetOfEvent(const TraceEvent &event)
 
 bool ClockIncludes(const TracedClock &clock, const TracedClock &other)
 {
-    return std::all_of(other.begin(), other.end(), [&](const auto &entry) {
+    return std::ranges::all_of(other, [&](const auto &entry) {
         const auto own = clock.find(entry.first);
 
         return entry.second <= (own == clock.end() ? 0 : own->second);

@@ -56,7 +56,7 @@ void ValueHistory::FindSuccessors()
             others.insert(id);
     }
     for (const std::string &id : lineage_)
-        is_known_ &= others.count(id) == 0;
+        is_known_ &= !others.contains(id);
 }
 
 void ValueHistory::FindRegisterVersions()
@@ -104,7 +104,7 @@ ValueHistory::CopiesIn(const TraceEvent &event) const
         return std::nullopt;
     }
     for (const TracedVersion &version : all)
-        if (lineage_.count(ValueId(version.value)) > 0)
+        if (lineage_.contains(ValueId(version.value)))
             copies.push_back(version);
     return copies;
 }
@@ -122,7 +122,7 @@ void ValueHistory::ObserveSet(size_t index)
     }
     if (IsMissingFrom(event))
         for (const auto &[id, version] : versions_)
-            if (lineage_.count(id) > 0 && set->Covers(version))
+            if (lineage_.contains(id) && set->Covers(version))
                 superseded = ValueDrop{index, version.value, version.text};
     // The only new value that a set may contain is that of the put being
     // coordinated. Any other new value must come from a write that is missing
@@ -140,8 +140,8 @@ void ValueHistory::ObserveSet(size_t index)
 
         if (!versions_.emplace(id, version).second)
             continue;
-        if (!superseded && lineage_.count(id) > 0 &&
-            std::any_of(sets_.begin(), sets_.end(), covers)) {
+        if (!superseded && lineage_.contains(id) &&
+            std::ranges::any_of(sets_, covers)) {
             superseded = ValueDrop{index, version.value, version.text};
             is_version_reused = true;
         }

@@ -238,7 +238,7 @@ bool IsLegalByBruteForce(const History &history, const Operation &get,
     std::vector<const Operation *> puts;
     Values returned = get.values;
 
-    std::sort(returned.begin(), returned.end());
+    std::ranges::sort(returned);
     for (const Operation &it : history)
         if (it.is_put && it.invoked < get.returned)
             puts.push_back(&it);
@@ -254,9 +254,9 @@ bool IsLegalByBruteForce(const History &history, const Operation &get,
                 complete = false;
         }
         for (size_t i = 0; complete && i < puts.size(); i++)
-            if (set >> i & 1 && read.count(puts[i]->value) == 0)
+            if (set >> i & 1 && !read.contains(puts[i]->value))
                 left.push_back(puts[i]->value);
-        std::sort(left.begin(), left.end());
+        std::ranges::sort(left);
         if (complete && left == returned)
             return true;
     }
@@ -392,10 +392,10 @@ class SiblingStore
     static void Add(std::vector<Version> *set, const Version &version)
     {
         for (const Version &it : *set)
-            if (it.put == version.put || it.past.count(version.put) > 0)
+            if (it.put == version.put || it.past.contains(version.put))
                 return;
         std::erase_if(*set, [&](const Version &it) {
-            return version.past.count(it.put) > 0;
+            return version.past.contains(it.put);
         });
         set->push_back(version);
     }

@@ -36,9 +36,9 @@ class Registers
   private:
     bool Busy() const
     {
-        return std::any_of(
-            clients_.begin(), clients_.end(),
-            [](const Client &it) { return it.operation != SIZE_MAX; });
+        return std::ranges::any_of(clients_, [](const Client &it) {
+            return it.operation != SIZE_MAX;
+        });
     }
 
     void Step()

@@ -30,7 +30,7 @@ void Broken(const History &history, const std::string &pattern,
     EXPECT_EQ(finding.text, text);
     EXPECT_EQ(finding.operations, operations);
     EXPECT_EQ(finding.at, at);
-    EXPECT_NE(finding.rule.find("one order"), std::string::npos);
+    EXPECT_TRUE(finding.rule.contains("one order"));
 }
 
 void Holds(const History &history)
@@ -206,7 +206,7 @@ TEST(Linearizable, ReportsTheKeyThatBreaksFirst)
                       Of(Put(2, "b", 3, 4), "y"), Of(Get(3, {}, 5, 6), "y")});
 
     EXPECT_EQ(finding.at, 6u);
-    EXPECT_EQ(finding.text.rfind("op 2 (put y ", 0), 0u) << finding.text;
+    EXPECT_TRUE(finding.text.starts_with("op 2 (put y ")) << finding.text;
 }
 
 TEST(Linearizable, EscapesUnprintableBytes)

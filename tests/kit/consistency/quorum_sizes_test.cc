@@ -474,7 +474,7 @@ TEST(QuorumSizes, DoesNotCountAnswersFromBeforeTheGet)
     EXPECT_EQ(found.verdict, Verdict::Broken);
     // The stale reply is mentioned exactly once, even though it was duplicated.
     const std::string blamed = "the \"value\" reply from n3 that arrived at #";
-    EXPECT_NE(found.text.find(blamed), std::string::npos) << found.text;
+    EXPECT_TRUE(found.text.contains(blamed)) << found.text;
     EXPECT_EQ(found.text.find(blamed), found.text.rfind(blamed)) << found.text;
 }
 

@@ -626,7 +626,7 @@ class Codec : public Env
     int Decode(const std::string &bytes)
     {
         exact_.reset(new uint8_t[bytes.size()]);
-        std::copy(bytes.begin(), bytes.end(), exact_.get());
+        std::ranges::copy(bytes, exact_.get());
         count_ = 12345;
         const int rv =
             effects_decode({exact_.get(), bytes.size()}, &list_, &count_);

@@ -73,7 +73,7 @@ TEST(MixSeed, DiffersWheneverOneOfItsNumbersDoes)
     for (uint64_t a = 0; a < 60; a++)
         for (uint64_t b = 0; b < 60; b++)
             mixed.push_back(MixSeed(a, b));
-    std::sort(mixed.begin(), mixed.end());
+    std::ranges::sort(mixed);
     EXPECT_EQ(std::unique(mixed.begin(), mixed.end()), mixed.end());
 }
 
@@ -103,13 +103,13 @@ uint64_t Sum(const List &list)
 
 uint64_t CountOf(const List &list, uint64_t value)
 {
-    return static_cast<uint64_t>(std::count(list.begin(), list.end(), value));
+    return static_cast<uint64_t>(std::ranges::count(list, value));
 }
 
 // Returns true if y appears after the first occurrence of x.
 bool Before(const List &list, uint64_t x, uint64_t y)
 {
-    const auto first = std::find(list.begin(), list.end(), x);
+    const auto first = std::ranges::find(list, x);
 
     return std::find(first, list.end(), y) != list.end();
 }
@@ -119,8 +119,8 @@ TEST(Shrink, FindsTheOneNumberThatMatters)
     for (uint64_t seed = 0; seed < 20; seed++) {
         const List from = Draw(Choices(seed), 60, 1000);
         const auto fails = [](const List &list) {
-            return std::any_of(list.begin(), list.end(),
-                               [](uint64_t n) { return n >= 100; });
+            return std::ranges::any_of(list,
+                                       [](uint64_t n) { return n >= 100; });
         };
 
         EXPECT_EQ(RunShrink(from, fails).list, List{100});

@@ -104,10 +104,10 @@ TEST(Tail, ReportsOmittedLines)
 {
     const std::string tail = Tail("one\ntwo\nthree\nfour\n", 2);
 
-    EXPECT_EQ(tail.find("one"), std::string::npos);
-    EXPECT_EQ(tail.find("two"), std::string::npos);
-    EXPECT_NE(tail.find("three\nfour\n"), std::string::npos);
-    EXPECT_NE(tail.find("omitted"), std::string::npos);
+    EXPECT_FALSE(tail.contains("one"));
+    EXPECT_FALSE(tail.contains("two"));
+    EXPECT_TRUE(tail.contains("three\nfour\n"));
+    EXPECT_TRUE(tail.contains("omitted"));
 }
 
 TEST(Tail, TruncatesAnOverlongLine)
@@ -115,7 +115,7 @@ TEST(Tail, TruncatesAnOverlongLine)
     const std::string tail = Tail(std::string(100000, 'x'), 3);
 
     EXPECT_LT(tail.size(), 5000u);
-    EXPECT_NE(tail.find("omitted"), std::string::npos);
+    EXPECT_TRUE(tail.contains("omitted"));
 }
 
 TEST(Tail, NeverSplitsACharacter)
@@ -170,8 +170,8 @@ TEST(DiagnoseExit, IncludesTheOutput)
     const std::string seen =
         DiagnoseExit(Exited(1), "last words\n", "Assertion `x' failed.\n").seen;
 
-    EXPECT_NE(seen.find("last words"), std::string::npos);
-    EXPECT_NE(seen.find("Assertion `x' failed."), std::string::npos);
+    EXPECT_TRUE(seen.contains("last words"));
+    EXPECT_TRUE(seen.contains("Assertion `x' failed."));
 }
 
 // Student code can print anything. Forged output may lead to a misleading

@@ -26,7 +26,7 @@ bool RejectsReply(const std::function<void()> &read)
         read();
     } catch (const Violation &violation) {
         EXPECT_EQ(violation.kind, ViolationKind::Channel);
-        EXPECT_NE(violation.seen.find("reply"), std::string::npos);
+        EXPECT_TRUE(violation.seen.contains("reply"));
         return true;
     }
     return false;

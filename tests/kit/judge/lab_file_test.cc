@@ -41,7 +41,7 @@ class LabFileTest : public testing::Test
         try {
             Load(text);
         } catch (const std::runtime_error &error) {
-            EXPECT_NE(std::string(error.what()).find(path_), std::string::npos)
+            EXPECT_TRUE(std::string(error.what()).contains(path_))
                 << error.what();
             return error.what();
         }
@@ -53,7 +53,7 @@ class LabFileTest : public testing::Test
     {
         const std::string message = ErrorFor(text);
 
-        EXPECT_NE(message.find(fragment), std::string::npos)
+        EXPECT_TRUE(message.contains(fragment))
             << "'" << message << "' does not contain '" << fragment << "'";
     }
 
@@ -106,8 +106,8 @@ TEST_F(LabFileTest, IsRejectedIfMissingOrNotToml)
         LoadLab("/nonexistent/lab.toml");
         ADD_FAILURE() << "a missing file was accepted";
     } catch (const std::runtime_error &error) {
-        EXPECT_NE(std::string(error.what()).find("/nonexistent/lab.toml"),
-                  std::string::npos);
+        EXPECT_TRUE(
+            std::string(error.what()).contains("/nonexistent/lab.toml"));
     }
     ExpectRejected("id = ", "line 1");
     ExpectRejected(std::string(kHead) + "\n\nx = = 1\n", "line 6");

@@ -75,8 +75,7 @@ TEST(OptionsDeathTest, KeepTheSecretSeedOutOfTraces)
         TrialInfo info = {"Suite", "Test", "A rule.", 0};
 
         info.race = is_race;
-        return FailureReport(info, 0x5ec).TraceHead(0).find("0x5ec") !=
-               std::string::npos;
+        return FailureReport(info, 0x5ec).TraceHead(0).contains("0x5ec");
     };
 
     std::ofstream(file) << "0x5ec";

@@ -23,8 +23,7 @@ TEST(Utf8, QuotingDoesNotSplitACharacter)
     for (std::string text : {"", "a", "aa"}) {
         while (text.size() < 1000)
             text += "語";
-        EXPECT_NE(Quoted(text).find("語...("), std::string::npos)
-            << Quoted(text);
+        EXPECT_TRUE(Quoted(text).contains("語...(")) << Quoted(text);
     }
 }
 

@@ -53,7 +53,7 @@ std::optional<std::string> OptionText(const std::string &argument,
 {
     const std::string begin = "--" + name + "=";
 
-    if (argument.compare(0, begin.size(), begin) != 0)
+    if (!argument.starts_with(begin))
         return std::nullopt;
     return argument.substr(begin.size());
 }

@@ -113,7 +113,7 @@ size_t HintedFor(const RealCluster &cluster, node_id owner,
         const Content store = ReadStore(cluster.StoreFolder(node));
 
         for (const std::string &key : keys)
-            if (store.count(HintStoreKey(owner, key)) > 0)
+            if (store.contains(HintStoreKey(owner, key)))
                 hinted.insert(key);
     }
     return hinted.size();

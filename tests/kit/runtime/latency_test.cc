@@ -58,7 +58,7 @@ TEST(Latency, RelativeErrorIsAtMostOneIn256)
             all.push_back(random() >> random() % 64);
             latency_add(histogram.get(), all.back());
         }
-        std::sort(all.begin(), all.end());
+        std::ranges::sort(all);
         for (const uint32_t per_million :
              {1000u, 250000u, 500000u, 990000u, 999000u, 1000000u}) {
             const uint64_t exact = all[per_million / 1000 - 1],

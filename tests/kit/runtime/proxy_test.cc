@@ -25,9 +25,8 @@ class ProxyTest : public testing::Test
     {
         EXPECT_EQ(GreetingBytes(kFrom),
                   target_.Receive(GreetingBytes(0).size()));
-        Await("the link is established", [&] {
-            return proxy_.Connections().count({kFrom, kTo}) > 0;
-        });
+        Await("the link is established",
+              [&] { return proxy_.Connections().contains({kFrom, kTo}); });
     }
 
     uint16_t Port()
@@ -137,7 +136,7 @@ TEST_F(ProxyTest, CutDropsNewAndInFlightFrames)
     proxy_.Delay(kFrom, kTo, 0);
     Send("c");
     EXPECT_EQ("c", Receive(1));
-    EXPECT_TRUE((proxy_.Connections().count({kFrom, kTo}) > 0));
+    EXPECT_TRUE((proxy_.Connections().contains({kFrom, kTo})));
 }
 
 // Cutting the reverse direction or another node's link must not affect this
@@ -171,7 +170,7 @@ TEST_F(ProxyTest, ClosesTheTargetWhenTheSourceCloses)
         const RawConnection gone = std::move(source_);
     }
     EXPECT_EQ(FrameBytes(1, "a"), target_.ReceiveAll());
-    EXPECT_FALSE((proxy_.Connections().count({kFrom, kTo}) > 0));
+    EXPECT_FALSE((proxy_.Connections().contains({kFrom, kTo})));
 }
 
 TEST_F(ProxyTest, ClosesTheSourceWhenTheTargetCloses)

@@ -60,7 +60,7 @@ TEST(ByzantineNodes, AllForgeTheSameValue)
 
     for (const TraceEvent &event : replies) {
         if (event.label == "stored") {
-            EXPECT_EQ(event.version->rfind("7.", 0), 0u);
+            EXPECT_TRUE(event.version->starts_with("7."));
             continue;
         }
         EXPECT_GE(std::stoull(*event.version), 1000u);

@@ -49,7 +49,7 @@ TEST(Clients, AreRecordedInRealTimeOrder)
         }
         for (const Operation &operation : history) {
             EXPECT_GT(operation.returned, operation.invoked);
-            if (returned.count(operation.client)) {
+            if (returned.contains(operation.client)) {
                 EXPECT_GT(operation.invoked, returned[operation.client]);
             }
             returned[operation.client] = operation.returned;

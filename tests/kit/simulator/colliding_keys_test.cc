@@ -77,7 +77,7 @@ TEST(CollidingKeys, IncludeAPairForEachCommonHash)
     const auto pairs = CollidingPairs();
 
     for (const auto &named : CommonHashes())
-        EXPECT_TRUE(std::any_of(pairs.begin(), pairs.end(), [&](const auto &p) {
+        EXPECT_TRUE(std::ranges::any_of(pairs, [&](const auto &p) {
             return named.second(p.first) == named.second(p.second);
         })) << named.first;
 }

@@ -168,16 +168,16 @@ TEST(Crash, PreservesWritesThatPrecedeASendOrReply)
         world.Run();
 
         const Entries &stored = world.Stored(0);
-        if (world.Stored(1).count("told")) {
+        if (world.Stored(1).contains("told")) {
             EXPECT_EQ(stored.count("a"), 1u);
             EXPECT_EQ(stored.at("a"), "2");
         }
         if (world.Operations()[0].returned != kNever) {
             EXPECT_EQ(stored.count("b"), 1u);
         }
-        delivered += world.Stored(1).count("told") && !stored.count("b");
+        delivered += world.Stored(1).contains("told") && !stored.contains("b");
         acknowledged += world.Operations()[0].returned != kNever;
-        lost_later += stored.count("b") && !stored.count("c");
+        lost_later += stored.contains("b") && !stored.contains("c");
     }
     EXPECT_GT(delivered,
               10); // some crashes occurred after the message was sent

@@ -27,7 +27,7 @@ void HoldsByMark(Setup *setup, const std::string &script)
     setup->held = [script](const NodeSetup &, const Entries &disk,
                            const std::vector<std::string> &keys) {
         return std::vector<std::vector<std::string>>(
-            keys.size(), disk.count("mark") > 0
+            keys.size(), disk.contains("mark")
                              ? std::vector<std::string>{script}
                              : std::vector<std::string>{});
     };

@@ -194,8 +194,8 @@ TEST(CommandTable, OffersOnlyTheCommandsThatCanRun)
     EXPECT_EQ(Completions({}, "cut 1 f"), (Words{"for", "from"}));
     EXPECT_EQ(Completions({}, "sk"), Words{});
     EXPECT_EQ(Completions({true}, "at 5 sk"), Words{"skew"});
-    EXPECT_EQ(CommandHelp({}).find("settle"), std::string::npos);
-    EXPECT_NE(CommandHelp({false, true}).find("settle"), std::string::npos);
+    EXPECT_FALSE(CommandHelp({}).contains("settle"));
+    EXPECT_TRUE(CommandHelp({false, true}).contains("settle"));
 }
 
 TEST(NemesisParser, SurvivesAnyBytes)
@@ -225,7 +225,7 @@ TEST(NemesisParser, SurvivesAnyBytes)
         const std::string error = ErrorOf(text);
         good += error.empty();
         if (!error.empty()) {
-            ASSERT_EQ(error.rfind("f.nemesis:", 0), 0u) << text;
+            ASSERT_TRUE(error.starts_with("f.nemesis:")) << text;
         }
         ASSERT_EQ(error, Printable(error)) << text;
     }

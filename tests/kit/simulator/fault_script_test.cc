@@ -63,7 +63,7 @@ std::vector<std::string> FaultEvents(const Trace &trace)
             if (event.kind == kind)
                 events.push_back(Format("{} {}{}", event.kind, *event.n, at));
         if (event.kind == "note" && event.text &&
-            event.text->rfind(kCommandPrefix, 0) == 0)
+            event.text->starts_with(kCommandPrefix))
             events.push_back(Format("{} receives: {}{}", *event.n,
                                     event.text->substr(kCommandPrefix.size()),
                                     at));
@@ -327,8 +327,8 @@ TEST(Nemesis, RecordedScriptReproducesTheRun)
         again.Trace("");
         body(Script("drawn A.B\n" + first.TheFaults()), again);
 
-        fault_count += static_cast<size_t>(std::count(
-            first.TheFaults().begin(), first.TheFaults().end(), '\n'));
+        fault_count +=
+            static_cast<size_t>(std::ranges::count(first.TheFaults(), '\n'));
         ASSERT_EQ(again.TheTrace(), first.TheTrace()) << first.TheFaults();
         ASSERT_EQ(again.TheFaults(), first.TheFaults());
     }

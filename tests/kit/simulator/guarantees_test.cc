@@ -51,7 +51,7 @@ TEST(Guarantees, AProgramWithoutOneIsUndecided)
     const Finding finding = CheckStaleGet("undeclared", 2);
 
     EXPECT_EQ(finding.verdict, Finding::Verdict::Undecided);
-    EXPECT_NE(finding.text.find("declares no guarantee"), std::string::npos);
+    EXPECT_TRUE(finding.text.contains("declares no guarantee"));
 }
 
 } // namespace

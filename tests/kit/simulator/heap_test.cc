@@ -56,7 +56,7 @@ namespace
 
 bool IsAccessible(const char *address)
 {
-    return poisoned.count(reinterpret_cast<uintptr_t>(address)) == 0;
+    return !poisoned.contains(reinterpret_cast<uintptr_t>(address));
 }
 
 class DirectHeap : public testing::Test

@@ -91,7 +91,8 @@ TEST_F(Invariants, TheFirstViolationStopsTheRun)
     };
 
     toy_invariant = [](CheckedRun &run) {
-        if (run.Reported(2, "role") == "leader" && run.Stored(3).count("role"))
+        if (run.Reported(2, "role") == "leader" &&
+            run.Stored(3).contains("role"))
             run.Break("two leaders");
     };
     const RunResult result = RunWorld(steps);

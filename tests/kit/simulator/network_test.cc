@@ -30,8 +30,7 @@ Body ManyMessages(const Faults &faults)
 double PerMille(const std::vector<Sent> &messages,
                 bool (*predicate)(const Sent &))
 {
-    return 1000.0 *
-           double(std::count_if(messages.begin(), messages.end(), predicate)) /
+    return 1000.0 * double(std::ranges::count_if(messages, predicate)) /
            double(messages.size());
 }
 
@@ -272,7 +271,8 @@ TEST(Cuts, RandomCutsDropOnlyMessagesOnCutLinks)
                 cut.emplace(*event.from, *event.to);
             else if (event.kind == "join")
                 repaired += cut.erase({*event.from, *event.to});
-            else if (event.kind == "send" && cut.count({*event.n, *event.to}))
+            else if (event.kind == "send" &&
+                     cut.contains({*event.n, *event.to}))
                 expected.insert(*event.m);
             else if (event.kind == "send")
                 delivered++;

@@ -52,7 +52,7 @@ TEST(Pause, QueuesAllEvents)
     for (const TraceEvent &event : OfKind(trace, "note", 2)) {
         EXPECT_GT(event.number, resumed);
         EXPECT_EQ(event.time_us, 230000u);
-        (event.text->rfind("ask", 0) == 0 ? requested : others)
+        (event.text->starts_with("ask") ? requested : others)
             .push_back(*event.text);
     }
     // Client requests bypass the network, so they are ordered separately from

@@ -200,9 +200,8 @@ TEST(Rules, RunsEnd)
 
     EXPECT_EQ(broken.expected,
               "a few operations finish within a few thousand events");
-    EXPECT_EQ(
-        broken.seen.rfind("the run has not finished after 400000 events", 0),
-        0u);
+    EXPECT_TRUE(broken.seen.starts_with(
+        "the run has not finished after 400000 events"));
 }
 
 TEST(Rules, PollingIsNotAnInfiniteLoop)
@@ -291,9 +290,8 @@ TEST(Rules, TimePasses)
     const Violation broken = Broken("every 0 {}");
 
     EXPECT_EQ(broken.expected, "simulated time keeps advancing");
-    EXPECT_EQ(broken.seen.rfind(
-                  "more than 20000 events occurred at the same instant", 0),
-              0u);
+    EXPECT_TRUE(broken.seen.starts_with(
+        "more than 20000 events occurred at the same instant"));
 }
 
 TEST(Rules, RepliesAreValid)

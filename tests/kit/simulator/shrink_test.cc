@@ -185,7 +185,8 @@ TEST(Shrinking, ReducesSplitBrainToOneOneWayCut)
         World world(t, FaultyWorld(t, "pair", 2));
         world.Client({{true, "x", "a", 0, 200 + uint32_t(t.Choose(200))}});
         world.Run();
-        if (world.Stored(0).count("leads") && world.Stored(1).count("leads"))
+        if (world.Stored(0).contains("leads") &&
+            world.Stored(1).contains("leads"))
             world.Break("there is at most one leader",
                         "both nodes are leaders");
     });

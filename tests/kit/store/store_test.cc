@@ -311,7 +311,7 @@ void ExpectOpenFails(const char *folder, size_t size, int code,
 
     EXPECT_EQ(store_lmdb(&s, folder, size, &error), code) << error;
     const std::string why = store_error_message(error);
-    EXPECT_NE(why.find(fragment), std::string::npos) << why;
+    EXPECT_TRUE(why.contains(fragment)) << why;
     EXPECT_EQ(s, reinterpret_cast<store *>(1));
 }
 
@@ -394,7 +394,7 @@ TEST(StoreOnDisk, FailsAllCallsOnceFull)
         rv = Put(s, std::to_string(i), std::string(50000, 'v'));
     EXPECT_EQ(rv, DYN_EIO);
     const std::string why = store_error_message(s->error);
-    EXPECT_NE(why.find("is full"), std::string::npos) << why;
+    EXPECT_TRUE(why.contains("is full")) << why;
     EXPECT_EQ(Get(s, "synced"), "DYN_EIO");
     EXPECT_EQ(Put(s, "k", "v"), DYN_EIO);
     EXPECT_EQ(Remove(s, "k"), DYN_EIO);

@@ -177,7 +177,7 @@ class PowerFailures
         const Map found = Recover(files);
         ASSERT_TRUE(found == synced_ || found == written_)
             << "crash " << crashes << " "
-            << (found.count("error") > 0 ? found.at("error") : "");
+            << (found.contains("error") ? found.at("error") : "");
         crashes++;
         lost_syncs += found != written_;
         surviving_syncs += found != synced_;
@@ -228,7 +228,7 @@ void ExpectRefused(const Files &files, const std::string &fragment)
 {
     const std::string error = Recover(files)["error"];
 
-    EXPECT_NE(error.find(fragment), std::string::npos) << error;
+    EXPECT_TRUE(error.contains(fragment)) << error;
 }
 
 TEST(WriteAheadLog, RefusesDamageBeforeTheLastRecord)

@@ -28,7 +28,7 @@ class TraceLinksTest : public testing::Test
     {
         Causes causes = links_.events[index].causes;
 
-        std::sort(causes.begin(), causes.end());
+        std::ranges::sort(causes);
         return causes;
     }
 

@@ -72,7 +72,7 @@ const char kExpectedNarrative[] =
 
 size_t LinesOf(const std::string &text)
 {
-    return static_cast<size_t>(std::count(text.begin(), text.end(), '\n'));
+    return static_cast<size_t>(std::ranges::count(text, '\n'));
 }
 
 TEST(NarrativeTest, PrintsAllEvents)
@@ -119,14 +119,13 @@ TEST(NarrativeTest, KeepsBeginningEndAndTheViolatedOperations)
           "fails with DYN_EUNAVAILABLE (too few nodes",
           "CRASHES, and 2 unsynced writes are lost", "restarts",
           "lines omitted", "#998 ", "BROKEN at #999"})
-        EXPECT_NE(text.find(part), std::string::npos) << part << "\n" << text;
+        EXPECT_TRUE(text.contains(part)) << part << "\n" << text;
     // a third of the remaining space
     EXPECT_EQ(Times(text, "note: early"), 4u);
     EXPECT_EQ(Times(text, "note: late"), 9u);
     // The failing operation is shown in full despite the limit.
     options.max_events = 3;
-    EXPECT_NE(Narrative(LongTrace(1000), options).find("get x arrives"),
-              std::string::npos);
+    EXPECT_TRUE(Narrative(LongTrace(1000), options).contains("get x arrives"));
 }
 
 TEST(NarrativeTest, CountsOmittedEvents)
@@ -159,13 +158,13 @@ TEST(NarrativeTest, FiltersByKey)
 
     options.key = "x";
     const std::string text = Narrative(kStaleGet + other + "\n", options);
-    EXPECT_EQ(text.find("get other"), std::string::npos) << text;
-    EXPECT_NE(text.find("put x \"b\" begins"), std::string::npos);
-    EXPECT_NE(text.find("store x 1.1"), std::string::npos);
-    EXPECT_NE(text.find("CRASHES"), std::string::npos);
+    EXPECT_FALSE(text.contains("get other")) << text;
+    EXPECT_TRUE(text.contains("put x \"b\" begins"));
+    EXPECT_TRUE(text.contains("store x 1.1"));
+    EXPECT_TRUE(text.contains("CRASHES"));
     options.key = "other";
-    EXPECT_EQ(Narrative(kStaleGet + other + "\n", options).find("store x"),
-              std::string::npos);
+    EXPECT_FALSE(
+        Narrative(kStaleGet + other + "\n", options).contains("store x"));
 }
 
 TEST(NarrativeTest, Fits100Columns)
@@ -187,9 +186,8 @@ TEST(NarrativeTest, Fits100Columns)
 
 TEST(NarrativeTest, ReportsThatThereIsNoViolation)
 {
-    EXPECT_NE(
-        Narrative("{\"trace\":1}\n").find("The trace contains no violations"),
-        std::string::npos);
+    EXPECT_TRUE(Narrative("{\"trace\":1}\n")
+                    .contains("The trace contains no violations"));
     EXPECT_THROW(Narrative("{\"trace\":1}\n{"), std::runtime_error);
 }
 
@@ -263,8 +261,7 @@ TEST(NarrativeTest, DescribesEveryKindOfEvent)
           "hint hops=3  [never arrives]",
           "hint is lost: the recipient is down",
           "gossip round=4"})
-        EXPECT_NE(text.find(expected), std::string::npos) << expected << "\n"
-                                                          << text;
+        EXPECT_TRUE(text.contains(expected)) << expected << "\n" << text;
 }
 
 } // namespace

@@ -46,7 +46,7 @@ TEST_F(TracePageTest, ExpandsPlaceholdersOnce)
     const std::string page = TracePage(kStaleGet, "", folder_);
 
     EXPECT_EQ(page.find("<title>Register.Sees, seed 0x2a, case 3</title>"), 0u);
-    EXPECT_NE(page.find("let a = {{title}};"), std::string::npos);
+    EXPECT_TRUE(page.contains("let a = {{title}};"));
 }
 
 TEST_F(TracePageTest, LinksToTheHandoutOnlyIfItExists)
@@ -89,8 +89,7 @@ TEST_F(TracePageTest, NamesAFileThatIsMissing)
         TracePage(kStaleGet, "", folder_);
         ADD_FAILURE() << "the page was generated although part.js is missing";
     } catch (const std::runtime_error &error) {
-        EXPECT_NE(std::string(error.what()).find(folder_ + "/part.js"),
-                  std::string::npos)
+        EXPECT_TRUE(std::string(error.what()).contains(folder_ + "/part.js"))
             << error.what();
     }
 }

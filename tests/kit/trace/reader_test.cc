@@ -33,9 +33,8 @@ void ExpectRejected(const std::string &jsonl, const std::string &line,
 {
     const std::string error_text = ParseError(jsonl);
 
-    EXPECT_NE(error_text.find("line " + line + " "), std::string::npos)
-        << error_text;
-    EXPECT_NE(error_text.find(fragment), std::string::npos) << error_text;
+    EXPECT_TRUE(error_text.contains("line " + line + " ")) << error_text;
+    EXPECT_TRUE(error_text.contains(fragment)) << error_text;
 }
 
 std::string Event(const std::string &rest)

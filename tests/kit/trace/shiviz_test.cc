@@ -53,7 +53,7 @@ TEST(ShiVizTest, WritesItsFormat)
           // includes the judge.
           "\nn2 {\"client0\":1,\"client1\":1,\"n1\":5,\"n2\":8} 2.5ms #26\nn2 "
           "<- n1: store x 1.1 \"b\" number=1  [duplicate]\n"})
-        EXPECT_NE(log.find(part), std::string::npos) << part << log;
+        EXPECT_TRUE(log.contains(part)) << part << log;
 }
 
 // ShiViz requires every clock to contain an entry for its own host, which

@@ -154,7 +154,7 @@ TEST(StoryTest, SaysWhyAnInvalidMessageIsDropped)
     EXPECT_EQ(StepTexts(story).at(0),
               "Client 0 starts a get at node 1. The node sends an odd one to "
               "node 2, which is dropped.");
-    EXPECT_NE(story.sentence.find("Node 1 sent an odd one"), std::string::npos);
+    EXPECT_TRUE(story.sentence.contains("Node 1 sent an odd one"));
 }
 
 TEST(StoryTest, IsEmptyWithoutAViolation)

@@ -65,8 +65,8 @@ TEST(FailureTimelineTest, ReportsAPutWithoutWrites)
          R"("e":"return","op":1,"client":0,"code":0,"values":[])",
          R"("e":"violation","rule":"R","text":"t","ops":[1])"}));
 
-    EXPECT_NE(timeline.operations.find("no write request was sent (W=2)\n"),
-              std::string::npos)
+    EXPECT_TRUE(
+        timeline.operations.contains("no write request was sent (W=2)\n"))
         << timeline.operations;
 }
 
@@ -143,11 +143,10 @@ TEST(FailureTimelineTest, ReportsAnIncompleteWriteBack)
     const std::string enough = GetOf("\"2.1\"", "\"1.1\"", "3"),
                       few = GetOf("\"2.1\"", "\"1.1\"", "2");
 
-    EXPECT_NE(enough.find(" 1 node had replied \"stored\": n3 (2.1)\n"),
-              std::string::npos)
+    EXPECT_TRUE(enough.contains(" 1 node had replied \"stored\": n3 (2.1)\n"))
         << enough;
-    EXPECT_NE(few.find("only 1 node had replied \"stored\" (W=2): n2 (2.1)\n"),
-              std::string::npos)
+    EXPECT_TRUE(
+        few.contains("only 1 node had replied \"stored\" (W=2): n2 (2.1)\n"))
         << few;
 }
 
@@ -185,9 +184,8 @@ TEST(FailureTimelineTest, MarksLateReplies)
                  R"("e":"return","op":1,"client":0,"code":0,"values":[])",
                  R"("e":"violation","rule":"R","text":"t","ops":[1])"}))
             .operations;
-    EXPECT_NE(
-        text.find("1 node had replied \"version\": n1 (0.0), late: n2 (0.0)"),
-        std::string::npos)
+    EXPECT_TRUE(text.contains(
+        "1 node had replied \"version\": n1 (0.0), late: n2 (0.0)"))
         << text;
 }
 

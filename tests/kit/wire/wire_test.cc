@@ -31,7 +31,7 @@ class Exact
     explicit Exact(const Bytes &bytes)
         : size_(bytes.size()), block_(new uint8_t[bytes.size()])
     {
-        std::copy(bytes.begin(), bytes.end(), block_.get());
+        std::ranges::copy(bytes, block_.get());
     }
     slice Get() const
     {
@@ -204,7 +204,7 @@ message Example(message_kind kind)
 
     result.kind = kind;
 #define MESSAGE_FIELD(number, type, name, text)                                \
-    if (FieldsOf(kind).count(#name))                                           \
+    if (FieldsOf(kind).contains(#name))                                        \
         result.name = a_##type(number);
 #include "dynamo/message.def"
     return result;

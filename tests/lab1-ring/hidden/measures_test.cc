@@ -117,7 +117,7 @@ GRADED_PROPERTY(
         uint64_t fresh = 0;
 
         for (const node_id node : after.model.Walk(key, n, owned[1]))
-            fresh += std::find(had.begin(), had.end(), node) == had.end();
+            fresh += !std::ranges::contains(had, node);
         expected.keys += fresh > 0;
         expected.copies += fresh;
     }

@@ -107,8 +107,8 @@ GRADED_TEST(Staleness, UsesAllOfALongArray,
                              {times, {0}, {0}, {0}}, &seed, /*count=*/8,
                              &outcomes),
                  "staleness_many with valid arguments");
-    t.Expect(std::any_of(outcomes.begin(), outcomes.end(),
-                         [](const auto &each) { return each.put_us > 0; }),
+    t.Expect(std::ranges::any_of(
+                 outcomes, [](const auto &each) { return each.put_us > 0; }),
              "some of the 512 write delays are among the last 4,096 samples",
              "every write delay was 0");
     const double fresh = StudentFresh(t, times, /*t_us=*/0);

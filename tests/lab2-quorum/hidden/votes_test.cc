@@ -70,7 +70,7 @@ GRADED_TEST(Quorum, CountsEachOfManyVotersOnce,
 {
     std::vector<node_id> voters(300);
 
-    std::iota(voters.begin(), voters.end(), 1);
+    std::ranges::iota(voters, 1);
     VoteTwin twin(t, voters, /*needed=*/7);
     for (const node_id voter : {1, 33, 65, 129, 257, 300}) {
         twin.VoteYes(voter);

@@ -164,7 +164,7 @@ GRADED_WORLD(Gossip, SpreadsChangesAtAnyAge, /*cases=*/0, /*explored=*/0,
         for (int i = 0; i < 50; i++) {
             const SentMessages sent = subject.RunRound(/*times=*/100);
 
-            t.Expect(std::any_of(sent.begin(), sent.end(), is_request),
+            t.Expect(std::ranges::any_of(sent, is_request),
                      "in a cluster of two, a node sends \"view?\" to its peer "
                      "at least once in 100 rounds",
                      Format("it sent none in the 100 rounds after round {}",

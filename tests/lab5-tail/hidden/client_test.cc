@@ -17,7 +17,7 @@ GRADED_TEST(Client, HandlesMaximumValues,
     const uint64_t late = (uint64_t{1} << 63) - 1;
     std::vector<uint32_t> nodes(CLIENT_NODES_MAX);
 
-    std::iota(nodes.begin(), nodes.end(), UINT32_MAX - CLIENT_NODES_MAX + 1);
+    std::ranges::iota(nodes, UINT32_MAX - CLIENT_NODES_MAX + 1);
     CheckedClient client(t, {/*seeds=*/nodes, /*r=*/CLIENT_REPLICAS_MAX,
                              /*poll_us=*/CLIENT_US_MAX,
                              /*wait_us=*/CLIENT_US_MAX});
@@ -88,8 +88,7 @@ GRADED_PROPERTY(ClientView, HandlesClusterResize, 20,
         std::vector<uint32_t> nodes(t.Between(1, 40));
         const auto max_n = std::min<size_t>(nodes.size(), CLIENT_REPLICAS_MAX);
 
-        std::iota(nodes.begin(), nodes.end(),
-                  static_cast<uint32_t>(t.Choose(5)));
+        std::ranges::iota(nodes, static_cast<uint32_t>(t.Choose(5)));
         client.Learn(
             RoundRobinView(stamp, nodes, /*partitions=*/8,
                            static_cast<uint32_t>(t.Between(1, max_n))));

@@ -26,8 +26,7 @@ const std::vector<node_id> &Administrator::Members() const
 
 bool Administrator::Change(RealCluster &cluster, node_id contact, node_id node)
 {
-    const auto position =
-        std::lower_bound(members_.begin(), members_.end(), node);
+    const auto position = std::ranges::lower_bound(members_, node);
     const bool is_member = position != members_.end() && *position == node;
     const std::string command = is_member ? "DYN.LEAVE" : "DYN.JOIN";
 

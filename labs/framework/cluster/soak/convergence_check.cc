@@ -73,7 +73,7 @@ ConvergenceStatus CompareStores(const RealCluster &cluster,
         agreement.hints += CountHints(store);
         agreement.stores[node] = SetsOf(cluster, node, store, keys);
         for (const auto &[key, set] : agreement.stores[node])
-            if (owners.count(key) == 0)
+            if (!owners.contains(key))
                 owners[key] = placement.Owners(key, cluster.Setup().n);
     }
     agreement.keys = owners.size();
@@ -91,7 +91,7 @@ std::string FindMisplacedReplica(const ConvergenceStatus &agreement,
         for (const auto &[key, set] : store) {
             const std::vector<node_id> owners = placement.Owners(key, n);
 
-            if (std::count(owners.begin(), owners.end(), node) == 0)
+            if (!std::ranges::contains(owners, node))
                 return Format(
                     "node {} holds \"{}\" but is not one of its owners", node,
                     key);

@@ -27,8 +27,7 @@ void RandomLoad::Keys(std::vector<std::string> keys)
 
 size_t RandomLoad::Answered() const
 {
-    return static_cast<size_t>(
-        std::count_if(Operations().begin(), Operations().end(), Succeeded));
+    return static_cast<size_t>(std::ranges::count_if(Operations(), Succeeded));
 }
 
 void RandomLoad::Begin(size_t number)
@@ -44,7 +43,7 @@ void RandomLoad::Begin(size_t number)
         return;
     if (operation.is_put)
         operation.value = Format("v{}", Operations().size());
-    if (operation.is_put && client.last_get.count(operation.key) > 0)
+    if (operation.is_put && client.last_get.contains(operation.key))
         operation.context_of = client.last_get[operation.key];
     client.operation = connections_.Invoke(operation);
     client.start_time = TimeoutClock::now();

@@ -30,7 +30,7 @@ uint64_t MemoryOf(pid_t pid)
     const std::string name = "RssAnon:";
 
     for (std::string line; std::getline(file, line);)
-        if (line.compare(0, name.size(), name) == 0)
+        if (line.starts_with(name))
             return std::stoull(line.substr(name.size())) * 1024;
     return 0; // the process has just exited
 }

@@ -182,7 +182,7 @@ void RealTest::KillAndRestart(const std::vector<node_id> &nodes)
 void RealTest::Isolate(const std::vector<node_id> &nodes)
 {
     for (const node_id other : Nodes())
-        if (std::count(nodes.begin(), nodes.end(), other) == 0)
+        if (!std::ranges::contains(nodes, other))
             for (const node_id node : nodes) {
                 SetCut(node, other, true);
                 SetCut(other, node, true);

@@ -141,9 +141,9 @@ std::vector<KeyCopy> ReplicasIn(NodeSetup setup, Entries stored,
         // Remove the hints and disable background work. Otherwise the temporary
         // instance would include its hints in the reply, or would query former
         // owners first.
-        for (auto entry = stored.begin(); entry != stored.end();)
-            entry = IsHint(setup, entry->first) ? stored.erase(entry)
-                                                : std::next(entry);
+        std::erase_if(stored, [&](const auto &entry) {
+            return IsHint(setup, entry.first);
+        });
         setup.gossip_ms = setup.sync_ms = 0;
         for (const auto &reply :
              RepliesOfCopy(setup, stored, keys, MESSAGE_ASK_VERSIONS))
@@ -224,7 +224,7 @@ ReplicaDifference FindDifference(Stage &stage,
         const std::vector<node_id> owners = placement.Owners(keys[i], setup.n);
 
         for (const node_id owner : owners) {
-            if (replicas.count(owner) == 0)
+            if (!replicas.contains(owner))
                 replicas[owner] = ReplicasAt(stage, owner, keys);
             const KeyCopy &first = replicas[owners[0]][i],
                           &other = replicas[owner][i];

@@ -30,8 +30,7 @@ bool NextAllocationPass()
     auto &[number, current, next] = allocation_passes;
 
     if (number == kMaxAllocationPasses ||
-        std::all_of(next.begin(), next.end(),
-                    [](uint64_t nth) { return nth == 0; }))
+        std::ranges::all_of(next, [](uint64_t nth) { return nth == 0; }))
         return false;
     number++;
     current = next;

@@ -79,10 +79,8 @@ void ExpectBytes(Trial &t, const std::string &seen, const std::string &expected,
 {
     if (seen == expected)
         return;
-    const size_t same = std::mismatch(seen.begin(), seen.end(),
-                                      expected.begin(), expected.end())
-                            .first -
-                        seen.begin();
+    const size_t same =
+        std::ranges::mismatch(seen, expected).in1 - seen.begin();
     std::string text = ShowBytes(seen);
 
     // Show the raw bytes only if the decoded forms do not show the difference.

@@ -41,7 +41,7 @@ Placement::Placement(const ring_config &ring, const std::vector<node_id> &nodes,
                                      BigEndian(nodes[at], 4) + BigEndian(i, 4)),
                                  nodes[at]);
     }
-    std::sort(tokens_.begin(), tokens_.end());
+    std::ranges::sort(tokens_);
 }
 
 // Strategy 3 walks like strategy 2 with one token at the end of each partition.
@@ -53,7 +53,7 @@ Placement Placement::OfPartitions(const std::vector<node_id> &owners)
     for (size_t i = 0; i < owners.size(); i++)
         placement.tokens_.emplace_back(EndOfPartition(i, owners.size()),
                                        owners[i]);
-    std::sort(placement.tokens_.begin(), placement.tokens_.end());
+    std::ranges::sort(placement.tokens_);
     return placement;
 }
 
@@ -65,14 +65,14 @@ std::vector<node_id> Placement::Owners(const std::string &key, size_t n) const
     if (partitions_ > 0)
         position =
             EndOfPartition(PartitionAt(position, partitions_), partitions_);
-    const auto first = std::lower_bound(tokens_.begin(), tokens_.end(),
-                                        std::make_pair(position, node_id(0)));
+    const auto first =
+        std::ranges::lower_bound(tokens_, std::make_pair(position, node_id(0)));
     const size_t start = static_cast<size_t>(first - tokens_.begin());
 
     for (size_t i = 0; i < tokens_.size() && owners.size() < n; i++) {
         const node_id node = tokens_[(start + i) % tokens_.size()].second;
 
-        if (std::find(owners.begin(), owners.end(), node) == owners.end())
+        if (!std::ranges::contains(owners, node))
             owners.push_back(node);
     }
     return owners;

@@ -46,8 +46,7 @@ const json &CallStudent(Trial &t, std::string_view pattern,
         text.append(pattern.substr(0, at)).append(*argument.text);
         pattern.remove_prefix(at + 2);
     }
-    assert(pattern.find("{}") == pattern.npos &&
-           "the pattern has too many placeholders");
+    assert(!pattern.contains("{}") && "the pattern has too many placeholders");
     return t.Host().Call(text.append(pattern), function, std::move(values));
 }
 

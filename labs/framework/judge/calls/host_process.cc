@@ -398,7 +398,7 @@ std::vector<uint8_t> HostProcess::Exchange(const std::vector<uint8_t> &frame)
     const uint32_t size = static_cast<uint32_t>(frame.size());
 
     std::memcpy(out.data(), &size, 4);
-    std::copy(frame.begin(), frame.end(), out.begin() + 4);
+    std::ranges::copy(frame, out.begin() + 4);
     Pump(out, &in);
     return in;
 }

@@ -169,7 +169,7 @@ class CallFrame
 // Error codes are the only negative integers at the top level of a reply.
 bool HasTodoCode(const json &reply)
 {
-    return std::any_of(reply.begin(), reply.end(), [](const json &value) {
+    return std::ranges::any_of(reply, [](const json &value) {
         return value.type() == json::value_t::number_integer &&
                value.get<int64_t>() == DYN_ETODO;
     });
@@ -219,8 +219,7 @@ struct Session::State {
     void ExchangeSteps(const CallFrame &calls)
     {
         Exchange(calls, true);
-        ends_with_unimplemented =
-            std::any_of(replies.begin(), replies.end(), HasTodoCode);
+        ends_with_unimplemented = std::ranges::any_of(replies, HasTodoCode);
         if (ends_with_unimplemented)
             last_unimplemented = steps.back().function;
     }

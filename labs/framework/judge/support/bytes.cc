@@ -38,7 +38,7 @@ std::string ShowExactly(const std::string &bytes)
 
 std::string ShowValue(const std::string &value)
 {
-    const bool plain = std::all_of(value.begin(), value.end(), [](char c) {
+    const bool plain = std::ranges::all_of(value, [](char c) {
         return std::isprint(static_cast<unsigned char>(c)) && c != '\'';
     });
 

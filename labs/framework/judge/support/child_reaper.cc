@@ -28,7 +28,7 @@ void ReapOrphans()
     siginfo_t exited = {};
 
     while (waitid(P_ALL, 0, &exited, WEXITED | WNOHANG | WNOWAIT) == 0 &&
-           exited.si_pid > 0 && registered_children.count(exited.si_pid) == 0) {
+           exited.si_pid > 0 && !registered_children.contains(exited.si_pid)) {
         waitpid(exited.si_pid, nullptr, 0);
         exited = {};
     }

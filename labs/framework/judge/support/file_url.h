@@ -23,11 +23,6 @@ inline std::string Variable(const char *name)
     return value != nullptr ? value : "";
 }
 
-inline bool HasPrefix(const std::string &text, const std::string &prefix)
-{
-    return text.starts_with(prefix);
-}
-
 inline std::string PercentEncoded(const std::string &path)
 {
     const char *const hex = "0123456789ABCDEF";
@@ -35,7 +30,7 @@ inline std::string PercentEncoded(const std::string &path)
 
     for (const unsigned char c : path)
         if ((c < 128 && std::isalnum(c)) ||
-            std::string_view("/:$-._~").find(c) != std::string_view::npos)
+            std::string_view("/:$-._~").contains(c))
             encoded += c;
         else
             encoded += {'%', hex[c / 16], hex[c % 16]};
@@ -60,15 +55,15 @@ inline std::string LaptopUrl(const std::string &path)
                           folder[1] == ':' &&
                           (folder[2] == '\\' || folder[2] == '/');
 
-    if (is_drive || HasPrefix(folder, R"(\\wsl$\)") ||
-        HasPrefix(folder, R"(\\wsl.localhost\)")) {
-        std::replace(folder.begin(), folder.end(), '\\', '/');
+    if (is_drive || folder.starts_with(R"(\\wsl$\)") ||
+        folder.starts_with(R"(\\wsl.localhost\)")) {
+        std::ranges::replace(folder, '\\', '/');
         folder = is_drive ? "/" + folder : folder.substr(2);
-    } else if (!HasPrefix(folder, "/Users/") &&
-               !HasPrefix(folder, "/Volumes/")) {
+    } else if (!folder.starts_with("/Users/") &&
+               !folder.starts_with("/Volumes/")) {
         return "";
     }
-    if (workspace.empty() || !HasPrefix(path, workspace + "/"))
+    if (workspace.empty() || !path.starts_with(workspace + "/"))
         return "";
     folder.erase(folder.find_last_not_of('/') + 1);
     return "file://" + PercentEncoded(folder + path.substr(workspace.size()));
@@ -80,7 +75,7 @@ inline std::string ServedPage(const std::string &path)
     char buffer[4096];
     const std::string root = getcwd(buffer, sizeof buffer) ? buffer : ".";
 
-    if (HasPrefix(path, root + "/build/"))
+    if (path.starts_with(root + "/build/"))
         return path.substr(root.size() + 1) + " (to open it, run make serve)";
     return path + " (to open it, copy it to " + root +
            "/build/ and run make serve)";

@@ -177,7 +177,8 @@ std::map<std::string, std::string> ReadRenamed(std::filesystem::path path)
 // An instructor's own lab.toml may use the former names of tests.
 std::string CurrentTestName(const LabFile &lab, std::string name)
 {
-    for (size_t i = 0; i < lab.renamed.size() && lab.renamed.count(name); i++)
+    for (size_t i = 0; i < lab.renamed.size() && lab.renamed.contains(name);
+         i++)
         name = lab.renamed.at(name);
     return name;
 }
@@ -206,7 +207,7 @@ void ReadPartsAndTests(const toml::table &root, LabFile *lab)
             CurrentTestName(*lab, RequiredString(test, "name"));
         const std::string part = RequiredString(test, "part");
 
-        if (part_index.count(part) == 0)
+        if (!part_index.contains(part))
             throw UnreadableKey{"part"};
         GradedTest entry = {part,
                             RequiredString(test, "suite"),
@@ -336,10 +337,10 @@ std::string StepToReread(const std::string &test, const std::string &rule)
             continue;
         const auto &rules = the_lab.steps[other.step_number - 1].rules;
 
-        if (std::count(rules.begin(), rules.end(), rule) > 0)
+        if (std::ranges::contains(rules, rule))
             numbers.insert(other.step_number);
     }
-    if (numbers.empty() || numbers.count(failed.step_number) > 0)
+    if (numbers.empty() || numbers.contains(failed.step_number))
         return failed.step;
     return the_lab.steps[*numbers.begin() - 1].anchor;
 }

@@ -48,7 +48,7 @@ uint64_t KitFieldBit(const std::string &wanted)
 
 uint64_t FieldBit(const std::string &name, const LabNumbers &numbers)
 {
-    if (numbers.count(name) > 0)
+    if (numbers.contains(name))
         return uint64_t{1} << (LAB_NUMBER_FIRST + numbers.at(name));
     if (const uint64_t bit = KitFieldBit(name) & ~uint64_t{LAB_NUMBER_FIELDS})
         return bit;
@@ -113,7 +113,7 @@ void CheckLabel(const std::string &label)
     bool is_taken = !Match(label, "^(all|from|to|key|by|malformed)$").empty();
     std::string spaced = label;
 
-    std::replace(spaced.begin(), spaced.end(), '-', ' ');
+    std::ranges::replace(spaced, '-', ' ');
     for (int number = 0; number < LAB_KIND_FIRST; number++)
         is_taken |= spaced == message_label(message_kind(number));
     if (Match(label, "^[a-z][a-z0-9_-]{0,29}[?]?$").empty())

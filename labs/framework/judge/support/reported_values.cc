@@ -58,8 +58,8 @@ bool MatchesSelector(const ReportedValues &values, const std::string &selector)
     const std::string value = ValueNamed(values, selector.substr(0, equals));
 
     return !value.empty() &&
-           (" " + value + " ").find(" " + selector.substr(equals + 1) + " ") !=
-               std::string::npos;
+           (" " + value + " ")
+               .contains(" " + selector.substr(equals + 1) + " ");
 }
 
 std::string SelectorProblem(const std::string &program,

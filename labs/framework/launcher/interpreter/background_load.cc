@@ -73,7 +73,7 @@ std::vector<BackgroundLoad::Sample> BackgroundLoad::SortedSamples() const
 
     for (const uint64_t us : latencies_us_)
         samples.emplace_back(us, false);
-    std::sort(samples.begin(), samples.end());
+    std::ranges::sort(samples);
     const uint64_t median_us =
         samples.empty() ? 0 : samples[samples.size() / 2].first;
 
@@ -86,7 +86,7 @@ std::vector<BackgroundLoad::Sample> BackgroundLoad::SortedSamples() const
         if (age_us > median_us && age_us >= kTickMs * kMicrosPerMs)
             samples.emplace_back(age_us, true);
     }
-    std::sort(samples.begin(), samples.end());
+    std::ranges::sort(samples);
     samples.insert(samples.end(), failed_ + unanswered_, {kNever, false});
     return samples;
 }

@@ -358,8 +358,7 @@ std::string Interpreter::Trace()
         names[client.number] = name.empty() ? "you" : TraceBytes(name);
     for (std::string line; std::getline(lines, line);) {
         // Parsing every line would take longer than the run itself.
-        if (line.find("\"client\":") == line.npos &&
-            line.find("\\u") == line.npos) {
+        if (!line.contains("\"client\":") && !line.contains("\\u")) {
             trace.append(line).push_back('\n');
             continue;
         }

@@ -30,7 +30,7 @@ std::string DescribeValues(std::vector<std::string> values)
     constexpr size_t kShownBytes = 200;
     std::string text;
 
-    std::sort(values.begin(), values.end());
+    std::ranges::sort(values);
     for (const std::string &value : values)
         text += (text.empty() ? "" : " | ") +
                 ScriptWord(Utf8Prefix(value, kShownBytes)) +
@@ -139,7 +139,7 @@ void Interpreter::RunOperation(const NemesisLine &line)
     operation.is_put = line.Has("put");
     operation.key = line.key;
     operation.value = line.value;
-    if (operation.is_put && client.last_get.count(line.key) > 0)
+    if (operation.is_put && client.last_get.contains(line.key))
         operation.context_of = client.last_get[line.key];
     if (operation.is_put && next_context_) {
         const std::optional<int> get =
@@ -251,9 +251,9 @@ std::string Interpreter::LastOutcome() const
 
 bool Interpreter::IsLatestOfClient(int op) const
 {
-    return std::any_of(
-        clients_.begin(), clients_.end(),
-        [&](const auto &client) { return client.second.last_op == op; });
+    return std::ranges::any_of(clients_, [&](const auto &client) {
+        return client.second.last_op == op;
+    });
 }
 
 // Returns the result that an `expect` line requires. An uppercase word such as
@@ -296,7 +296,7 @@ void Interpreter::RunExpect(const NemesisLine &line)
     const int op = OperationToCheck(line);
     const std::string expected = Expectation(line);
 
-    if (unreported_.count(op) > 0 && !IsHeld())
+    if (unreported_.contains(op) && !IsHeld())
         AwaitLast();
     if (!line.scheduled)
         last_op_ = op; // a scheduled operation may have started meanwhile

@@ -40,8 +40,7 @@ RunConditions ConditionsOf(Stage &stage)
 
     for (std::string line; std::getline(trace, line);) {
         // Parsing every line would take longer than the run itself.
-        if (line.find("\"forward\"") == line.npos &&
-            line.find(kStartsLying) == line.npos)
+        if (!line.contains("\"forward\"") && !line.contains(kStartsLying))
             continue;
         const auto event = nlohmann::json::parse(line);
 
@@ -97,8 +96,7 @@ std::optional<Limitation> ExcuseFailure(const Operation &get, Stage &stage)
                           "lie or a wipe, or if the quorums are too small.",
                           {}};
     if (get.code == DYN_ERANGE &&
-        std::count_if(history.begin(), history.end(), is_put_of_key) >
-            REPLY_VALUES_MAX)
+        std::ranges::count_if(history, is_put_of_key) > REPLY_VALUES_MAX)
         return Limitation{"siblings",
                           "A get returns at most " +
                               Count(REPLY_VALUES_MAX, "sibling") + ".",
@@ -166,8 +164,7 @@ std::string Interpreter::Explain(const Finding &finding)
 const Finding &Interpreter::HistoryVerdict()
 {
     const History &history = stage_.Operations();
-    const auto succeeded =
-        size_t(std::count_if(history.begin(), history.end(), Succeeded));
+    const auto succeeded = size_t(std::ranges::count_if(history, Succeeded));
 
     if (std::exchange(checked_operations_, succeeded) != succeeded)
         UpdateVerdict(kNever);

@@ -25,16 +25,11 @@ std::vector<node_id> ReachableNodes(Stage &stage)
         bool connected = cuts.empty();
 
         for (const node_id other : stage.Nodes())
-            connected |= other != node && cuts.count({node, other}) == 0;
+            connected |= other != node && !cuts.contains({node, other});
         if (connected && stage.IsRunning(node))
             reachable.push_back(node);
     }
     return reachable;
-}
-
-bool Lists(const std::vector<node_id> &nodes, node_id node)
-{
-    return std::count(nodes.begin(), nodes.end(), node) > 0;
 }
 
 // Throws a CommandError if a fault prevents the replicas from converging. A
@@ -46,11 +41,13 @@ void CheckCanSettle(Stage &stage, const std::vector<node_id> &live)
         "replicas cannot converge during a fault; type 'heal' first";
 
     for (const auto &[from, to] : stage.ScriptedFaults().CutLinks())
-        if (Lists(live, from) && Lists(live, to))
+        if (std::ranges::contains(live, from) &&
+            std::ranges::contains(live, to))
             throw CommandError(advice);
     for (const node_id node : stage.Nodes()) {
         const auto has_left = [&](node_id witness) {
-            return !Lists(StatusList(stage, witness, "members"), node);
+            return !std::ranges::contains(StatusList(stage, witness, "members"),
+                                          node);
         };
 
         // The nodes may not have applied a recent `leave` to their rings yet.
@@ -60,8 +57,8 @@ void CheckCanSettle(Stage &stage, const std::vector<node_id> &live)
                                 change->line->Has("leave") &&
                                 !stage.IsRunning(node) && !live.empty();
 
-        if (Lists(live, node) || is_leaving ||
-            std::any_of(live.begin(), live.end(), has_left))
+        if (std::ranges::contains(live, node) || is_leaving ||
+            std::ranges::any_of(live, has_left))
             continue;
         if (stage.SetupOf(node).gossip_ms == 0 || stage.IsRunning(node))
             throw CommandError(advice);
@@ -79,12 +76,12 @@ std::string UnsettledNode(Stage &stage, const std::vector<node_id> &live)
         const std::string name = Format("node {}", node);
 
         for (const node_id suspect : StatusList(stage, node, "suspects"))
-            if (Lists(live, suspect))
+            if (std::ranges::contains(live, suspect))
                 return Format("{} still suspects {}", name, suspect);
         if (!StatusList(stage, node, "rebalancing").empty())
             return name + " is still applying a membership change";
         for (const node_id member : StatusList(stage, node, "members"))
-            if (!Lists(live, member))
+            if (!std::ranges::contains(live, member))
                 return Format("{} still counts node {} as a member", name,
                               member);
         if (StatusList(stage, node, "members") !=
@@ -138,7 +135,7 @@ void Interpreter::RunShowKey(const NemesisLine &line)
     for (const node_id node : stage_.Nodes()) {
         const std::string number = std::to_string(node);
 
-        if (FoldCase(line.key) == "n" + number && keys_.count(line.key) == 0) {
+        if (FoldCase(line.key) == "n" + number && !keys_.contains(line.key)) {
             hooks_.print(ShowNode(stage_, node, {keys_.begin(), keys_.end()}));
             return;
         }
@@ -165,7 +162,7 @@ void Interpreter::RunShowClient(const NemesisLine &line)
 {
     const std::string &name = line.words[0];
     const auto client =
-        clients_.find(name == "you" && clients_.count(name) == 0 ? "" : name);
+        clients_.find(name == "you" && !clients_.contains(name) ? "" : name);
     std::string text;
 
     if (client == clients_.end())

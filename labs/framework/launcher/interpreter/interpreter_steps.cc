@@ -28,8 +28,7 @@ std::string ListMessages(const std::vector<WaitingMessage> &messages)
 bool HasSelectedContents(const NemesisLine &line, const WaitingMessage &message)
 {
     for (const std::string &wanted : line.message_numbers)
-        if ((" " + message.numbers + " ").find(" " + wanted + " ") ==
-            std::string::npos)
+        if (!(" " + message.numbers + " ").contains(" " + wanted + " "))
             return false;
     return (line.words.empty() || line.words[0] == message.kind) &&
            (line.key.empty() || line.key == message.key);

@@ -11,12 +11,6 @@ namespace judge
 namespace
 {
 
-template <typename T>
-bool Contains(const std::vector<T> &list, const T &item)
-{
-    return std::find(list.begin(), list.end(), item) != list.end();
-}
-
 std::string StateOf(const Stage &stage, node_id node)
 {
     return !stage.IsUp(node) ? "down" : stage.IsPaused(node) ? "paused" : "up";
@@ -48,7 +42,8 @@ std::string FullStateOf(Stage &stage, node_id node)
 
     std::rotate(witnesses.begin(), witnesses.begin() + node - 1,
                 witnesses.end());
-    const bool is_member = Contains(MembersOf(stage, witnesses), node);
+    const bool is_member =
+        std::ranges::contains(MembersOf(stage, witnesses), node);
     const ActiveFault *const change = faults.Find(Kind::Membership, node);
 
     if (change != nullptr && change->line->Has("leave") == is_member)
@@ -102,7 +97,7 @@ std::string ShowKey(Stage &stage, const std::string &key)
                        NodeList(owners) + "\n";
 
     for (const node_id node : stage.Nodes())
-        if (!Contains(owners, node))
+        if (!std::ranges::contains(owners, node))
             order.push_back(node);
     for (const node_id node : order) {
         const KeyCopy replica = ReplicasAt(stage, node, {key})[0];
@@ -113,7 +108,7 @@ std::string ShowKey(Stage &stage, const std::string &key)
 
         if (!replica.values.empty())
             text += label + replica.text + end;
-        else if (Contains(owners, node))
+        else if (std::ranges::contains(owners, node))
             text += label + (replica.is_unknown ? "no reply" : "nothing") + end;
         for (const StoredHint &hint : HintsAt(stage, node))
             if (hint.key == key)
@@ -174,12 +169,13 @@ std::string ShowPutLocations(Stage &stage, const Operation &put)
     for (const node_id node : stage.Nodes()) {
         const KeyCopy copy = ReplicasAt(stage, node, {put.key})[0];
 
-        if (Contains(copy.values, put.value))
+        if (std::ranges::contains(copy.values, put.value))
             holders.push_back(node);
         else if (other.empty() && !copy.values.empty())
             other = NodeLabel(node) + " holds " + copy.text;
         for (const StoredHint &hint : HintsAt(stage, node))
-            if (hint.key == put.key && Contains(hint.replica.values, put.value))
+            if (hint.key == put.key &&
+                std::ranges::contains(hint.replica.values, put.value))
                 hints += Format("; {} holds a hint for {}", NodeLabel(node),
                                 NodeLabel(hint.owner));
     }

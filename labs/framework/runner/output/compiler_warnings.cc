@@ -25,7 +25,7 @@ WarningSummary SummarizeWarnings(const std::string &host)
             continue;
         line.erase(at + 1, label.size());
         line.erase(0, line.rfind('/', at) + 1);
-        if (std::find(found.begin(), found.end(), line) == found.end())
+        if (!std::ranges::contains(found, line))
             found.push_back(line);
     }
     if (found.empty())

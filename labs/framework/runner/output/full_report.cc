@@ -176,8 +176,7 @@ class ReportFormatter
     {
         constexpr std::ptrdiff_t kMaxLines = 8;
         const std::string &faults = fields_.faults;
-        const std::ptrdiff_t lines =
-            std::count(faults.begin(), faults.end(), '\n');
+        const std::ptrdiff_t lines = std::ranges::count(faults, '\n');
 
         if (lines <= kMaxLines)
             AddVerbatim(field::kFaults, faults);

@@ -71,7 +71,7 @@ bool IsReadOnly(const Step &step)
                                                     "view_hash",
                                                     "view_members"};
 
-    return functions.count(step.function) > 0;
+    return functions.contains(step.function);
 }
 
 // Returns the objects that occur in `text`. Each name ends with a number.
@@ -124,7 +124,7 @@ std::vector<size_t> WithoutEarlierQueries(const std::vector<Step> &steps,
         const bool follows_remark = i > 0 && steps[i - 1].function.empty();
 
         if (steps.size() <= kShortStepList || i >= check || !IsReadOnly(step) ||
-            is_baseline || follows_remark || used.count(step.created) > 0) {
+            is_baseline || follows_remark || used.contains(step.created)) {
             kept.push_back(i);
             used.merge(ObjectsIn(step.call, all));
         }
@@ -158,9 +158,9 @@ std::vector<size_t> RelevantSteps(const std::vector<Step> &steps,
         const ObjectNames objects = ObjectsIn(steps[i].call, all);
 
         return i < check && !objects.empty() &&
-               std::none_of(
-                   objects.begin(), objects.end(),
-                   [&](const auto &name) { return related.count(name) > 0; });
+               std::ranges::none_of(
+                   objects,
+                   [&](const auto &name) { return related.contains(name); });
     };
 
     // Objects that were ever passed to the same call may share memory.

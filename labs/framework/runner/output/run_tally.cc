@@ -45,8 +45,8 @@ long RunTally::CountPremature() const
 {
     const std::vector<Verdict> &failures = failure_list.All();
 
-    return std::count_if(failures.begin(), failures.end(),
-                         [this](const Verdict &v) { return IsPremature(v); });
+    return std::ranges::count_if(
+        failures, [this](const Verdict &v) { return IsPremature(v); });
 }
 
 bool RunTally::PassesShortPath() const

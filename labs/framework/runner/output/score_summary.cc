@@ -38,7 +38,7 @@ void ScoreSummary::Add(const Verdict &verdict, const GradedTest &test)
 
 ScoreSummary::Counts ScoreSummary::CountsOf(const Part &part) const
 {
-    return parts_.count(part.id) ? parts_.at(part.id) : Counts{};
+    return parts_.contains(part.id) ? parts_.at(part.id) : Counts{};
 }
 
 int ScoreSummary::Available(const Part &part) const
@@ -47,7 +47,7 @@ int ScoreSummary::Available(const Part &part) const
 
     for (const auto &[name, test] : TheLab().tests)
         count += test.part == part.id &&
-                 (TheLab().self_study || suites_.count(test.suite));
+                 (TheLab().self_study || suites_.contains(test.suite));
     return count;
 }
 
@@ -100,7 +100,7 @@ void ScoreSummary::Print(bool with_side_trips) const
     for (const Part &part : TheLab().parts)
         is_whole_lab &= CountsOf(part).selected == Available(part);
     // A test that lab.toml does not list has no suite.
-    is_whole_lab &= suites_.count("") == 0;
+    is_whole_lab &= !suites_.contains("");
     std::printf("\n");
     // A whole run also lists parts without tests, such as graded puzzles, so
     // that the points add up to the lab's total.

@@ -155,7 +155,7 @@ std::vector<std::string> LocateLastStep(const Session &session)
     uint32_t size = 0;
 
     if (!ShowsSourceLines() ||
-        std::none_of(steps.begin(), steps.end(), [](const Step &step) {
+        std::ranges::none_of(steps, [](const Step &step) {
             return step.function.starts_with("node_open");
         }))
         return {};

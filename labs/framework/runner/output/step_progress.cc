@@ -41,19 +41,17 @@ void StepProgress::Add(const Verdict &verdict)
 
 bool StepProgress::FollowsStub(const GradedTest &test) const
 {
-    return std::any_of(
-        stub_tests_.begin(), stub_tests_.end(), [&](const GradedTest &other) {
-            return other.part == test.part && other.place < test.place;
-        });
+    return std::ranges::any_of(stub_tests_, [&](const GradedTest &other) {
+        return other.part == test.part && other.place < test.place;
+    });
 }
 
 bool StepProgress::IsUnwritten(const GradedTest &test) const
 {
     return FollowsStub(test) &&
-           std::any_of(stub_tests_.begin(), stub_tests_.end(),
-                       [&](const GradedTest &other) {
-                           return other.step_number == test.step_number;
-                       });
+           std::ranges::any_of(stub_tests_, [&](const GradedTest &other) {
+               return other.step_number == test.step_number;
+           });
 }
 
 std::string StepProgress::Describe() const

@@ -160,7 +160,7 @@ std::string FileOf(const std::string &function)
     for (std::string line; std::getline(names, line);) {
         const std::string object = line.substr(0, line.find(' '));
 
-        if ((line + " ").find(kept) != std::string::npos)
+        if ((line + " ").contains(kept))
             return Match(object, R"(([^/]*)\.o$)").at(1) + ".c";
     }
     return "";

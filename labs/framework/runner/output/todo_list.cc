@@ -54,11 +54,10 @@ std::vector<TodoList::Function> TodoList::InOrder() const
 
     for (const auto &[key, function] : functions_)
         order.push_back(function);
-    std::stable_sort(order.begin(), order.end(),
-                     [](const Function &a, const Function &b) {
-                         return std::pair(a.is_side_trip, a.place) <
-                                std::pair(b.is_side_trip, b.place);
-                     });
+    std::ranges::stable_sort(order, [](const Function &a, const Function &b) {
+        return std::pair(a.is_side_trip, a.place) <
+               std::pair(b.is_side_trip, b.place);
+    });
     return order;
 }
 

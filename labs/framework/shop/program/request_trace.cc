@@ -26,8 +26,7 @@ std::optional<uint64_t> NumberIn(const std::string &line, const char *field)
 
 bool IsKind(const std::string &line, const char *kind)
 {
-    return line.find(std::string("\"e\":\"") + kind + "\"") !=
-           std::string::npos;
+    return line.contains(std::string("\"e\":\"") + kind + "\"");
 }
 
 void AppendFault(const DayFault &fault, node_id node, std::vector<Json> *events)
@@ -131,11 +130,11 @@ class CallFollower
     }
     bool IsOfCall(const std::string &line) const
     {
-        return numbers_.count(*NumberIn(line, "op")) > 0;
+        return numbers_.contains(*NumberIn(line, "op"));
     }
     bool IsFollowedMessage(const std::string &line) const
     {
-        return messages_.count(*NumberIn(line, "m")) > 0;
+        return messages_.contains(*NumberIn(line, "m"));
     }
 
     // Appends an event. Operations are renumbered from 0, and each gets its own
@@ -178,7 +177,7 @@ class CallFollower
     {
         const uint64_t op = *NumberIn(line, "op");
 
-        if (wanted_.count(op) == 0)
+        if (!wanted_.contains(op))
             return;
         numbers_.emplace(op, numbers_.size());
         Keep(line);
@@ -191,7 +190,8 @@ class CallFollower
             return;
         const auto operation = std::pair(node_, NumberIn(line, "operation"));
 
-        if (!is_following_ && (timer_.empty() || !operations_.count(operation)))
+        if (!is_following_ &&
+            (timer_.empty() || !operations_.contains(operation)))
             return;
         operations_.insert(operation);
         messages_.insert(*NumberIn(line, "m"));
@@ -240,10 +240,9 @@ std::string DayTrace::Reduce(const SalesDay &day,
     for (const StoreCall &call : calls) {
         if (call.op >= 0 || call.sent_us < period.begin_us)
             continue;
-        const auto later =
-            std::find_if(events.begin(), events.end(), [&](const Json &event) {
-                return event["t"].get<uint64_t>() > call.sent_us;
-            });
+        const auto later = std::ranges::find_if(events, [&](const Json &event) {
+            return event["t"].get<uint64_t>() > call.sent_us;
+        });
 
         events.insert(
             later, Json{{"e", "note"},

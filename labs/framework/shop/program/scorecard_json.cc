@@ -50,7 +50,7 @@ std::vector<size_t> SlowestRequests(const DayRecord &record)
         if (record.day.requests[i].due_us <=
             record.collapsed_us.value_or(kNever))
             requests.push_back(i);
-    std::stable_sort(requests.begin(), requests.end(), [&](size_t a, size_t b) {
+    std::ranges::stable_sort(requests, [&](size_t a, size_t b) {
         return std::pair(record.IsMissed(a), WaitedUs(record, a)) >
                std::pair(record.IsMissed(b), WaitedUs(record, b));
     });

@@ -53,7 +53,7 @@ ShopOptions ParseShopOptions(int argc, char **argv)
         const size_t equals = argument.find('=');
 
         if (!argument.starts_with("--") || equals == std::string::npos ||
-            options.count(argument.substr(2, equals - 2)) == 0)
+            !options.contains(argument.substr(2, equals - 2)))
             throw std::runtime_error("unknown option " + Quoted(argument) +
                                      "; run this program through make shop");
         options[argument.substr(2, equals - 2)] = argument.substr(equals + 1);

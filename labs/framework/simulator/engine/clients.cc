@@ -45,7 +45,7 @@ Clients::Next(int client, const std::function<bool(uint32_t node)> &is_up)
     assert(!state.operations.empty());
     ClientOperation next = state.operations.front();
 
-    if (next.requires_read && state.read.count(next.key) == 0) {
+    if (next.requires_read && !state.read.contains(next.key)) {
         state.operations.pop_front();
         unfinished_--;
         Schedule(client);

@@ -168,7 +168,7 @@ bool EffectApplier::ReplyToLocalGet(slice bytes)
     message versions;
 
     if (message_decode(&versions, bytes) != DYN_OK ||
-        requests.count(versions.operation) == 0 ||
+        !requests.contains(versions.operation) ||
         !clients_.Operations()[requests.at(versions.operation)].is_local)
         return false;
     const reply found = {DYN_OK, &versions.versions, 1, {}};

@@ -40,7 +40,7 @@ MessageFaults FaultSchedule::OfMessage(uint64_t number)
     if (healing_)
         return {};
     const bool is_scripted =
-        script_ != nullptr && script_->messages.count(number) > 0;
+        script_ != nullptr && script_->messages.contains(number);
     const MessageFaults faults =
         is_scripted ? script_->messages.at(number) : DrawMessageFaults();
 

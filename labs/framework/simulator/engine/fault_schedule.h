@@ -74,7 +74,7 @@ class FaultSchedule
     // See World::HasFaultedMessage.
     bool HasFaultedMessage(uint64_t number) const
     {
-        return faulted_messages_.count(number) > 0;
+        return faulted_messages_.contains(number);
     }
 
     // ---- Random faults ----

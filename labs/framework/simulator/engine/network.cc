@@ -113,7 +113,7 @@ void Network::PutInFlight(InFlight sent, Moment arrives)
     const uint64_t number = sent.number;
 
     assert(sent.from < setup_.nodes && sent.to < setup_.nodes);
-    assert(number < next_number_ && in_flight_.count(number) == 0);
+    assert(number < next_number_ && !in_flight_.contains(number));
     sent.stable_id = uint64_t{sent.from + 1} << 40 | sent_[sent.from]++;
 
     if (setup_.order == Order::Chosen)
@@ -173,17 +173,17 @@ void Network::LoseAllFrom(uint32_t node, const char *why)
     for (const auto &[number, sent] : in_flight_)
         if (sent.from == node)
             numbers.push_back(number);
-    std::sort(numbers.begin(), numbers.end());
+    std::ranges::sort(numbers);
     for (const uint64_t number : numbers)
         Lose(number, why);
 }
 
 bool Network::IsObstructed() const
 {
-    return std::find(cut_.begin(), cut_.end(), true) != cut_.end() ||
-           std::any_of(
-               overdue_.begin(), overdue_.end(),
-               [&](const Event &event) { return Find(event.id) != nullptr; });
+    return std::ranges::contains(cut_, true) ||
+           std::ranges::any_of(overdue_, [&](const Event &event) {
+               return Find(event.id) != nullptr;
+           });
 }
 
 // ---- Links ----
@@ -248,7 +248,7 @@ std::optional<Event> Network::Unschedule(uint64_t number)
     const auto matches = [&](const Event &event) {
         return event.kind == EventKind::Deliver && event.id == number;
     };
-    const auto found = std::find_if(overdue_.begin(), overdue_.end(), matches);
+    const auto found = std::ranges::find_if(overdue_, matches);
 
     if (found == overdue_.end())
         return queue_.Remove(matches);

@@ -88,11 +88,10 @@ void Nodes::HandleAsByzantine(const InFlight &sent)
 {
     Node &state = nodes_[sent.to];
     const bool has_program = state.lie == ByzantineMode::None;
-    const auto forger =
-        std::find_if(nodes_.begin(), nodes_.end(), [](const Node &n) {
-            return n.lie == ByzantineMode::Forge ||
-                   n.replica_lie == ByzantineMode::Forge;
-        });
+    const auto forger = std::ranges::find_if(nodes_, [](const Node &n) {
+        return n.lie == ByzantineMode::Forge ||
+               n.replica_lie == ByzantineMode::Forge;
+    });
     const std::optional<std::string> reply =
         ByzantineReply(has_program ? state.replica_lie : state.lie, sent,
                        forger == nodes_.end() ? 0 : forger->id,
@@ -142,7 +141,7 @@ bool Nodes::IsLiveTimer(const Event &event) const
 
     return event.kind == EventKind::Fire && state.IsUp() &&
            state.incarnation == event.incarnation &&
-           state.timers.count(event.id) > 0;
+           state.timers.contains(event.id);
 }
 
 int Nodes::Submit(const Event &request)

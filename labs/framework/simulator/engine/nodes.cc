@@ -23,7 +23,7 @@ Nodes::Nodes(Trial &t, const Setup &setup, EventQueue &queue,
     nodes_.reserve(setup.nodes);
     for (uint32_t i = 0; i < setup.nodes; i++) {
         nodes_.emplace_back(i, queue);
-        if (setup.liars.count(i) > 0)
+        if (setup.liars.contains(i))
             nodes_[i].lie = setup.liars.at(i);
     }
 }

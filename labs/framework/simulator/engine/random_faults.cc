@@ -106,7 +106,7 @@ void RandomFaults::CutApart(const std::vector<uint32_t> &a,
             if (i != j && !one_way)
                 links.emplace_back(j, i);
         }
-    std::sort(links.begin(), links.end());
+    std::ranges::sort(links);
     faults_.Record("cut " + Ids(a) + (one_way ? " to " : " from ") +
                        (b.empty() ? "others" : Ids(b)),
                    until);

@@ -225,7 +225,7 @@ bool Simulation::ScriptPrevents(EventKind end, uint32_t node, uint32_t peer)
         faults.ReplaysRandomFaults())
         return false;
     if (end == EventKind::EndCut)
-        return ScriptedFaults().CutLinks().count({node + 1, peer + 1}) > 0;
+        return ScriptedFaults().CutLinks().contains({node + 1, peer + 1});
     const Kind kind = end == EventKind::Restart ? Kind::Down : Kind::Paused;
     return ScriptedFaults().Find(kind, node + 1) != nullptr;
 }

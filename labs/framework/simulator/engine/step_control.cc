@@ -43,8 +43,9 @@ std::vector<WaitingMessage> StepControl::Messages() const
 
     for (const auto &[number, sent] : simulation_.network.Messages())
         sorted.push_back(&sent);
-    std::sort(sorted.begin(), sorted.end(),
-              [](const auto *a, const auto *b) { return a->IsOlderThan(*b); });
+    std::ranges::sort(sorted, [](const auto *a, const auto *b) {
+        return a->IsOlderThan(*b);
+    });
     for (const auto *sent : sorted) {
         const message decoded = sent->Decoded();
         const std::string kind = KindWord(decoded.kind);

@@ -37,10 +37,9 @@ bool IsSafeToWipe(uint32_t node, const Setup &setup, const Nodes &nodes,
             const auto held = setup.held(nodes.SetupOf(i), disk, keys);
 
             for (size_t put = 0; put < puts.size(); put++) {
-                const bool holds = std::any_of(
-                    held[put].begin(), held[put].end(),
-                    [&](const std::string &value) {
-                        return equivalent_values[put].count(value) > 0;
+                const bool holds = std::ranges::any_of(
+                    held[put], [&](const std::string &value) {
+                        return equivalent_values[put].contains(value);
                     });
                 if (i == node && holds)
                     here[put] = true;

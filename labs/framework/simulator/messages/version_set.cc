@@ -84,8 +84,8 @@ Counters Merged(const Counters &a, const Counters &b)
     Counters merged = a;
 
     for (const auto &[actor, counter] : b) {
-        const auto at = std::lower_bound(merged.begin(), merged.end(),
-                                         Counters::value_type(actor, 0));
+        const auto at =
+            std::ranges::lower_bound(merged, Counters::value_type(actor, 0));
 
         if (at == merged.end() || at->first != actor)
             merged.emplace(at, actor, counter);
@@ -97,8 +97,7 @@ Counters Merged(const Counters &a, const Counters &b)
 
 bool Contains(const VersionSet &set, const Version *version)
 {
-    return std::find(set.versions.begin(), set.versions.end(), version) !=
-           set.versions.end();
+    return std::ranges::contains(set.versions, version);
 }
 
 bool Covers(const VersionSet &set, const Version *version)
@@ -196,9 +195,9 @@ std::string Text(const VersionSet &set)
 
     if (set.clock.empty() && sorted.empty())
         return "an empty set";
-    std::stable_sort(
-        sorted.begin(), sorted.end(),
-        [](const Version *a, const Version *b) { return a->clock < b->clock; });
+    std::ranges::stable_sort(sorted, [](const Version *a, const Version *b) {
+        return a->clock < b->clock;
+    });
     for (const Version *version : sorted)
         text += (text.empty() ? "" : " | ") + Text(*version, set.dotted);
     return "{" + (text.empty() ? "nothing" : text) +

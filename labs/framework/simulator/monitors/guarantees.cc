@@ -44,9 +44,9 @@ bool MayTruncateClocks(const History &history, const RunConditions &conditions)
         if (operation.is_put)
             coordinators[operation.key].insert(
                 CoordinatorOf(operation, conditions));
-    return std::any_of(
-        coordinators.begin(), coordinators.end(),
-        [](const auto &key) { return key.second.size() > VCLOCK_PAIRS_MAX; });
+    return std::ranges::any_of(coordinators, [](const auto &key) {
+        return key.second.size() > VCLOCK_PAIRS_MAX;
+    });
 }
 
 // Returns the limitation, if any, that lets the cluster return values that no
@@ -142,13 +142,13 @@ bool IsHiddenByLaterPut(const Finding &anomaly, const History &history,
             return false;
         const std::set<std::string> values = DescendantValues(history, put);
 
-        return values.count(lost.value) == 0 &&
+        return !values.contains(lost.value) &&
                std::find_first_of(get.values.begin(), get.values.end(),
                                   values.begin(),
                                   values.end()) != get.values.end();
     };
 
-    return std::any_of(history.begin(), history.end(), hides);
+    return std::ranges::any_of(history, hides);
 }
 
 // ---- Checkers ----

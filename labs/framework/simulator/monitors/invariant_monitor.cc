@@ -143,7 +143,7 @@ bool RegisterInvariant(const Invariant &invariant)
 
 bool HasInvariants(const std::string &program)
 {
-    return InvariantsByProgram().count(program) > 0;
+    return InvariantsByProgram().contains(program);
 }
 
 MonitorKind InvariantMonitor()

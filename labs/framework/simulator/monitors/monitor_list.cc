@@ -25,7 +25,7 @@ std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
     const auto add = [&](const std::vector<MonitorKind> &kinds) {
         for (const MonitorKind &kind : kinds)
             if (!monitors_disabled &&
-                TheOptions().unmonitored.count(kind.name) == 0)
+                !TheOptions().unmonitored.contains(kind.name))
                 monitors.push_back(kind.create(cluster));
     };
 

@@ -218,7 +218,7 @@ bool MustReply(const NodeSetup &setup, const std::string &key)
         return true;
     const std::vector<node_id> owners = PlacementOf(setup).Owners(key, setup.n);
 
-    return std::count(owners.begin(), owners.end(), setup.self) > 0;
+    return std::ranges::contains(owners, setup.self);
 }
 
 Violation NoReplyViolation(node_id node, const std::string &key)

@@ -39,7 +39,7 @@ class RegisterQuorum : public Monitor
 
         pending.arrived = cluster_.LatestEvent();
         pending.completed = key.completed;
-        if (std::count(owners.begin(), owners.end(), node) > 0)
+        if (std::ranges::contains(owners, node))
             pending.replies[node] = key.known[node][node];
     }
 
@@ -65,7 +65,7 @@ class RegisterQuorum : public Monitor
         const std::vector<node_id> &owners = cluster_.OwnersOf(name);
         KeyState &key = keys_[name];
 
-        if (std::count(owners.begin(), owners.end(), from) == 0)
+        if (!std::ranges::contains(owners, from))
             return;
         Raise(&key.known[node][from], VersionIn(message));
         const auto query = key.queries.find(
@@ -110,10 +110,9 @@ class RegisterQuorum : public Monitor
 
     void OnCrash(node_id node) override
     {
-        for (auto at = pending_.begin(); at != pending_.end();)
-            at = cluster_.Operations()[at->first].node == node
-                     ? pending_.erase(at)
-                     : std::next(at);
+        std::erase_if(pending_, [&](const auto &entry) {
+            return cluster_.Operations()[entry.first].node == node;
+        });
     }
 
     // Lab 2 makes no promises about a node that has lost its store.
@@ -218,7 +217,7 @@ class RegisterQuorum : public Monitor
                 return;
             put = &operation;
         }
-        if (wiped_ || put == nullptr || pending_.count(put->id) == 0)
+        if (wiped_ || put == nullptr || !pending_.contains(put->id))
             return;
         const Pending &pending = pending_.at(put->id);
         const std::string seen =
@@ -333,7 +332,7 @@ class RegisterQuorum : public Monitor
         if (found != pending.vouchers.end())
             vouchers = found->second;
         const size_t replies = vouchers.size();
-        if (pending.replies.count(get.node) > 0)
+        if (pending.replies.contains(get.node))
             vouchers.insert(get.node);
         if (vouchers.size() <= config_.f)
             cluster_.Break(
@@ -351,8 +350,8 @@ class RegisterQuorum : public Monitor
     {
         const History &history = cluster_.Operations();
 
-        return static_cast<size_t>(std::count_if(
-            history.begin(), history.end(), [&](const Operation &put) {
+        return static_cast<size_t>(
+            std::ranges::count_if(history, [&](const Operation &put) {
                 return put.is_put && put.key == get.key &&
                        put.value == get.values.front();
             }));

@@ -30,7 +30,7 @@ class RegisterReplica : public Monitor
             return;
         const std::vector<node_id> &owners =
             cluster_.OwnersOf(View(message.key));
-        if (std::count(owners.begin(), owners.end(), node) > 0)
+        if (std::ranges::contains(owners, node))
             request_ = {from,
                         kind,
                         message.operation,

@@ -184,7 +184,7 @@ class RegisterUniqueness : public Monitor
 
         // Other queries may belong to a repair, for which late replies are
         // harmless.
-        if (state.starting.count(key) == 0)
+        if (!state.starting.contains(key))
             return;
         if (first < state.opened)
             cluster_.Break(
@@ -204,7 +204,7 @@ class RegisterUniqueness : public Monitor
                            return is_get ? copy.Get(key) : copy.Put(key, "");
                        }))
             if (to != node &&
-                state.queries.count({sent.kind, sent.operation, key}) > 0)
+                state.queries.contains({sent.kind, sent.operation, key}))
                 FailReuse(rule, node, sent.operation,
                           Format("operation number {}", sent.operation),
                           {is_get ? CrashDemo::Get : CrashDemo::Put, key, {}},
@@ -231,7 +231,7 @@ class RegisterUniqueness : public Monitor
                    value != nullptr && *value != View(message.value)) {
             const std::string sent(View(message.value));
             const std::string difference =
-                sent.size() > kMaxShortValue && value->rfind(sent, 0) == 0
+                sent.size() > kMaxShortValue && value->starts_with(sent)
                     ? Format("only the first {} of its {}-byte value",
                              Count(sent.size(), "byte"), value->size())
                     : Format("the value {}, but that version was already used "

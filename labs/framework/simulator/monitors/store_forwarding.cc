@@ -133,7 +133,7 @@ class ForwardingRules : public StoreRules
             return;
         Discharge(node, put, Duty::Relay);
         const std::set<int> &codes = results_[put.op];
-        if ((code == DYN_OK || IsRejection(code)) && codes.count(code) == 0)
+        if ((code == DYN_OK || IsRejection(code)) && !codes.contains(code))
             Fail(kRelayRule, node, put,
                  Format("{} answered {} with {}, but has not received that "
                         "result from {}",
@@ -406,7 +406,7 @@ class ForwardingRules : public StoreRules
 
         if (std::distance(at, link.received.end()) > FORWARDS_KEPT)
             return;
-        if (link.answered.count(number) > 0)
+        if (link.answered.contains(number))
             Require(Duty::Repeat, received);
         else if (is_new && number > link.before_crash &&
                  (!state_.lab4 ||

@@ -59,7 +59,7 @@ class MissedOwnerRules : public StoreRules
         const Version *const version = round.put->version;
         const NodeSet &fallbacks = fallbacks_[{round.op, owner}];
 
-        if (owner == round.node || handed_off_.count({round.op, owner}) > 0)
+        if (owner == round.node || handed_off_.contains({round.op, owner}))
             return;
         // A coordinator need not check which owner a "hinted" reply names.
         for (const Reply &ack : round.replies)

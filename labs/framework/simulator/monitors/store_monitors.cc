@@ -46,7 +46,7 @@ class StoreMonitor : public Monitor
         : Monitor(cluster), state_(cluster)
     {
         for (const auto &family : kFamilies)
-            if (TheOptions().unmonitored.count(family.name) == 0)
+            if (!TheOptions().unmonitored.contains(family.name))
                 families_.push_back(family.create(state_));
     }
 
@@ -192,9 +192,8 @@ class StoreMonitor : public Monitor
                 Reset(*key, node);
             Notify(&StoreRules::OnHintDeleted, node, *key,
                    static_cast<node_id>(FromBigEndian(name.substr(1, 4))));
-        } else if (name.find(key->name) != name.npos &&
-                   std::find(holding.entries.begin(), holding.entries.end(),
-                             name) == holding.entries.end() &&
+        } else if (name.contains(key->name) &&
+                   !std::ranges::contains(holding.entries, name) &&
                    holding.entries.size() <= state_.disks.size()) {
             holding.entries.emplace_back(name);
         }
@@ -375,7 +374,7 @@ class StoreMonitor : public Monitor
     static bool HasNewVersion(const Key &key, const VersionSet &set)
     {
         for (const Version *version : set.versions)
-            if (key.creators.count(version) == 0)
+            if (!key.creators.contains(version))
                 return true;
         return false;
     }
@@ -391,12 +390,12 @@ class StoreMonitor : public Monitor
         if (set == holding.promised)
             return;
         for (const Version *version : set->versions)
-            if (key.creators.count(version) == 0)
+            if (!key.creators.contains(version))
                 created.push_back(version);
-        std::stable_sort(created.begin(), created.end(),
-                         [](const Version *a, const Version *b) {
-                             return a->clock < b->clock;
-                         });
+        std::ranges::stable_sort(created,
+                                 [](const Version *a, const Version *b) {
+                                     return a->clock < b->clock;
+                                 });
         for (const Version *version : created) {
             Put *const put = MatchVersion(state_, node, key, version, how);
 
@@ -487,12 +486,11 @@ class StoreMonitor : public Monitor
         // The handler of a new operation may also retry earlier operations.
         const bool is_retry =
             is_query &&
-            std::any_of(state_.rounds.begin(), state_.rounds.end(),
-                        [&](const Round &round) {
-                            return is_related(round) && !round.code &&
-                                   round.handler != state_.handler &&
-                                   round.HasNumber(sent.raw.operation);
-                        });
+            std::ranges::any_of(state_.rounds, [&](const Round &round) {
+                return is_related(round) && !round.code &&
+                       round.handler != state_.handler &&
+                       round.HasNumber(sent.raw.operation);
+            });
         if (is_query && !is_retry && new_put_ != nullptr &&
             !new_put_->queried) {
             new_put_->queried = true;

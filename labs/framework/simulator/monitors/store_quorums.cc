@@ -195,8 +195,7 @@ class QuorumRules : public StoreRules
              state_.cluster.Operations()[get.op].values)
             values.push_back(key.decoder.Intern(value));
         for (const Put &put : key.puts) {
-            const auto wanted =
-                std::count(values.begin(), values.end(), put.value);
+            const auto wanted = std::ranges::count(values, put.value);
 
             if (wanted == 0)
                 continue;
@@ -208,9 +207,9 @@ class QuorumRules : public StoreRules
                 result.versions.push_back(put.version);
         }
         for (const Value value : values) {
-            const auto wanted = std::count(values.begin(), values.end(), value);
-            const auto found = std::count_if(
-                result.versions.begin(), result.versions.end(),
+            const auto wanted = std::ranges::count(values, value);
+            const auto found = std::ranges::count_if(
+                result.versions,
                 [&](const Version *each) { return each->value == value; });
 
             if (found < wanted)

@@ -32,12 +32,12 @@ std::string NodeSet::Text() const
 
 bool Key::IsOwner(node_id node) const
 {
-    return std::find(owners.begin(), owners.end(), node) != owners.end();
+    return std::ranges::contains(owners, node);
 }
 
 bool Round::HasNumber(uint64_t number) const
 {
-    return std::find(numbers.begin(), numbers.end(), number) != numbers.end();
+    return std::ranges::contains(numbers, number);
 }
 
 bool StoreState::IsLarge(const Key &key)

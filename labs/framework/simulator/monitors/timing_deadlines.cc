@@ -92,19 +92,18 @@ class Deadlines : public Monitor
 
     std::vector<OpenRequest>::iterator Find(const OpenRequest &request)
     {
-        return std::find_if(
-            open_.begin(), open_.end(), [&](const OpenRequest &other) {
-                return other.node == request.node && other.op == request.op &&
-                       other.forwarder == request.forwarder &&
-                       other.number == request.number;
-            });
+        return std::ranges::find_if(open_, [&](const OpenRequest &other) {
+            return other.node == request.node && other.op == request.op &&
+                   other.forwarder == request.forwarder &&
+                   other.number == request.number;
+        });
     }
 
     void Begin(OpenRequest request)
     {
         // With gossip, the provided node delays and rejects requests while the
         // membership changes.
-        if (config_.gossip_ms > 0 || unchecked_.count(request.node) > 0 ||
+        if (config_.gossip_ms > 0 || unchecked_.contains(request.node) ||
             Find(request) != open_.end())
             return;
         request.since_us = cluster_.NowUs();

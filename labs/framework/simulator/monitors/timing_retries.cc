@@ -121,7 +121,7 @@ class Retries : public Monitor
     {
         // With gossip, the provided node delays requests while the membership
         // changes.
-        if (config_.gossip_ms > 0 || unchecked_.count(node) > 0)
+        if (config_.gossip_ms > 0 || unchecked_.contains(node))
             return;
         KeyRequests &key = nodes_[node][name];
 

@@ -45,7 +45,7 @@ std::optional<std::string> MissingChange(std::string_view view,
             return std::to_string(FromBigEndian(change.substr(at, size)));
         };
 
-        if (known.count(change) == 0)
+        if (!known.contains(change))
             return "the change \"" + field(0, 8) + " by " + field(8, 4) + ": " +
                    field(12, 4) +
                    (change[16] == VIEW_LEAVE

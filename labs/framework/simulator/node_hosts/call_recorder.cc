@@ -34,7 +34,7 @@ void CallRecorder::TraceNextNode(const TraceLog &trace)
                node->recorded.frames.back().event >= trace.Next();
     };
 
-    if (std::any_of(nodes.begin(), nodes.end(), is_ahead))
+    if (std::ranges::any_of(nodes, is_ahead))
         std::erase_if(nodes, is_same);
     current_recorder->next_trace_ = &trace;
 }

@@ -23,13 +23,12 @@ std::vector<node_id> PartitionOwners(const NodeSetup &setup)
                      "ring_owner");
     const auto is_member = [&](const json &owner) {
         return owner.is_number_unsigned() &&
-               std::count(setup.members.begin(), setup.members.end(),
-                          owner.get<uint64_t>()) > 0;
+               std::ranges::contains(setup.members, owner.get<uint64_t>());
     };
 
     if (!reply.is_array() || reply.size() != 2 || !reply[1].is_array() ||
         reply[1].size() != ring.partitions ||
-        !std::all_of(reply[1].begin(), reply[1].end(), is_member))
+        !std::ranges::all_of(reply[1], is_member))
         throw Violation{ViolationKind::Expectation, "",
                         "ring_owner does not return a member for every "
                         "partition. Finish strategy 3 in ring.c, or use "

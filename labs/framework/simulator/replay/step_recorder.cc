@@ -89,7 +89,8 @@ void StepRecorder::Invoke(const std::function<bool(int op)> &is_pending)
     std::optional<int> last_get;
 
     // A scenario's client has one pending operation at a time.
-    for (int i = 2; last_op_.count(client) && is_pending(last_op_[client]); i++)
+    for (int i = 2; last_op_.contains(client) && is_pending(last_op_[client]);
+         i++)
         client = Format("{}-{}", base, i);
     last_op_[client] = operation.id;
     clients_.push_back(client);
@@ -143,7 +144,7 @@ void StepRecorder::Fail(const std::string &rule, bool repeats)
     if (!rule_.empty())
         return;
     rule_ = rule;
-    std::replace(rule_.begin(), rule_.end(), '\n', ' ');
+    std::ranges::replace(rule_, '\n', ' ');
     repeats_ = repeats;
 }
 
@@ -208,7 +209,7 @@ std::string StepRecorder::Body() const
         if (entries_[i].kind != Kind::Routine || i + kDetailedSteps >= end)
             detailed.insert(entries_[i].time_us);
     for (size_t i = 0; i < end; i++) {
-        if (detailed.count(entries_[i].time_us) == 0)
+        if (!detailed.contains(entries_[i].time_us))
             continue;
         text += RunLinesFor(entries_[i].time_us - time_us);
         time_us = entries_[i].time_us;

@@ -403,9 +403,9 @@ std::optional<int> SingleNode::AdminLeave(node_id who)
 
 bool SingleNode::HasTimer(int kind) const
 {
-    return std::any_of(
-        timers_.begin(), timers_.end(),
-        [kind](const auto &timer) { return timer.second.kind == kind; });
+    return std::ranges::any_of(timers_, [kind](const auto &timer) {
+        return timer.second.kind == kind;
+    });
 }
 
 void SingleNode::CrashAndRestart()

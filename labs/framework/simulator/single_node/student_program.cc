@@ -232,7 +232,7 @@ StudentProgram::GetFromAllReplicas(const std::string &key,
     for (const auto &[to, operation] : queries) {
         OwnedMessage reply = {MESSAGE_VERSIONS, operation, key};
 
-        if (sets.count(to) == 0) {
+        if (!sets.contains(to)) {
             expect_waiting(sets.size());
             sets[to] = next_set();
         }
@@ -333,8 +333,8 @@ void StudentProgram::DeliverAll(std::vector<Sent> sent, bool peers_reply,
 bool StudentProgram::FireTimer(uint64_t until_ms, Served *served,
                                std::vector<Sent> *sent)
 {
-    const auto next = std::min_element(
-        timers_.begin(), timers_.end(), [](const auto &a, const auto &b) {
+    const auto next =
+        std::ranges::min_element(timers_, [](const auto &a, const auto &b) {
             return a.second.at_ms < b.second.at_ms;
         });
 
@@ -451,7 +451,7 @@ void ExpectSurvivesAllocationFailures(
                      "out",
                      "the node did not reply within give_up_ms");
             t.Expect(code == DYN_OK || code == DYN_ENOMEM ||
-                         codes.count(*code) > 0 ||
+                         codes.contains(*code) ||
                          (waited && code == DYN_EUNAVAILABLE),
                      "the node replies with DYN_OK or DYN_ENOMEM, or the "
                      "request times out",

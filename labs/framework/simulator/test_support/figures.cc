@@ -43,8 +43,8 @@ void ReadFlags(int argc, char **argv, const std::vector<NumberFlag> &flags,
     for (int i = 1; i < argc; i++) {
         const std::string argument = argv[i];
         const size_t equals = std::min(argument.find('='), argument.size());
-        const auto flag = std::find_if(
-            flags.begin(), flags.end(), [&](const NumberFlag &one) {
+        const auto flag =
+            std::ranges::find_if(flags, [&](const NumberFlag &one) {
                 return "--" + one.name == argument.substr(0, equals);
             });
         const auto number = equals == argument.size()

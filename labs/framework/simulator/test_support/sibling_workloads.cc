@@ -222,8 +222,8 @@ static int GetAndCompare(Trial *guarded, World *world, uint32_t node,
     Await(world, op, ms);
     ExpectReplyCode(world, op, DYN_OK, rule);
     Operation seen = OperationOf(*world, op), expected = seen;
-    std::sort(seen.values.begin(), seen.values.end());
-    std::sort(values.begin(), values.end());
+    std::ranges::sort(seen.values);
+    std::ranges::sort(values);
     expected.values = values;
     if (seen.values != values) {
         std::set<int> ops = {op};
@@ -233,15 +233,12 @@ static int GetAndCompare(Trial *guarded, World *world, uint32_t node,
         // value is missing, also report the puts that wrote the returned
         // values, since one of those puts must have overwritten the missing
         // value.
-        const bool misses =
-            !std::includes(seen.values.begin(), seen.values.end(),
-                           values.begin(), values.end());
+        const bool misses = !std::ranges::includes(seen.values, values);
         for (const Operation &put : world->Operations()) {
-            const auto found =
-                std::count(seen.values.begin(), seen.values.end(), put.value);
+            const auto found = std::ranges::count(seen.values, put.value);
 
             if (put.is_put && put.key == key &&
-                (found != std::count(values.begin(), values.end(), put.value) ||
+                (found != std::ranges::count(values, put.value) ||
                  (misses && found > 0)))
                 ops.insert(put.id);
         }

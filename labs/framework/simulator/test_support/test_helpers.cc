@@ -108,7 +108,7 @@ std::vector<uint32_t> OthersThan(const Setup &setup,
     std::vector<uint32_t> others;
 
     for (uint32_t node = 0; node < setup.nodes; node++)
-        if (std::find(nodes.begin(), nodes.end(), node) == nodes.end())
+        if (!std::ranges::contains(nodes, node))
             others.push_back(node);
     return others;
 }
