@@ -18,14 +18,7 @@ using Nodes = std::vector<node_id>;
 struct Position {
     uint64_t hi = 0, lo = 0;
 
-    bool operator==(const Position &other) const
-    {
-        return hi == other.hi && lo == other.lo;
-    }
-    bool operator<(const Position &other) const
-    {
-        return hi != other.hi ? hi < other.hi : lo < other.lo;
-    }
+    auto operator<=>(const Position &) const = default;
 };
 
 std::string Show(const Nodes &nodes);        // "[4, 0, 2]"

@@ -23,10 +23,7 @@ namespace judge
 struct Stamp {
     uint64_t counter = 0, time_ms = 0;
 
-    bool operator==(const Stamp &other) const
-    {
-        return counter == other.counter && time_ms == other.time_ms;
-    }
+    bool operator==(const Stamp &) const = default;
 };
 using Clock = std::map<node_id, Stamp>;
 

@@ -21,10 +21,7 @@ struct MerkleNode {
     uint32_t depth = 0;
     Digest path = {};
 
-    bool operator==(const MerkleNode &other) const
-    {
-        return depth == other.depth && path == other.path;
-    }
+    bool operator==(const MerkleNode &) const = default;
 };
 
 struct MerkleDifference {

@@ -9,7 +9,6 @@ extern "C" {
 #include "dynamo/view.h"
 }
 
-#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -24,20 +23,7 @@ struct Change {
     node_id by = 0, node = 0;
     uint32_t kind = 0, weight = 0;
 
-    bool operator==(const Change &other) const
-    {
-        return Numbers() == other.Numbers();
-    }
-    bool operator<(const Change &other) const
-    {
-        return Numbers() < other.Numbers();
-    }
-
-  private:
-    std::array<uint64_t, 5> Numbers() const
-    {
-        return {stamp, by, node, kind, weight};
-    }
+    auto operator<=>(const Change &) const = default;
 };
 
 using Changes = std::vector<Change>;

@@ -48,12 +48,6 @@ RespReply ConvertReply(const redisReply &reply)
 
 } // namespace
 
-bool RespReply::operator==(const RespReply &other) const
-{
-    return kind == other.kind && text == other.text && number == other.number &&
-           elements == other.elements;
-}
-
 std::string RespReply::Show() const
 {
     std::string all;

@@ -21,7 +21,7 @@ struct RespReply {
     long long number = 0;
     std::vector<RespReply> elements;
 
-    bool operator==(const RespReply &other) const;
+    bool operator==(const RespReply &) const = default;
     std::string Show() const; // formats the reply like redis-cli
 };
 

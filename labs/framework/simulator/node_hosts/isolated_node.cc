@@ -18,7 +18,6 @@ extern "C" {
 #include <deque>
 #include <map>
 #include <msgpuck.h>
-#include <tuple>
 #include <utility>
 
 namespace judge
@@ -35,11 +34,7 @@ struct ForkServerId {
     bool is_peer = false; // true for --peers, false for --host
     uint32_t number = 0;
 
-    bool operator<(const ForkServerId &other) const
-    {
-        return std::tie(is_peer, number) <
-               std::tie(other.is_peer, other.number);
-    }
+    auto operator<=>(const ForkServerId &) const = default;
 };
 
 // The idle hosts of each fork server. Starting a process takes longer than most
