@@ -100,12 +100,12 @@ std::vector<std::string> KeysWithCommonPrefix(size_t count, uint32_t depth)
 
 std::string ManyKey(uint64_t number)
 {
-    return Format("key-{}", number);
+    return "key-" + std::to_string(number);
 }
 
 std::string ManyStored(uint64_t number, uint64_t revision)
 {
-    return Format("{}.{}", number, revision);
+    return std::to_string(number) + "." + std::to_string(revision);
 }
 
 // ---- The model ----

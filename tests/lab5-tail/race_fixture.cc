@@ -190,8 +190,8 @@ class RaceSimulation
                            gets_.begin()->first));
         t_.Expect(!wakes || *next_us_ <= now_ + 60 * 1000 * 1000,
                   "race_next reports a time at most one minute away",
-                  Format("at {} us, race_next reported {} us", now_,
-                         next_us_.value_or(0)));
+                  "at " + std::to_string(now_) + " us, race_next reported " +
+                      std::to_string(next_us_.value_or(0)) + " us");
         now_ = std::max(now_, wakes ? *next_us_
                                     : std::min(next_get_us, next_reply_us));
         if (wakes)
@@ -276,7 +276,7 @@ class RaceSimulation
     void Ask(uint64_t number, uint32_t node)
     {
         const auto get = gets_.find(number);
-        const std::string name = Format("get {}", number);
+        const std::string name = "get " + std::to_string(number);
 
         t_.Expect(get != gets_.end() && get->second.answers == 0,
                   "race_ask returns a get that has started and has no reply "
@@ -286,11 +286,11 @@ class RaceSimulation
         std::vector<Asked> &asked = get->second.asked;
         t_.Expect(std::ranges::contains(nodes, node),
                   name + " is sent to one of its replicas: " + AnyOf(nodes),
-                  Format("node {}", node));
+                  "node " + std::to_string(node));
         t_.Expect(std::ranges::none_of(
                       asked, [node](const Asked &a) { return a.node == node; }),
                   name + " is sent to each node at most once",
-                  Format("node {} again", node));
+                  "node " + std::to_string(node) + " again");
         asked.push_back({node, now_, busy_.at(node)++});
         result_.requests++;
         in_flight_.emplace(store_.ReplyTime(number, node, now_), number, node);

@@ -17,7 +17,7 @@ namespace
 // Returns the end of a step's text, including the closing parenthesis.
 std::string AtTime(uint64_t now_us)
 {
-    return Format(", at {} us)", now_us);
+    return ", at " + std::to_string(now_us) + " us)";
 }
 
 std::string ShowRequests(const StudentRace::Requests &requests)
@@ -25,14 +25,15 @@ std::string ShowRequests(const StudentRace::Requests &requests)
     std::string text;
 
     for (const StudentRace::Requests::Ask &ask : requests.asks)
-        text +=
-            Format("{}{} for get {}", text.empty() ? "query node " : ", node ",
-                   ask.node, ask.get);
+        text += (text.empty() ? "query node " : ", node ") +
+                std::to_string(ask.node) + " for get " +
+                std::to_string(ask.get);
     if (text.empty())
         text = "no queries";
-    return text + (requests.next_us
-                       ? Format("; wake up at {} us", *requests.next_us)
-                       : "");
+    return text +
+           (requests.next_us
+                ? "; wake up at " + std::to_string(*requests.next_us) + " us"
+                : "");
 }
 
 } // namespace
@@ -67,8 +68,8 @@ StudentRace::Requests StudentRace::Report(const std::string &text, int event,
     t_->Expect(ask != DYN_OK,
                "race_ask returns DYN_ENOENT once there are no more nodes to "
                "query",
-               Format("race_ask returned a node {} times in a row",
-                      requests.asks.size()));
+               "race_ask returned a node " +
+                   std::to_string(requests.asks.size()) + " times in a row");
     t_->ExpectCode(DYN_ENOENT, ask, "race_ask either succeeds or");
     if (next != DYN_OK)
         t_->ExpectCode(DYN_ENOENT, next, "race_next either succeeds or");
@@ -78,16 +79,17 @@ StudentRace::Requests StudentRace::Report(const std::string &text, int event,
 StudentRace::Requests StudentRace::Begin(uint64_t now_us, uint64_t get,
                                          const std::vector<uint32_t> &nodes)
 {
-    return Report(Format("race_begin({}, get {}, nodes {}{}", Name(), get,
-                         ShowList(nodes, nodes.size()), AtTime(now_us)),
+    return Report("race_begin(" + Name() + ", get " + std::to_string(get) +
+                      ", nodes " + ShowList(nodes, nodes.size()) +
+                      AtTime(now_us),
                   1, now_us, get, nodes);
 }
 
 StudentRace::Requests StudentRace::Answered(uint64_t now_us, uint64_t get,
                                             uint32_t node)
 {
-    return Report(Format("race_answered({}, get {}, from node {}{}", Name(),
-                         get, node, AtTime(now_us)),
+    return Report("race_answered(" + Name() + ", get " + std::to_string(get) +
+                      ", from node " + std::to_string(node) + AtTime(now_us),
                   2, now_us, get, {node});
 }
 

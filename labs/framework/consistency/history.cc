@@ -90,11 +90,11 @@ std::string Name(const Operation &operation)
 
 std::string DescribeOperation(const Operation &operation)
 {
-    return Format("{}{} at n{}", Name(operation),
-                  operation.client < 0
-                      ? " by the test"
-                      : Format(" by client {}", operation.client),
-                  operation.node);
+    return Name(operation) +
+           (operation.client < 0
+                ? " by the test"
+                : " by client " + std::to_string(operation.client)) +
+           " at n" + std::to_string(operation.node);
 }
 
 std::string Outcome(const Operation &get)

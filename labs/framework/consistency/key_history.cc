@@ -124,11 +124,12 @@ std::optional<Finding> Invented(const std::string &rule, const KeyHistory &key,
                                 const Operation &get, const std::string &value)
 {
     const auto &puts = key.PutsOf(value);
-    std::string text = Format("{} returned {} at {}", DescribeOperation(get),
-                              Quoted(value), At(get.returned));
 
     if (!puts.empty() && puts.front()->invoked < get.returned)
         return std::nullopt;
+    const std::string text =
+        Format("{} returned {} at {}", DescribeOperation(get), Quoted(value),
+               At(get.returned));
     if (!puts.empty())
         return Finding{Finding::Verdict::Broken,
                        rule,

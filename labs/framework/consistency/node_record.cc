@@ -1,7 +1,5 @@
 #include "consistency/node_record.h"
 
-#include "judge/support/format.h"
-
 #include <algorithm>
 #include <cstdlib>
 #include <iterator>
@@ -22,7 +20,7 @@ TraceVersion VersionOf(const TraceEvent &event)
 
 std::string Shown(const TraceVersion &version)
 {
-    return Format("{}.{}", version.first, version.second);
+    return std::to_string(version.first) + "." + std::to_string(version.second);
 }
 
 void DiskRecord::Change(uint64_t at)

@@ -330,7 +330,7 @@ std::string PlainText(const std::string &text)
 
 std::string NodeName(uint64_t node)
 {
-    return Format("n{}", node);
+    return "n" + std::to_string(node);
 }
 
 Trace ReadTrace(const std::string &jsonl)

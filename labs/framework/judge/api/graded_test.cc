@@ -214,8 +214,8 @@ void CheckHeap(uint64_t held, const std::vector<HeapBlock> &blocks,
 
 std::string CodeName(int code)
 {
-    return Format("{} ({}, {})", dyn_error_name(code), code,
-                  dyn_error_text(code));
+    return std::string(dyn_error_name(code)) + " (" + std::to_string(code) +
+           ", " + dyn_error_text(code) + ")";
 }
 
 } // namespace judge

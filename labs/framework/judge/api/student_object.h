@@ -29,7 +29,7 @@ class StudentObject
   public:
     std::string Name() const
     {
-        return Format("{} {}", noun_, handle_);
+        return noun_ + " " + std::to_string(handle_);
     }
     int Handle() const
     {

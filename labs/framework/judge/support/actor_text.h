@@ -1,7 +1,6 @@
 // actor_text.h: formats the actor IDs in clocks and dots.
 #pragma once
 
-#include "judge/support/format.h"
 #include "judge/support/lab_file.h"
 
 #include <cstdint>
@@ -19,9 +18,9 @@ inline std::string ActorText(uint64_t actor)
 
     if (actor < kNodes || TheLab().id == "lab3")
         return std::to_string(actor);
-    return Format("{}/disk{}/gen{}", actor % kNodes,
-                  actor / kNodes / kGenerations + 1,
-                  actor / kNodes % kGenerations);
+    return std::to_string(actor % kNodes) + "/disk" +
+           std::to_string(actor / kNodes / kGenerations + 1) + "/gen" +
+           std::to_string(actor / kNodes % kGenerations);
 }
 
 } // namespace judge

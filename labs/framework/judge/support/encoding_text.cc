@@ -1,6 +1,7 @@
 #include "judge/support/encoding_text.h"
 
 #include "judge/support/actor_text.h"
+#include "judge/support/format.h"
 
 extern "C" {
 #include "dynamo/view.h"
@@ -68,8 +69,8 @@ DecodedText ReadClock(std::string_view bytes, Counters *counters)
 
         in.Number(8); // skip the timestamp
         (*counters)[node] = counter;
-        text += Format("{}{}:{}", text.size() > 1 ? " " : "", ActorText(node),
-                       counter);
+        text += (text.size() > 1 ? " " : "") + ActorText(node) + ":" +
+                std::to_string(counter);
     }
     return in.Finish(text + ">");
 }
@@ -125,7 +126,8 @@ DecodedText ReadDotted(std::string_view bytes, ValueFormat format,
     for (uint64_t left = in.Number(4); left > 0 && in.Good(); left--) {
         const uint64_t node = in.Number(4), counter = in.Number(8);
         const std::string_view value = in.Take(in.Number(4));
-        const std::string dot = Format("({}, {})", ActorText(node), counter);
+        const std::string dot =
+            "(" + ActorText(node) + ", " + std::to_string(counter) + ")";
 
         values->emplace_back(value);
         text += (text.empty() ? "" : " | ") + dot + " " + format(value);

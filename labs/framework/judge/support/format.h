@@ -18,7 +18,8 @@ using FormattedAs =
 std::string VFormat(std::string_view format, std::format_args arguments);
 
 // Use this instead of std::format, which compiles the whole formatting library
-// into every unit that calls it.
+// into every unit that calls it. A short concatenation is faster, so prefer it
+// in code that runs for every simulated event.
 template <class... Args>
 std::string Format(std::format_string<FormattedAs<Args>...> format,
                    const Args &...arguments)

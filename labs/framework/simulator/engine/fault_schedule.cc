@@ -181,18 +181,16 @@ void FaultSchedule::Record(const std::string &fault,
 void FaultSchedule::RecordMessageFaults(uint64_t number,
                                         const MessageFaults &faults)
 {
-    const std::string which = Format(" message {}", number);
-
     if (!trace_.On())
         return;
     if (faults.lost)
-        recorded_ += "lose" + which + "\n";
+        recorded_ += Format("lose message {}\n", number);
     if (faults.copied_us)
-        recorded_ +=
-            Format("copy{} by {}\n", which, NemesisMs(*faults.copied_us));
+        recorded_ += Format("copy message {} by {}\n", number,
+                            NemesisMs(*faults.copied_us));
     if (faults.late_us > 0)
-        recorded_ +=
-            Format("delay{} by {}\n", which, NemesisMs(faults.late_us));
+        recorded_ += Format("delay message {} by {}\n", number,
+                            NemesisMs(faults.late_us));
 }
 
 } // namespace judge::engine

@@ -1,6 +1,7 @@
 #include "simulator/messages/version_set.h"
 
 #include "judge/support/actor_text.h"
+#include "judge/support/format.h"
 
 #include "consistency/history.h"
 #include "judge/support/bytes.h"
@@ -174,8 +175,8 @@ std::string Text(const Counters &clock)
             i = clock.size() - kEnd;
             text += Format(" ({} more)", i - kEnd);
         }
-        text += Format("{}{}:{}", text.empty() ? "" : " ",
-                       ActorText(clock[i].first), clock[i].second);
+        text += (text.empty() ? "" : " ") + ActorText(clock[i].first) + ":" +
+                std::to_string(clock[i].second);
     }
     return "<" + text + ">";
 }

@@ -289,9 +289,9 @@ class RegisterQuorum : public Monitor
         if (versions.empty() ||
             (!get.values.empty() && PutsOfValue(get) > versions.size()))
             return;
-        const std::string seen = Format("{} returned {}, which has version {}",
-                                        DescribeOperation(get), Outcome(get),
-                                        Shown(versions.back()));
+        const std::string seen = DescribeOperation(get) + " returned " +
+                                 Outcome(get) + ", which has version " +
+                                 Shown(versions.back());
         if (!CoversQuorum(pending, versions.back()))
             cluster_.Break(
                 {"a get returns the value with the highest version among the "

@@ -250,9 +250,9 @@ class RegisterUniqueness : public Monitor
     void CheckOrigin(node_id node, const std::string &key,
                      const TraceVersion &version, const std::string &value)
     {
-        const std::string seen =
-            Format("{} sent version {} of {} with the value {}", NodeName(node),
-                   Shown(version), KeyText(key), Quoted(value));
+        const std::string seen = NodeName(node) + " sent version " +
+                                 Shown(version) + " of " + KeyText(key) +
+                                 " with the value " + Quoted(value);
         std::vector<int> puts;
         std::vector<std::string> others;
 

@@ -135,7 +135,7 @@ bool IsForward(message_kind kind)
 
 std::string NodeText(node_id node)
 {
-    return Format("n{}", node);
+    return "n" + std::to_string(node);
 }
 
 std::string Label(message_kind kind)

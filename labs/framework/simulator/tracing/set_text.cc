@@ -14,7 +14,7 @@ std::string SetText(slice bytes)
     if (bytes.size == 0)
         return "none";
     return VersionSetText(View(bytes))
-        .value_or(Format("{} bytes (not a valid set)", bytes.size));
+        .value_or(std::to_string(bytes.size) + " bytes (not a valid set)");
 }
 
 std::optional<std::string> ShortSetText(std::string_view bytes)

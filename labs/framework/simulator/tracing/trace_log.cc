@@ -107,7 +107,8 @@ TraceLog::Line &TraceLog::Line::Whole(const char *name, std::string_view value)
 TraceLog::Line &TraceLog::Line::Version(const char *name, const version &value)
 {
     if (text_ != nullptr)
-        *Name(name).text_ += Format("\"{}.{}\"", value.counter, value.writer);
+        *Name(name).text_ += "\"" + std::to_string(value.counter) + "." +
+                             std::to_string(value.writer) + "\"";
     return *this;
 }
 

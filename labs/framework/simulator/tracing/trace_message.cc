@@ -58,8 +58,8 @@ std::string PathText(std::string_view path)
 std::string DecodedOrSize(const DecodedText &text, slice bytes,
                           const char *noun)
 {
-    return Truncate(
-        text.value_or(Format("{} bytes (not a valid {})", bytes.size, noun)));
+    return Truncate(text.value_or(std::to_string(bytes.size) +
+                                  " bytes (not a valid " + noun + ")"));
 }
 
 // The sizes of the header and of each change in an encoded view (view.h).
