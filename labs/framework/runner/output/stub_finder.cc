@@ -85,6 +85,8 @@ Code ReadCode()
         for (std::string line; std::getline(source, line);) {
             if (line.size() > kMaxSourceLineLength)
                 continue;
+            if (line.starts_with("[[") && line.contains("]] "))
+                line.erase(0, line.rfind("]] ") + 3);
             const auto head = Match(line, R"(^[A-Za-z_].*[ *](\w+)\()");
 
             if (!head.empty()) {
