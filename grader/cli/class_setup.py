@@ -115,7 +115,7 @@ def _how_to_confirm(course: Course, kit: Lab) -> str:
             f"if students do not have the lab yet, delete {out / frozen.NAME}. "
             "Otherwise, undo that edit, or release the lab again with"
         )
-    return f"{how}: " f"{' '.join(COMMAND)} {command} --lab {kit.id} --update {POINTS}"
+    return f"{how}: {' '.join(COMMAND)} {command} --lab {kit.id} --update {POINTS}"
 
 
 def _has_grades(out: Path) -> bool:

@@ -143,8 +143,7 @@ def add_hidden_scores(
     sub.add_argument(
         "--hidden-scores",
         choices=choices,
-        help="when students see their scores on hidden tests (default: "
-        "after_due_date)",
+        help="when students see their scores on hidden tests (default: after_due_date)",
     )
 
 

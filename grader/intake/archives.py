@@ -217,7 +217,7 @@ def _check_exit(
         )
     if reason in ("time", "memory") or status == -24:  # SIGXCPU
         return Refusal(
-            "Unpacking the archive takes too much time or memory. " f"{ONLY_SOURCES}"
+            f"Unpacking the archive takes too much time or memory. {ONLY_SOURCES}"
         )
     return Refusal(DAMAGED)
 
@@ -234,9 +234,12 @@ def _records(records: bytes) -> Iterator[tuple[int, int, bytes, bytes]]:
         offset += unpack_main.HEAD.size
         if offset + name + data > len(records):
             return
-        yield kind, depth, records[offset : offset + name], records[
-            offset + name : offset + name + data
-        ]
+        yield (
+            kind,
+            depth,
+            records[offset : offset + name],
+            records[offset + name : offset + name + data],
+        )
         offset += name + data
 
 
@@ -316,7 +319,7 @@ def _add_record(
 def _refusal_for(kind: int, name: str, limits: Limits) -> Refusal:
     messages = {
         unpack_main.TOO_MANY: (
-            f"The archive contains more than {limits.entries} files. " f"{ONLY_SOURCES}"
+            f"The archive contains more than {limits.entries} files. {ONLY_SOURCES}"
         ),
         unpack_main.TOO_BIG: (
             f"The archive unpacks to more than {size_text(limits.unpacked_kb)}. "

@@ -19,16 +19,13 @@ from labs.course.course_file import Course
 
 class Grade(Protocol):
     @property
-    def total(self) -> float | None:
-        ...
+    def total(self) -> float | None: ...
 
     @property
-    def marks(self) -> Sequence[float | None]:
-        ...
+    def marks(self) -> Sequence[float | None]: ...
 
     @property
-    def mark_maximums(self) -> Sequence[float]:
-        ...
+    def mark_maximums(self) -> Sequence[float]: ...
 
 
 def _included_checkoff(exported: list[Grade], typed: Adjustments, out: Path) -> bool:

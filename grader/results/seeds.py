@@ -50,8 +50,7 @@ def normalize(text: str) -> str:
             raise ValueError
     except ValueError:
         raise GraderError(
-            f"--seed={text}: the seed must be an unsigned 64-bit integer, such as "
-            "0x1f"
+            f"--seed={text}: the seed must be an unsigned 64-bit integer, such as 0x1f"
         ) from None
     return f"0x{value:016x}"
 

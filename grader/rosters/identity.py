@@ -277,9 +277,9 @@ class _Matcher:
         self.rosters = rosters
         self.uncertain: set[tuple[int, int]] = set()
         self.merged_into: dict[int, int] = {}
-        self.matched_kinds: set[
-            str
-        ] = set()  # identifier kinds that have caused a merge
+        self.matched_kinds: set[str] = (
+            set()
+        )  # identifier kinds that have caused a merge
         self.placeholders = set().union(*map(_placeholders, lists))
         self.groups: dict[int, Group] = {}
         self.create_groups(lists)
@@ -400,8 +400,9 @@ class _Matcher:
         self.matched_kinds.add(step.name)
         members = [member for key in component for member in self.groups.pop(key)]
         group = tuple(sorted(members, key=lambda m: (m.list_index, m.index)))
-        self.groups[component[0]], self.known[component[0]] = group, self.distinct(
-            group
+        self.groups[component[0]], self.known[component[0]] = (
+            group,
+            self.distinct(group),
         )
         self.merged_into.update((key, component[0]) for key in component[1:])
 

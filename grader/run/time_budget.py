@@ -17,8 +17,9 @@ from typing import Protocol
 class CpuConsumer(Protocol):
     """A process whose CPU time is tracked. Judge implements this protocol."""
 
-    def used_s(self) -> float:
-        ...  # includes descendants, and the full wall time of hung tests
+    def used_s(
+        self,
+    ) -> float: ...  # includes descendants, and the full wall time of hung tests
 
 
 def cpu_time_s(root: int) -> float:

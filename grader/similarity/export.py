@@ -1,9 +1,9 @@
 """Writes the stored submissions in the layout that JPlag, MOSS and Dolos accept.
 
-    submissions/STUDENT/FILE   one folder per student or team
-    joined/STUDENT.c           the same code in one file, because Dolos compares files
-    starter/FILE               the code that the students were given
-    starter.c                  the same code in one file, for Dolos
+submissions/STUDENT/FILE   one folder per student or team
+joined/STUDENT.c           the same code in one file, because Dolos compares files
+starter/FILE               the code that the students were given
+starter.c                  the same code in one file, for Dolos
 """
 
 import shutil

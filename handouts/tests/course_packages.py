@@ -98,8 +98,9 @@ def shortcuts() -> Iterator[None]:
         else:
             run_tool([*argv, "--no-highlight"], stdin)
 
-    with mock.patch.object(build, "run", quick_run), mock.patch(
-        "gzip.compress", lambda data, **_: compress(data, 0)
+    with (
+        mock.patch.object(build, "run", quick_run),
+        mock.patch("gzip.compress", lambda data, **_: compress(data, 0)),
     ):
         yield
 

@@ -186,8 +186,7 @@ def run(package: Package, *words: str) -> str | None:
         text = output()
     if status is None:
         return (
-            f"{text}\nThe command did not exit. See package_commands.py for the "
-            "rules."
+            f"{text}\nThe command did not exit. See package_commands.py for the rules."
         )
     if before_interrupt is not None:
         succeeded = "make: ***" not in before_interrupt

@@ -87,9 +87,9 @@ def test_the_store_falls_back_to_the_reference_solution(package):
     own = package.home / "starter/vclock.c"
     own.write_text(solution("vclock.c"))
     status, output = make(package, "scenario", SCENARIO, "REAL=1")
-    assert (
-        status == 0 and "from your own vclock.c and the reference's" in output
-    ), output
+    assert status == 0 and "from your own vclock.c and the reference's" in output, (
+        output
+    )
     own.unlink()
     status, output = make(package, "scenario", SCENARIO)
     assert status == 0 and "built from the reference solution." in output, output
@@ -194,9 +194,9 @@ def test_unfinished_files_are_reported(package):
     for name in ("load.c", "hedge.c"):
         (package.home / "starter" / name).write_text(starter_of(LAB, name))
     status, output = make(package, "measure-lab5", "SECONDS=1")
-    assert (
-        status == 0 and "skipped: hedge_begin is not implemented yet." in output
-    ), output
+    assert status == 0 and "skipped: hedge_begin is not implemented yet." in output, (
+        output
+    )
     page = package.read("build/measure/lab5/index.html")
     assert page.count("<svg") == 2 and "hedge_begin is not implemented yet." in page
     assert "of an independent record" not in page  # the starter load.c is buggy

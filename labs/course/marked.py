@@ -69,7 +69,7 @@ def _read(
     file needs no closing marker, because the whole file may be solution code."""
     text, lines = "", path.read_text("utf-8").splitlines(keepends=True)
     if split and (title := re.match(r"/\* \w+\.c: (\w)", lines[0])):
-        lines[0] = f"/* {title[1].upper()}{lines[0][title.end():]}"
+        lines[0] = f"/* {title[1].upper()}{lines[0][title.end() :]}"
     for line in lines:
         marker = _MARKER.fullmatch(line)
         if marker is None and line.strip() not in ("/* @starter", "@end */"):

@@ -80,9 +80,11 @@ def await_output(launcher: subprocess.Popen[bytes], log: Path, text: str) -> Non
 
 def pid_of(port: int) -> int:
     """Returns the process ID of the node on `port`, using the INFO command."""
-    with suppress(OSError), socket.create_connection(
-        ("127.0.0.1", port), START_TIMEOUT_S
-    ) as connection, connection.makefile("rb") as lines:
+    with (
+        suppress(OSError),
+        socket.create_connection(("127.0.0.1", port), START_TIMEOUT_S) as connection,
+        connection.makefile("rb") as lines,
+    ):
         connection.sendall(b"INFO\r\nQUIT\r\n")
         for line in lines:
             if line.startswith(b"process_id:"):

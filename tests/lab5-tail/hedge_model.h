@@ -22,8 +22,8 @@ class CheckedHedge
 {
   public:
     CheckedHedge(Trial &t, const hedge_config &config)
-        : seen(t, config), call(t), t_(t),
-          config_(config), delays_{config.first_us}
+        : seen(t, config), call(t), t_(t), config_(config),
+          delays_{config.first_us}
     {
     }
     uint64_t Begin(uint64_t now_us, const std::vector<uint32_t> &replicas);

@@ -211,8 +211,9 @@ class Term:
         model, self.serial = self.models[lab], self.serial + 1
         student = self.random.choice([n for n in STUDENTS if model.code(n)])
         author, login = model.authors[student], self.logins[student]
-        folder, failed = f"../fix{self.serial}", self.random.choice(
-            sorted(model.points)
+        folder, failed = (
+            f"../fix{self.serial}",
+            self.random.choice(sorted(model.points)),
         )
         self.run(
             "extract", f"Sam {NAMES[student]}", f"--lab=lab{lab}", f"--to={folder}"
@@ -337,9 +338,9 @@ class Term:
                 changed = {k for k in basis if basis[k] != model.bases[student][k]}
                 assert change == f"{old} to {cell}"
                 assert all(word in why for word in changed), output
-                assert all(
-                    w in changed for w in ("bonus", "points") if w in why
-                ), output
+                assert all(w in changed for w in ("bonus", "points") if w in why), (
+                    output
+                )
             model.cells[student], model.bases[student] = cell, basis
 
 

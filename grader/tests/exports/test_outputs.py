@@ -486,7 +486,7 @@ def test_judges_and_lab_toml_must_agree(course: Course) -> None:
     judges = course.root / "judge"
     assert check_judges(course.lab, judges) == ([], [])
     (judges / "lab1-public.tests").write_text(
-        "Ring.Opens Ring.Finds New.One " "Ring.SecretlyMinimal"
+        "Ring.Opens Ring.Finds New.One Ring.SecretlyMinimal"
     )
     wrong, omitted = map("\n".join, check_judges(course.lab, judges))
     assert "Lists.Walk is listed as public in lab.toml, but is missing" in wrong

@@ -2,7 +2,6 @@
 only the mutants' files are blamed. A different design leads to different schedules, so
 replacing a correct file can make a test miss a bug."""
 
-
 import pytest
 
 from grader.tests.support.real_submissions import (

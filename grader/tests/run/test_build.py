@@ -48,9 +48,7 @@ class Builder:
         files = {"ring.c": source.encode()}
         out = self.folder / "out"
         build_limits = replace(BUILD_LIMITS, **limits)
-        return build(
-            self.slot, self.kit, "lab1", list(files), files, out, build_limits
-        )
+        return build(self.slot, self.kit, "lab1", list(files), files, out, build_limits)
 
 
 @pytest.fixture

@@ -90,9 +90,7 @@ def diagnose(request: pytest.FixtureRequest, folder: Path) -> Iterator[Diagnose]
     with Slot(confine, level, 0, root) as slot:
         out = Path("host")
         kit = kit_without_rules()  # the faults need inline assembly
-        built = build(
-            slot, kit, "lab1", ["ring.c"], {"ring.c": text.encode()}, out
-        )
+        built = build(slot, kit, "lab1", ["ring.c"], {"ring.c": text.encode()}, out)
         assert built.status == "ok", built.log
         host = slot.host_file(out)
         program = host.read_bytes()

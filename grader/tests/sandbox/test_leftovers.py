@@ -21,9 +21,7 @@ def test_a_deep_include_is_refused_with_advice(folder, confine):
     def built(path):
         files = {"ring.c": f'#include "{path}ring.h"\n{whole("ring.c")}'.encode()}
         with Slot(confine, detect(confine), 0, folder) as slot:
-            return build(
-                slot, Options.kit, "lab1", [*files], files, Path("out")
-            )
+            return build(slot, Options.kit, "lab1", [*files], files, Path("out"))
 
     refused = built(DEEP)
     assert refused.status == BuildStatus.REFUSED and '"dynamo/ring.h"' in refused.log

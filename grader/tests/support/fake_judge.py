@@ -31,6 +31,7 @@ NAME.tests, next to the judge. The actions are:
   killed          kills the judge with SIGKILL
   flaky FILE      acts like killed if FILE does not exist, and creates FILE
 """
+
 import json
 import os
 import sys

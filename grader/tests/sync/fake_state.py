@@ -161,9 +161,10 @@ class FakeState:
         assignment = self.assignments[module]
         status = "draft" if assignment.settings["submissiondrafts"] else "submitted"
         row = self._set_status(assignment, login, status)
-        row.files, row.modified = {
-            n: text.encode() for n, text in files.items()
-        }, self.clock
+        row.files, row.modified = (
+            {n: text.encode() for n, text in files.items()},
+            self.clock,
+        )
         self.tick()
 
     def press_submit(self, module, login):

@@ -170,8 +170,9 @@ class Term:
                 self.sync()
                 self.lab.end()
                 self.is_over = True
-            action, login = self.random.choice(actions), self.random.choice(
-                list(STUDENTS)
+            action, login = (
+                self.random.choice(actions),
+                self.random.choice(list(STUDENTS)),
             )
             self.log.append(f"{action.__name__} {login}")
             action(login)

@@ -81,9 +81,7 @@ def test_every_kind_of_extension_delays_the_grade(lab, site):
     lab.extend("ada", tomorrow)
     lab.override("bo", tomorrow)
     lab.override("di", tomorrow)
-    lab.decide(
-        f'["cy"]\ndue = {datetime.fromtimestamp(tomorrow, UTC):%Y-%m-%d}\n'
-    )
+    lab.decide(f'["cy"]\ndue = {datetime.fromtimestamp(tomorrow, UTC):%Y-%m-%d}\n')
     for login in ("ada", "bo", "cy"):
         lab.hand_in(login, note="later")
     assert "Di M" not in lab.sync()

@@ -54,10 +54,13 @@ def practice_sheet(
 def write_practice(lab: Lab, sheet: Sheet, out: Path) -> None:
     stem = out.resolve() / f"{lab.id}-{sheet.seed}"
     out.mkdir(parents=True, exist_ok=True)
-    for label, suffix, render in ("Sheet", "", render_sheets), (
-        "Key",
-        "-key",
-        render_keys,
+    for label, suffix, render in (
+        ("Sheet", "", render_sheets),
+        (
+            "Key",
+            "-key",
+            render_keys,
+        ),
     ):
         path = Path(f"{stem}{suffix}.html")
         path.write_text(render([sheet]), "utf-8")

@@ -142,9 +142,7 @@ def fill_tree(keys: Sequence[str]) -> list[Call]:
 
 
 def merkle_descent(random: Random, runner: Runner) -> Prediction:
-    digits, salt = sorted(random.sample("0123456789abcdef", 4)), random.randrange(
-        10**6
-    )
+    digits, salt = sorted(random.sample("0123456789abcdef", 4)), random.randrange(10**6)
     counts = random.sample((9, 15, 16, 16, 17, 20), len(digits))
     extended = random.sample(digits, 3)  # B has one more key under these digits
     shared, extra = [], {}

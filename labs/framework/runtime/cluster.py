@@ -1,6 +1,6 @@
 """Runs dynamo-cluster on the reference solution, like `make cluster` without make.
 
-    python3 labs/framework/runtime/cluster.py --nodes 5 --port 7001
+python3 labs/framework/runtime/cluster.py --nodes 5 --port 7001
 """
 
 import os

@@ -119,7 +119,7 @@ static void put_fields(struct trace *trace, const struct message *message)
     if (message_numbers(message, numbers))
         buffer_print(&trace->text, ",\"numbers\":\"%s\"", numbers);
 #define MESSAGE_FIELD(number, type, name, text)                                \
-    if (sent >> (number)&1)                                                    \
+    if (sent >> (number) & 1)                                                  \
         put_##type(trace, #name, message->name);
 #include "dynamo/message.def"
 }

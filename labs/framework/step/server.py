@@ -1,9 +1,9 @@
 """The HTTP server. Every path starts with a secret, which relative links preserve.
 
-    GET  /SECRET/              the debugger
-    POST /SECRET/NAME          a request to the debugger, in JSON
-    GET  /SECRET/pages/        the list of generated pages
-    GET  /SECRET/pages/PATH    one of these pages
+GET  /SECRET/              the debugger
+POST /SECRET/NAME          a request to the debugger, in JSON
+GET  /SECRET/pages/        the list of generated pages
+GET  /SECRET/pages/PATH    one of these pages
 """
 
 import json

@@ -267,7 +267,7 @@ def test_probes_for_files_are_always_false(tmp_path: Path) -> None:
 def test_one_run_lists_all_refusals(tmp_path: Path) -> None:
     files = {
         "a.c": '#include <stdbit.h>\n#include "x.h"\n#embed "a.c"\n__asm__("nop");\n',
-        "b.c": 'typedef int bool;\n[[gnu::constructor]] void f() {}\n#error unfinished',
+        "b.c": "typedef int bool;\n[[gnu::constructor]] void f() {}\n#error unfinished",
         "c.c": 'void g() { __asm__("nop"); }\n',
         "x.h": "",
     }

@@ -13,7 +13,9 @@ from tests.builds import KIT
 NUMBER = r"\.?\d(?:[eEpP][+-]|'?\w|\.)*"
 LITERAL = r""""(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'"""
 LEXER = re.compile(rf"{NUMBER}|{LITERAL}|\w+|<<|::|%:|<:|:>|<%|%>|\S")
-VALID_NUMBER = re.compile(r"0x[0-9a-f']+(\.[0-9a-f']+p-?[0-9']+)?|[0-9'.]+(e\+[0-9']+)?")
+VALID_NUMBER = re.compile(
+    r"0x[0-9a-f']+(\.[0-9a-f']+p-?[0-9']+)?|[0-9'.]+(e\+[0-9']+)?"
+)
 DIGRAPHS = {"<:": "[", ":>": "]", "<%": "{", "%>": "}"}
 PIECES = [
     *"1'0 0xa'b'c 0x1.a'bp-1'0 1.5'0e+1'0 .5'0 7 __asm__ x1 u8'a' L'0' case".split(),

@@ -95,9 +95,9 @@ def test_direct_and_isolated_traces_match(
         traces[world] = trace.read_text().replace(f'"world":"{world}",', "")
     assert traces["direct"] == traces["isolated"]
     kinds = ('"e":"crash"', '"e":"cut"')
-    assert any(
-        kind in traces["direct"] for kind in kinds
-    ), "the script injected no faults"
+    assert any(kind in traces["direct"] for kind in kinds), (
+        "the script injected no faults"
+    )
 
 
 def run_judge(test: str, script: Path) -> subprocess.CompletedProcess[str]:

@@ -242,6 +242,6 @@ def test_mutants_lose_points(name: str) -> None:
         if not wrong.refused and not set(wrong.caught_by) & set(lab.by_name):
             missed.append(wrong.name)
     assert seen, "No mutant changes the code that students write."
-    assert (
-        not missed
-    ), "No test that is worth points catches these mutants: " + ", ".join(missed)
+    assert not missed, (
+        "No test that is worth points catches these mutants: " + ", ".join(missed)
+    )

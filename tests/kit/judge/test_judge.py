@@ -392,7 +392,7 @@ def test_a_grandchild_holding_the_pipes_does_not_block_the_judge(
 ) -> None:
     script = tmp_path / "wrap.sh"
     script.write_text(
-        f"#!/bin/sh\nsleep 300 &\n" f'echo $! >>"{tmp_path}/pids"\nexec "$@"\n'
+        f'#!/bin/sh\nsleep 300 &\necho $! >>"{tmp_path}/pids"\nexec "$@"\n'
     )
     script.chmod(0o755)
     started = time.monotonic()
@@ -414,7 +414,7 @@ def test_a_host_crash_is_reported_promptly_despite_a_grandchild(
     """The sandbox's background process also keeps the channel open."""
     script = tmp_path / "wrap.sh"
     script.write_text(
-        f'#!/bin/sh\nsleep 300 &\necho $! >>"{tmp_path}/pids"\n' "kill -SEGV $$\n"
+        f'#!/bin/sh\nsleep 300 &\necho $! >>"{tmp_path}/pids"\nkill -SEGV $$\n'
     )
     script.chmod(0o755)
     started = time.monotonic()

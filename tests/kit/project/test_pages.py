@@ -98,9 +98,9 @@ def test_the_readme_shows_a_real_failure() -> None:
     assert len(shown) == 1
     for line in shown[0].splitlines():
         start, cut, _ = line.partition("...")
-        assert any(
-            each == line or cut and each.startswith(start) for each in real
-        ), f"README.md shows a line that is not in lab 1's failure report: {line}"
+        assert any(each == line or cut and each.startswith(start) for each in real), (
+            f"README.md shows a line that is not in lab 1's failure report: {line}"
+        )
 
 
 def rendering_problems(root: Path, name: str, text: str) -> list[str]:

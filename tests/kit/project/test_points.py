@@ -60,9 +60,9 @@ def test_points_reflect_effort(lab: Lab, track: str) -> None:
     points = {p.id: lab.points_of(part=p.id) for p in lab.parts if p.name != "shop"}
     for part, worth in points.items():
         share = 100 * lines[part] / sum(lines[each] for each in points)
-        assert 100 * worth / sum(points.values()) == pytest.approx(
-            share, abs=margin
-        ), part
+        assert 100 * worth / sum(points.values()) == pytest.approx(share, abs=margin), (
+            part
+        )
 
 
 @each_lab

@@ -1,6 +1,5 @@
 """Checks that the former names of tests keep working."""
 
-
 import pytest
 
 from labs.course.lab import ROOT

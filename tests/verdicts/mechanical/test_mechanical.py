@@ -55,9 +55,9 @@ def test_a_sample_is_caught(name: str, tmp_path: Path) -> None:
     lab_id, test = SAMPLE[name]
     run = MutationRun(lab_id, 1, print)
     assert name in run.changes, f"{name} no longer exists; replace it in SAMPLE."
-    assert (
-        test in run.lab.suites
-    ), f"{test} no longer exists; name another test in SAMPLE."
+    assert test in run.lab.suites, (
+        f"{test} no longer exists; name another test in SAMPLE."
+    )
     run.outcomes = {name: Outcome("", CAUGHT, test)}  # run this test first
     outcome = run.judge(run.changes[name], tmp_path)
     assert (outcome.status, outcome.caught_by) == (CAUGHT, test)

@@ -57,6 +57,6 @@ def test_example_matches_the_judge_output(name: str, tmp_path: Path) -> None:
     if os.environ.get("ANEW") == "1":
         example.write_text(current)
         return
-    assert (
-        current == shown
-    ), f"{example.relative_to(ROOT)} is out of date; regenerate it with ANEW=1"
+    assert current == shown, (
+        f"{example.relative_to(ROOT)} is out of date; regenerate it with ANEW=1"
+    )

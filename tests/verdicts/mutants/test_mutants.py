@@ -32,9 +32,9 @@ def test_mutant_is_caught(name: str) -> None:
     found = evaluate(name)
 
     if mutant.refused:
-        assert (
-            found.build_status == 2
-        ), f"{name}: the build should have rejected it.\n{found.build_output}"
+        assert found.build_status == 2, (
+            f"{name}: the build should have rejected it.\n{found.build_output}"
+        )
         assert mutant.refused in found.build_output, found.build_output
         return
     assert found.build_status == 0, f"{name} does not build:\n{found.build_output}"

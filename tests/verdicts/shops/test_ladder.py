@@ -53,8 +53,9 @@ def test_sending_to_every_replica_is_explained_as_overload():
 
 
 def test_direct_reads_halve_the_median_but_not_the_tail():
-    direct, usual = scorecard("direct reads with `client.c`"), scorecard(
-        "the reference"
+    direct, usual = (
+        scorecard("direct reads with `client.c`"),
+        scorecard("the reference"),
     )
     assert direct["meets_goal"]
     assert 2 * direct["figures"]["median_ms"] < usual["figures"]["median_ms"]

@@ -257,7 +257,7 @@ static int join(struct ring *ring, node_id node, uint32_t weight,
         return DYN_ERANGE;
     struct member new = {node, weight, calloc(count + 1, sizeof *tokens),
                          count};
-    for (size_t i = 0; new.tokens &&i < count; i++)
+    for (size_t i = 0; new.tokens && i < count; i++)
         new.tokens[i] = tokens
                             ? tokens[i]
                             : ring_token(ring->config.seed, node, (uint32_t)i);
@@ -586,7 +586,7 @@ int ring_moved(const struct ring *before, const struct ring *after, size_t n,
         node_id *old = walk(before, keys[k], n, &met);
         node_id *new = walk(after, keys[k], n, &met);
         uint64_t copies = 0;
-        for (size_t i = 0; old && new &&i < n; i++)
+        for (size_t i = 0; old && new && i < n; i++)
             copies += !among(old, n, new[i]);
         sum.copies += copies;
         sum.keys += copies > 0;
