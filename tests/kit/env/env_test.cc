@@ -549,7 +549,7 @@ TEST_F(Env, AppliesInOrderAndSyncsBeforeSending)
     Put("a", "1");
     env_cancel(env_, env_timer(env_, 5, -6, 7));
     env_note(env_, "x");
-    env_delete(env_, Slice("b"));
+    (void)env_delete(env_, Slice("b"));
     Send("k");
     env_reply(env_, 8, &response);
     Put("c", "");
@@ -657,7 +657,7 @@ TEST_F(Codec, EffectsRoundTrip)
     EXPECT_EQ(count_, 0u);
     Send("k");
     Put("key", "value");
-    env_delete(env_, Slice("gone"));
+    (void)env_delete(env_, Slice("gone"));
     env_reply(env_, UINT64_MAX, &response);
     env_timer(env_, UINT64_MAX, INT_MIN, 3);
     env_timer(env_, 0, INT_MAX, UINT64_MAX);
@@ -691,7 +691,7 @@ TEST_F(Codec, CorruptInputIsHandledSafely)
     env_reply(env_, 7, &response);
     env_timer(env_, 300, -5, 70000);
     env_cancel(env_, 9);
-    env_delete(env_, Slice("gone"));
+    (void)env_delete(env_, Slice("gone"));
     env_note(env_, "text");
     const std::string valid = Encode(Recorded());
     ASSERT_EQ(Decode(valid), DYN_OK);

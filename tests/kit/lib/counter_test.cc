@@ -30,7 +30,7 @@ TEST_F(Counters, RejectOtherData)
     uint64_t value;
 
     for (const size_t size : {0, 7, 9}) {
-        env_put(env_, Slice("n"), Slice(std::string(size, 'x')));
+        (void)env_put(env_, Slice("n"), Slice(std::string(size, 'x')));
         EXPECT_EQ(counter_load(env_, "n", &value), DYN_ECORRUPT);
     }
 }

@@ -86,7 +86,7 @@ std::string LibraryTest::Stored(const std::string &key) const
 {
     slice value = {};
 
-    env_get(env_, Slice(key), &value);
+    (void)env_get(env_, Slice(key), &value);
     return Text(value);
 }
 

@@ -37,8 +37,8 @@ TEST_F(Forwards, RememberEachSendersResults)
 
 TEST_F(Forwards, KeepTheHighestNumberAcrossACrash)
 {
-    forwards_begin(&table_, env_, {2, 7});
-    forwards_begin(&table_, env_, {2, 5});
+    (void)forwards_begin(&table_, env_, {2, 7});
+    (void)forwards_begin(&table_, env_, {2, 5});
     forward_table_clear(&table_);
     EXPECT_EQ(Stored(Raw("o\0\0\0\2")), Raw("\0\0\0\0\0\0\0\7"));
     EXPECT_EQ(StateOf({2, 7}), FORWARD_FORGOTTEN);
@@ -48,7 +48,7 @@ TEST_F(Forwards, KeepTheHighestNumberAcrossACrash)
 TEST_F(Forwards, EvictTheLowestNumber)
 {
     for (uint64_t i = 1; i <= FORWARDS_KEPT + 1; i++)
-        forwards_begin(&table_, env_, {2, 10 * i});
+        (void)forwards_begin(&table_, env_, {2, 10 * i});
     EXPECT_EQ(StateOf({2, 10}), FORWARD_FORGOTTEN);
     EXPECT_EQ(StateOf({2, 15}), FORWARD_FORGOTTEN);
     EXPECT_EQ(StateOf({2, 20}), FORWARD_RUNNING);

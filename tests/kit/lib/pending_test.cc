@@ -101,9 +101,9 @@ TEST_F(Pending, ClosedOperationIsFreedAfterTheEvent)
     const size_t before = LiveBlocks();
     pending *op = Open();
 
-    slice_assign(&op->value, Slice("green"));
-    slice_assign(&op->peers[2].value, Slice("black"));
-    quorum_open(&op->quorum, op->replicas, 3, 2);
+    (void)slice_assign(&op->value, Slice("green"));
+    (void)slice_assign(&op->peers[2].value, Slice("black"));
+    (void)quorum_open(&op->quorum, op->replicas, 3, 2);
     op->extra = counted_malloc(1);
     const size_t held = LiveBlocks();
     pending_close(op, env_);

@@ -42,6 +42,6 @@ TEST_F(Records, RejectInvalidSizes)
               DYN_EINVAL);
     EXPECT_EQ(record_save(env_, Slice(key + "k"), {}), DYN_EINVAL);
     EXPECT_EQ(record_load(env_, {}, &loaded), DYN_EINVAL);
-    env_put(env_, Slice("kx"), Slice("eleven byte"));
+    (void)env_put(env_, Slice("kx"), Slice("eleven byte"));
     EXPECT_EQ(record_load(env_, Slice("x"), &loaded), DYN_ECORRUPT);
 }
