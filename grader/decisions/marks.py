@@ -168,7 +168,8 @@ def _table(name: str, lines: dict[Key, Line], weight: float = 0) -> Table:
     first_path = next(iter(lines.values())).path
     if names_lab := (LAB,) in lines and is_lab_id(lines[(LAB,)].value):
         del lines[(LAB,)]
-    points, path = lines.pop((POINTS,), Line(None, first_path))
+    maximum = lines.pop((POINTS,), Line(None, first_path))
+    points, path = maximum.value, maximum.path
     if points and not _is_number(points):
         raise GraderError(
             f"{path}: in [{name}], points must be a number without quotes"

@@ -53,7 +53,8 @@ class Class:
         download = write_files(self.course.submissions, dict.fromkeys(files, b""))
         for source in find_submissions(download, PLATFORMS).sources:
             known = {"student": source.student, "receipt": source.receipt, "lab": lab}
-            result = replace(graded(self.course.lab), **known | fields)
+            changes: dict[str, Any] = known | fields
+            result = replace(graded(self.course.lab), **changes)
             path = f"{lab}/results/{source.student.file}.json"
             write_files(self.out, {path: json.dumps(result.json()).encode()})
 

@@ -43,6 +43,7 @@ class Handler(BaseHTTPRequestHandler):
             name = part.get_param("name", header="Content-Disposition")
             data, file = part.get_payload(decode=True), part.get_filename()
             if name:
+                assert isinstance(data, bytes)
                 found[name] = (file, data) if file else data.decode()
         return found
 
