@@ -58,7 +58,7 @@ def test_passing_one_more_test_never_lowers_a_score(seed):
     rng = random.Random(seed)
     for lab in LABS:
         lenient, share = rng.random() < 0.5, rng.choice([0, 0.1, 0.333])
-        waivers = {t.name: rng.choice(list(Waiver)) for t in rng.sample(lab.tests, 2)}
+        waivers = {t.name: rng.choice([*Waiver]) for t in rng.sample(lab.tests, 2)}
         scheme = Scheme(replace(lab, harm_share=share), waivers)
         decisions = Decisions(bonus=rng.choice([0, -7.5, 3]), marks=[(1.5, 2)])
         outcomes = [random_failure(rng, lab, test) for test in lab.tests]
@@ -93,7 +93,7 @@ def random_entry(rng, lab):
         result = replace(result, status=Status.REFUSED, zero=True, tests=[], build=None)
     if rng.random() < 0.2:  # the class's tests have changed since the grading
         lab = lab.with_tests(rng.sample(lab.tests, len(lab.tests) - 5))
-    waivers = {t.name: rng.choice(list(Waiver)) for t in rng.sample(lab.tests, 2)}
+    waivers = {t.name: rng.choice([*Waiver]) for t in rng.sample(lab.tests, 2)}
     adjustment = Adjustment(
         rng.choice([None, None, None, 33.33]), rng.choice([0, 0, -7.5, -500, 1.005, 50])
     )
