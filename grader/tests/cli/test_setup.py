@@ -58,7 +58,7 @@ def test_the_launcher_compiles_with_old_kernel_headers(tmp_path: Path) -> None:
             f"#undef {p}{c}\n" for p in ("__NR_", "__SNR_", "SYS_") for c in calls
         )
     )
-    flags = ["-std=c11", "-fsyntax-only", f"-I{tmp_path}", "-include", "old.h"]
+    flags = ["-std=c23", "-fsyntax-only", f"-I{tmp_path}", "-include", "old.h"]
     flags += [f"-I{ROOT}/labs/framework"]
     sources = (ROOT / "grader/sandbox/confine").glob("*.c")
     subprocess.run(["gcc", *flags, *sources], check=True)

@@ -50,7 +50,7 @@ def test_a_stub_is_reported_as_a_stub(
     lab, results = lab_of(lab_id), tmp_path / "results.jsonl"
     (tmp_path / file).write_text(
         f"#define {function} finished\n{whole(file)}\n#undef {function}\n"
-        f"long {function}() {{ return {result}; }}\n"
+        f"[[nodiscard]] long {function}() {{ return {result}; }}\n"
     )
     others = (f"build/reference/{name[:-2]}.o" for name in lab.sources if name != file)
     built = build_host(lab_id, [tmp_path / file, *others], tmp_path / "out")
