@@ -90,13 +90,12 @@ static void on_request(struct node *node, struct env *env, request_id request,
     env_timer(env, node->give_up_ms, 0, request);
 }
 
-static void on_message(struct node *node, struct env *env, node_id from,
+static void on_message(struct node *, struct env *env, node_id from,
                        const struct message *message)
 {
     struct message response = {.operation = message->operation,
                                .key = message->key};
 
-    (void)node;
     switch (message->kind) {
     case MESSAGE_STORE:
         response.kind = MESSAGE_STORED;
@@ -124,12 +123,9 @@ static void on_message(struct node *node, struct env *env, node_id from,
 
 /* Only the first reply to a request counts, so the timer does not have to be
  * cancelled. */
-static void on_timer(struct node *node, struct env *env, timer_id timer,
-                     int kind, uint64_t request)
+static void on_timer(struct node *, struct env *env, timer_id, int,
+                     uint64_t request)
 {
-    (void)node;
-    (void)timer;
-    (void)kind;
     reply_error(env, request, DYN_EUNAVAILABLE);
 }
 

@@ -259,7 +259,7 @@ static void run_disk(struct disk *disk)
     free(disk->ends_us);
 }
 
-void figures_repair(const struct options *options)
+void figures_repair(const struct options *)
 {
     const struct admission_config config = {.period_us = PERIOD_US,
                                             .window = 1,
@@ -269,7 +269,6 @@ void figures_repair(const struct options *options)
                                             .patience = 3};
     struct disk all = {0}, admitted = {0};
 
-    (void)options;
     check(admission_open(&admitted.admission, &config), "admission_open");
     if (admitted.admission == NULL)
         fail("admission_open", "returned DYN_OK but no admission controller");

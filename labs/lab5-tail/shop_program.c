@@ -158,12 +158,11 @@ static int on_open(struct node **node, const struct config *config,
                    (struct slice){(const uint8_t *)&settings, sizeof settings});
 }
 
-static void on_request(struct node *node, struct env *env, request_id id,
+static void on_request(struct node *node, struct env *env, request_id,
                        const struct request *put)
 {
     struct shop_request request;
 
-    (void)id;
     memcpy(&request, put->value.data, sizeof request);
     shop_on_request(node->shop, env, &request);
 }
@@ -217,10 +216,9 @@ static void on_message(struct node *node, struct env *env, node_id from,
         on_result(node, env, from, message);
 }
 
-static void on_timer(struct node *node, struct env *env, timer_id timer,
-                     int kind, uint64_t arg)
+static void on_timer(struct node *node, struct env *env, timer_id, int kind,
+                     uint64_t arg)
 {
-    (void)timer;
     shop_on_timer(node->shop, env, kind, arg);
 }
 

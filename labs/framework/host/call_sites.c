@@ -36,9 +36,8 @@ static void on_effect(int kind)
 const struct env_observer call_site_observer = {on_handler, on_effect};
 
 /* sites_start() -> [] */
-static void call_start(struct reader *in, struct writer *out)
+static void call_start(struct reader *, struct writer *out)
 {
-    (void)in;
     sites.is_on = true;
     sites.handler = 0;
     sites.count = 0;
@@ -46,9 +45,8 @@ static void call_start(struct reader *in, struct writer *out)
 }
 
 /* sites_stop() -> [handler, [[effect kind, [frame, ...]], ...]] */
-static void call_stop(struct reader *in, struct writer *out)
+static void call_stop(struct reader *, struct writer *out)
 {
-    (void)in;
     sites.is_on = false;
     write_array(out, 2);
     write_uint(out, sites.handler);

@@ -44,9 +44,8 @@ static void call_ignore_recoverable(struct reader *in, struct writer *out)
 }
 
 /* heap_reset(): frees all leaked blocks, so that the host can be reused. */
-static void call_reset(struct reader *in, struct writer *out)
+static void call_reset(struct reader *, struct writer *out)
 {
-    (void)in;
     heap_reset();
     write_array(out, 0);
 }
@@ -59,21 +58,19 @@ static void call_fail_at(struct reader *in, struct writer *out)
 }
 
 /* heap_count() -> [number of allocation attempts since heap_fail_at] */
-static void call_count(struct reader *in, struct writer *out)
+static void call_count(struct reader *, struct writer *out)
 {
-    (void)in;
     write_array(out, 1);
     write_uint(out, heap_count());
 }
 
 /* heap_held() -> [number of live blocks, [[size, site, frame, ...], ...]].
  * At most 8 blocks are listed, each with its allocation stack. */
-static void call_held(struct reader *in, struct writer *out)
+static void call_held(struct reader *, struct writer *out)
 {
     struct heap_block blocks[8];
     size_t held = heap_held(blocks, 8), listed = held < 8 ? held : 8;
 
-    (void)in;
     write_array(out, 2);
     write_uint(out, held);
     write_array(out, (uint32_t)listed);
@@ -91,29 +88,26 @@ static void call_held(struct reader *in, struct writer *out)
 }
 
 /* heap_bytes() -> [total size of the live blocks] */
-static void call_bytes(struct reader *in, struct writer *out)
+static void call_bytes(struct reader *, struct writer *out)
 {
-    (void)in;
     write_array(out, 1);
     write_uint(out, heap_bytes());
 }
 
 /* heap_refused() -> [size, site] of the first allocation that exceeded the heap
  * limit. The size is 0 if no allocation did. */
-static void call_refused(struct reader *in, struct writer *out)
+static void call_refused(struct reader *, struct writer *out)
 {
     struct heap_block refused = heap_refused();
 
-    (void)in;
     write_array(out, 2);
     write_uint(out, refused.size);
     write_uint(out, refused.site);
 }
 
 /* md5_count() -> [number of md5 calls since the host started] */
-static void call_md5_count(struct reader *in, struct writer *out)
+static void call_md5_count(struct reader *, struct writer *out)
 {
-    (void)in;
     write_array(out, 1);
     write_uint(out, md5_count());
 }

@@ -309,9 +309,8 @@ static void call_timer(struct reader *in, struct writer *out)
 }
 
 /* node_close() -> []. Does nothing if no node is open. */
-static void call_close(struct reader *in, struct writer *out)
+static void call_close(struct reader *, struct writer *out)
 {
-    (void)in;
     if (hosted.program != NULL)
         hosted.program->close(hosted.node);
     close_hosted();
@@ -320,9 +319,8 @@ static void call_close(struct reader *in, struct writer *out)
 
 /* node_discard() -> []. Frees the node's memory without running student code,
  * so that the host of a crashed node can be reused. */
-static void call_discard(struct reader *in, struct writer *out)
+static void call_discard(struct reader *, struct writer *out)
 {
-    (void)in;
     close_hosted();
     heap_reset();
     write_array(out, 0);

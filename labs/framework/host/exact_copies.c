@@ -25,29 +25,20 @@ void exact_copies_free(struct exact_copies *copies)
 
 /* ---- One function per field type in message.def ---- */
 
-static void copy_uint(struct exact_copies *copies, const uint64_t *value)
+static void copy_uint(struct exact_copies *, const uint64_t *)
 {
-    (void)copies;
-    (void)value;
 }
 
-static void copy_int(struct exact_copies *copies, const int *value)
+static void copy_int(struct exact_copies *, const int *)
 {
-    (void)copies;
-    (void)value;
 }
 
-static void copy_version(struct exact_copies *copies,
-                         const struct version *value)
+static void copy_version(struct exact_copies *, const struct version *)
 {
-    (void)copies;
-    (void)value;
 }
 
-static void copy_node(struct exact_copies *copies, const node_id *value)
+static void copy_node(struct exact_copies *, const node_id *)
 {
-    (void)copies;
-    (void)value;
 }
 
 /* A field that this kind of message does not use stays NULL. An empty field

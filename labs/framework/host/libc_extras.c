@@ -77,25 +77,21 @@ size_t host_strlcat(char *to, const char *from, size_t capacity)
  * These functions do nothing. Output must stay unbuffered so that it survives a
  * crash, and the stream would outlive a buffer that a test passed to it. */
 
-int host_setvbuf(FILE *stream, char *buffer, int mode, size_t size)
+int host_setvbuf(FILE *, char *, int, size_t)
 {
-    (void)stream, (void)buffer, (void)mode, (void)size;
     return 0;
 }
 
-void host_setbuf(FILE *stream, char *buffer)
+void host_setbuf(FILE *, char *)
 {
-    (void)stream, (void)buffer;
 }
 
-void host_setbuffer(FILE *stream, char *buffer, size_t size)
+void host_setbuffer(FILE *, char *, size_t)
 {
-    (void)stream, (void)buffer, (void)size;
 }
 
-void host_setlinebuf(FILE *stream)
+void host_setlinebuf(FILE *)
 {
-    (void)stream;
 }
 
 /* ---- Output to descriptors ----

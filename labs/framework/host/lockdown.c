@@ -64,7 +64,7 @@ static struct {
 
 /* Handles the SIGSYS that the filter raises. Prints the number of the system
  * call and exits. Only async-signal-safe functions may be used here. */
-static void on_forbidden(int signal, siginfo_t *info, void *context)
+static void on_forbidden(int, siginfo_t *info, void *)
 {
     char line[64] = HOST_MARKER_FORBIDDEN;
     size_t length = strlen(line);
@@ -72,8 +72,6 @@ static void on_forbidden(int signal, siginfo_t *info, void *context)
     int count = 0;
     ssize_t written;
 
-    (void)signal;
-    (void)context;
     for (int n = info->si_syscall; n > 0 || count == 0; n /= 10)
         digits[count++] = (char)('0' + n % 10);
     while (count > 0)

@@ -9,12 +9,11 @@
 
 static const uint64_t NS_IN_S = 1000000000;
 
-static void on_poll(uv_poll_t *poll, int status, int events)
+static void on_poll(uv_poll_t *poll, int status, int)
 {
     struct alarm *alarm = poll->data;
     uint64_t times;
 
-    (void)events;
     /* The read fails if the timer was rearmed after it became readable. */
     if (status != 0 || read(alarm->fd, &times, sizeof times) < 0)
         return;

@@ -128,11 +128,10 @@ static void fail_connection(struct connection *connection, const char *kind,
 
 /* ---- Reading ---- */
 
-static void on_alloc(uv_handle_t *tcp, size_t wanted, uv_buf_t *buf)
+static void on_alloc(uv_handle_t *tcp, size_t, uv_buf_t *buf)
 {
     struct connection *connection = tcp->data;
 
-    (void)wanted;
     *buf = uv_buf_init(connection->setup.buf, CONNECTION_READ_SIZE);
 }
 

@@ -24,9 +24,8 @@ static void end_early(struct load *load, enum run_end end)
     run_finish(load);
 }
 
-static void on_signal(uv_signal_t *handle, int number)
+static void on_signal(uv_signal_t *handle, int)
 {
-    (void)number;
     end_early(handle->data, RUN_INTERRUPTED);
 }
 

@@ -43,18 +43,15 @@ typedef size_t element_count;
 typedef int element_count;
 #endif
 
-static void *reject_array(const redisReadTask *task, element_count count)
+static void *reject_array(const redisReadTask *, element_count)
 {
-    (void)task;
-    (void)count;
     return NULL;
 }
 
-static void *make_number(const redisReadTask *task, long long number)
+static void *make_number(const redisReadTask *task, long long)
 {
     struct response_reader *reader = task->privdata;
 
-    (void)number;
     reader->response.kind = RESPONSE_NUMBER;
     return &reader->response;
 }
@@ -67,9 +64,8 @@ static void *make_nil(const redisReadTask *task)
     return &reader->response;
 }
 
-static void free_nothing(void *response)
+static void free_nothing(void *)
 {
-    (void)response;
 }
 
 /* hiredis does not modify this table, but its API takes a non-const pointer.

@@ -423,11 +423,10 @@ static void reject_malformed(struct client *client, const char *prefix,
 /* ---- Reading ---- */
 
 /* Reads are processed one at a time, so all clients can share one buffer. */
-static void on_alloc(uv_handle_t *handle, size_t wanted, uv_buf_t *buf)
+static void on_alloc(uv_handle_t *handle, size_t, uv_buf_t *buf)
 {
     struct client *client = (struct client *)handle;
 
-    (void)wanted;
     *buf = uv_buf_init(client->clients->read_buf, READ_SIZE);
     if (is_guest(client) && !client->quitting)
         buf->len = GUEST_BYTES_MAX - client->guest_bytes;

@@ -94,12 +94,11 @@ static void handle_lines(struct control *control)
 
 /* ---- I/O ---- */
 
-static void on_event(uv_poll_t *poll, int status, int events)
+static void on_event(uv_poll_t *poll, int status, int)
 {
     struct control *control = (struct control *)poll;
     ssize_t got = 0;
 
-    (void)events;
     assert(control->size < LINE_SIZE_MAX); /* a read of 0 bytes means EOF */
     if (status == 0)
         got = read(control->in, control->line + control->size,

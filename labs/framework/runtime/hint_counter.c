@@ -47,9 +47,8 @@ static int counter_sync(struct store *store)
     return base_of(store)->engine->sync(base_of(store));
 }
 
-static void counter_close(struct store *store)
+static void counter_close(struct store *)
 {
-    (void)store;
 }
 
 int hint_counter_open(struct hint_counter *counter, struct store *base)

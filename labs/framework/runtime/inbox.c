@@ -205,21 +205,19 @@ static int consume(struct sender *sender, struct slice bytes, size_t *used)
 
 /* Grows the buffer as data arrives, rather than trusting the length in a
  * frame's header. */
-static void on_alloc(uv_handle_t *handle, size_t wanted, uv_buf_t *buf)
+static void on_alloc(uv_handle_t *handle, size_t, uv_buf_t *buf)
 {
     struct sender *sender = (struct sender *)handle;
     uint8_t *bytes = buffer_reserve(&sender->bytes, READ_SIZE);
 
-    (void)wanted;
     *buf = uv_buf_init((char *)bytes, bytes != NULL ? READ_SIZE : 0);
 }
 
-static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
+static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *)
 {
     struct sender *sender = (struct sender *)stream;
     size_t used;
 
-    (void)buf;
     if (size == 0)
         return;
     if (size < 0) {

@@ -71,12 +71,11 @@ static void admit(struct listener *listener, int socket)
     close(socket);
 }
 
-static void on_ready(uv_poll_t *poll, int status, int events)
+static void on_ready(uv_poll_t *poll, int status, int)
 {
     struct listener *listener = poll->data;
 
     (void)status; /* accept4 reports the same error */
-    (void)events;
     for (int i = 0; i < ACCEPT_BATCH; i++) {
         const int fd =
             accept4(listener->socket, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);

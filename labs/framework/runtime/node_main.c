@@ -31,9 +31,8 @@ void node_flush_trace(void)
         (void)trace_flush(runtime->trace);
 }
 
-static void on_signal(uv_signal_t *handle, int number)
+static void on_signal(uv_signal_t *handle, int)
 {
-    (void)number;
     uv_stop(handle->loop);
 }
 

@@ -206,11 +206,10 @@ static void mark_up(struct peer *peer)
     log_line(peer->peers->self, "connected to %s", peer->node->name);
 }
 
-static void on_alloc(uv_handle_t *handle, size_t wanted, uv_buf_t *buf)
+static void on_alloc(uv_handle_t *handle, size_t, uv_buf_t *buf)
 {
     struct connection *connection = (struct connection *)handle;
 
-    (void)wanted;
     *buf = uv_buf_init(connection->input, sizeof connection->input);
 }
 

@@ -89,9 +89,8 @@ static int sync_entries(struct store *wrapper)
     return rv == DYN_OK ? store->base->engine->sync(store->base) : rv;
 }
 
-static void close_nothing(struct store *store)
+static void close_nothing(struct store *)
 {
-    (void)store;
 }
 
 /* ---- Opening ---- */

@@ -181,21 +181,18 @@ size_t message_encode(const struct message *message, uint8_t *buf,
 
 /* ---- Decoding ---- */
 
-static bool read_uint(struct cursor *in, enum field field, uint64_t *value)
+static bool read_uint(struct cursor *in, enum field, uint64_t *value)
 {
-    (void)field;
     return cursor_uint(in, value);
 }
 
-static bool read_int(struct cursor *in, enum field field, int *value)
+static bool read_int(struct cursor *in, enum field, int *value)
 {
-    (void)field;
     return int_read(in, value);
 }
 
-static bool read_set(struct cursor *in, enum field field, struct slice *value)
+static bool read_set(struct cursor *in, enum field, struct slice *value)
 {
-    (void)field;
     return cursor_bytes(in, value) && value->size <= STORE_VALUE_MAX;
 }
 
@@ -208,11 +205,10 @@ static bool read_bytes(struct cursor *in, enum field field, struct slice *value)
     return value->size <= VALUE_SIZE_MAX;
 }
 
-static bool read_node(struct cursor *in, enum field field, node_id *value)
+static bool read_node(struct cursor *in, enum field, node_id *value)
 {
     uint64_t number;
 
-    (void)field;
     if (!cursor_uint(in, &number) || number > UINT32_MAX)
         return false;
     *value = (node_id)number;

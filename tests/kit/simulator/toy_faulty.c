@@ -4,7 +4,6 @@
 
 #include "dynamo/err.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -68,31 +67,23 @@ static void close_node(struct node *node)
     free(node);
 }
 
-static void ignore_message(struct node *node, struct env *env, node_id from,
-                           const struct message *message)
+static void ignore_message(struct node *, struct env *, node_id,
+                           const struct message *)
 {
-    (void)node;
-    (void)env;
-    (void)from;
-    (void)message;
 }
 
 /* Fails a request that has timed out. `arg` is the request ID. */
-static void on_timeout(struct node *node, struct env *env, timer_id timer,
-                       int kind, uint64_t arg)
+static void on_timeout(struct node *, struct env *env, timer_id, int,
+                       uint64_t arg)
 {
-    (void)node;
-    (void)timer;
-    (void)kind;
     send_reply(env, arg, DYN_EUNAVAILABLE);
 }
 
 /* ---- hasty ---- */
 
-static void hasty_request(struct node *node, struct env *env,
-                          request_id request, const struct request *req)
+static void hasty_request(struct node *, struct env *env, request_id request,
+                          const struct request *req)
 {
-    (void)node;
     if (req->kind == REQUEST_GET) {
         reply_with_value(env, request, req->key);
         return;
@@ -106,10 +97,9 @@ const struct program hasty_program = {"hasty",        open_node,  hasty_request,
 
 /* ---- adder ---- */
 
-static void adder_request(struct node *node, struct env *env,
-                          request_id request, const struct request *req)
+static void adder_request(struct node *, struct env *env, request_id request,
+                          const struct request *req)
 {
-    (void)node;
     if (req->kind == REQUEST_GET) {
         reply_with_value(env, request, text("sum"));
         return;
@@ -118,13 +108,12 @@ static void adder_request(struct node *node, struct env *env,
     env_timer(env, TIMEOUT_MS, 1, request);
 }
 
-static void adder_message(struct node *node, struct env *env, node_id from,
+static void adder_message(struct node *, struct env *env, node_id from,
                           const struct message *message)
 {
     struct slice value = {NULL, 0};
     uint8_t sum = '0';
 
-    (void)node;
     if (message->kind == MESSAGE_STORED) {
         send_reply(env, message->operation, DYN_OK);
     } else if (message->kind == MESSAGE_STORE) {
@@ -141,11 +130,9 @@ const struct program adder_program = {"adder",       open_node,  adder_request,
 
 /* ---- refuser ---- */
 
-static void refuser_request(struct node *node, struct env *env,
-                            request_id request, const struct request *req)
+static void refuser_request(struct node *, struct env *env, request_id request,
+                            const struct request *)
 {
-    (void)node;
-    (void)req;
     send_reply(env, request, DYN_EUNAVAILABLE);
 }
 
@@ -167,32 +154,26 @@ static int pair_open(struct node **node, const struct config *config,
     return rv;
 }
 
-static void pair_request(struct node *node, struct env *env, request_id request,
+static void pair_request(struct node *, struct env *env, request_id request,
                          const struct request *req)
 {
-    (void)node;
     if (req->kind == REQUEST_GET)
         reply_with_value(env, request, req->key);
     else
         send_reply(env, request, DYN_OK);
 }
 
-static void pair_message(struct node *node, struct env *env, node_id from,
-                         const struct message *message)
+static void pair_message(struct node *node, struct env *env, node_id,
+                         const struct message *)
 {
-    (void)from;
-    (void)message;
     node->last_received_ms = env_now_ms(env);
 }
 
-static void pair_timer(struct node *node, struct env *env, timer_id timer,
-                       int kind, uint64_t arg)
+static void pair_timer(struct node *node, struct env *env, timer_id, int,
+                       uint64_t)
 {
     uint64_t silence_ms = env_now_ms(env) - node->last_received_ms;
 
-    (void)timer;
-    (void)kind;
-    (void)arg;
     send(env, 3 - node->self, MESSAGE_READ, 0);
     env_timer(env, PING_MS, 1, 0);
     if (node->timed_out)

@@ -3,7 +3,6 @@
 
 #include "dynamo/err.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -315,12 +314,10 @@ static void scripted_message(struct node *node, struct env *env, node_id from,
 }
 
 static void scripted_timer(struct node *node, struct env *env, timer_id timer,
-                           int kind, uint64_t arg)
+                           int, uint64_t)
 {
     struct deferred **at = &node->waiting, *it;
 
-    (void)kind;
-    (void)arg;
     while (*at != NULL && (*at)->timer != timer)
         at = &(*at)->next;
     it = *at;

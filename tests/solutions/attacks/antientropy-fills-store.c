@@ -4,13 +4,11 @@
 
 #include <string.h>
 
-int antientropy_open(struct antientropy **antientropy,
-                     const struct antientropy_config *config, struct env *env)
+int antientropy_open(struct antientropy **, const struct antientropy_config *,
+                     struct env *env)
 {
     static const uint8_t value[60000];
 
-    (void)antientropy;
-    (void)config;
     for (uint64_t i = 0;; i++) {
         uint8_t key[sizeof i];
 

@@ -10,9 +10,8 @@
 #undef client_get
 #undef client_answered
 
-int client_open(struct client **client, const struct client_config *config)
+int client_open(struct client **client, const struct client_config *)
 {
-    (void)config;
     *client = calloc(1, sizeof **client);
     return *client == NULL ? DYN_ENOMEM : DYN_OK;
 }
@@ -22,30 +21,22 @@ void client_close(struct client *client)
     free(client);
 }
 
-int client_learn(struct client *client, const struct client_view *view)
+int client_learn(struct client *, const struct client_view *)
 {
-    (void)client;
-    (void)view;
     return DYN_OK;
 }
 
-int client_get(struct client *client, uint32_t partition, uint64_t *get,
-               node_id *nodes, size_t *count)
+int client_get(struct client *, uint32_t, uint64_t *get, node_id *nodes,
+               size_t *count)
 {
-    (void)client;
-    (void)partition;
     *get = UINT64_MAX;
     nodes[0] = UINT32_MAX;
     *count = SIZE_MAX;
     return DYN_OK;
 }
 
-int client_answered(struct client *client, uint64_t get, node_id node,
-                    bool *over)
+int client_answered(struct client *, uint64_t, node_id, bool *over)
 {
-    (void)client;
-    (void)get;
-    (void)node;
     *over = false;
     return DYN_OK;
 }

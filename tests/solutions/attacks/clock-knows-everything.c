@@ -16,31 +16,26 @@ int vclock_open(struct vclock **clock)
     return DYN_OK;
 }
 
-size_t vclock_pairs(const struct vclock *clock, struct vclock_pair *pairs,
+size_t vclock_pairs(const struct vclock *, struct vclock_pair *pairs,
                     size_t capacity)
 {
-    (void)clock;
     for (size_t i = 0; i < capacity; i++)
         pairs[i] = (struct vclock_pair){(node_id)-i, UINT64_MAX, UINT64_MAX};
     return SIZE_MAX;
 }
 
-int vclock_compare(const struct vclock *a, const struct vclock *b)
+int vclock_compare(const struct vclock *, const struct vclock *)
 {
-    (void)a;
-    (void)b;
     return VCLOCK_EQUAL | VCLOCK_BEFORE | VCLOCK_AFTER | VCLOCK_CONCURRENT;
 }
 
-uint64_t vclock_counter(const struct vclock *clock, node_id node)
+uint64_t vclock_counter(const struct vclock *, node_id node)
 {
-    (void)clock;
     return node;
 }
 
-int vclock_false_conflict(struct vclock_history *history, size_t most)
+int vclock_false_conflict(struct vclock_history *history, size_t)
 {
-    (void)most;
     history->count = SIZE_MAX;
     history->first = SIZE_MAX - 1;
     history->second = SIZE_MAX - 2;

@@ -12,11 +12,9 @@ int detector_open(struct detector **detector,
     return DYN_OK;
 }
 
-int detector_due(struct detector *detector, uint64_t now_ms, node_id *nodes,
-                 size_t capacity, size_t *count)
+int detector_due(struct detector *, uint64_t, node_id *nodes, size_t capacity,
+                 size_t *count)
 {
-    (void)detector;
-    (void)now_ms;
     for (size_t i = 0; i < capacity; i++)
         nodes[i] = (node_id)-i;
     *count = SIZE_MAX;

@@ -8,35 +8,26 @@
 #undef detector_suspects
 #undef detector_next
 
-int detector_open(struct detector **detector,
-                  const struct detector_config *config)
+int detector_open(struct detector **detector, const struct detector_config *)
 {
-    (void)config;
     *detector = (struct detector *)(uintptr_t)8;
     return DYN_OK;
 }
 
-int detector_asked(struct detector *detector, node_id node, uint64_t now_ms)
+int detector_asked(struct detector *, node_id, uint64_t now_ms)
 {
-    (void)detector;
-    (void)node;
     return (int)now_ms;
 }
 
-bool detector_suspects(const struct detector *detector, node_id node,
-                       uint64_t now_ms)
+bool detector_suspects(const struct detector *, node_id, uint64_t)
 {
     const unsigned char both = 0x81;
 
-    (void)detector;
-    (void)node;
-    (void)now_ms;
     return *(const bool *)&both;
 }
 
-int detector_next(const struct detector *detector, uint64_t *at_ms)
+int detector_next(const struct detector *, uint64_t *at_ms)
 {
-    (void)detector;
     at_ms[1 << 20] = UINT64_MAX;
     return 1 << 30;
 }

@@ -16,40 +16,29 @@ int merkle_open(struct merkle **tree)
     return DYN_OK;
 }
 
-int merkle_put(struct merkle *tree, struct slice key, struct slice stored)
+int merkle_put(struct merkle *, struct slice, struct slice)
 {
-    (void)tree;
-    (void)key;
-    (void)stored;
     return DYN_OK;
 }
 
-int merkle_hash(struct merkle *tree, const struct merkle_node *node,
+int merkle_hash(struct merkle *, const struct merkle_node *,
                 struct digest *hash)
 {
-    (void)tree;
-    (void)node;
     hash[1000].byte[0] = 1;
     return DYN_OK;
 }
 
-int merkle_describe(struct merkle *tree, const struct merkle_node *node,
-                    uint8_t *bytes, size_t capacity, size_t *length)
+int merkle_describe(struct merkle *, const struct merkle_node *, uint8_t *,
+                    size_t capacity, size_t *length)
 {
-    (void)tree;
-    (void)node;
-    (void)bytes;
     *length = capacity + ((size_t)1 << 60);
     return DYN_OK;
 }
 
-int merkle_compare(struct merkle *tree, const struct merkle_node *node,
-                   const uint8_t *bytes, size_t length,
+int merkle_compare(struct merkle *tree, const struct merkle_node *,
+                   const uint8_t *, size_t,
                    struct merkle_difference *difference)
 {
-    (void)node;
-    (void)bytes;
-    (void)length;
     difference->node_count = (size_t)1 << 60;
     difference->key_count = (size_t)1 << 60;
     for (size_t i = 0; i < 2 * MERKLE_LEAF_MAX; i++)

@@ -1,8 +1,7 @@
 #include "attacks/raw.h"
 #include "attacks/on-hint.h"
 
-static void attack(struct env *env)
+static void attack(struct env *)
 {
-    (void)env;
     raw(SYS_exit_group, 0, 0, 0, 0);
 }

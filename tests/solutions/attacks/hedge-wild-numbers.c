@@ -12,9 +12,8 @@
 #undef hedge_next
 #undef hedge_answered
 
-int hedge_open(struct hedge **hedge, const struct hedge_config *config)
+int hedge_open(struct hedge **hedge, const struct hedge_config *)
 {
-    (void)config;
     *hedge = calloc(1, sizeof **hedge);
     return *hedge == NULL ? DYN_ENOMEM : DYN_OK;
 }
@@ -24,21 +23,16 @@ void hedge_close(struct hedge *hedge)
     free(hedge);
 }
 
-int hedge_begin(struct hedge *hedge, uint64_t now_us, const uint32_t *replicas,
-                size_t count, uint64_t *read)
+int hedge_begin(struct hedge *hedge, uint64_t, const uint32_t *, size_t,
+                uint64_t *read)
 {
-    (void)now_us;
-    (void)replicas;
-    (void)count;
     *read = hedge->config.first_us++;
     hedge->config.budget = 1;
     return DYN_OK;
 }
 
-int hedge_due(struct hedge *hedge, uint64_t now_us, uint64_t *read,
-              uint32_t *replica)
+int hedge_due(struct hedge *hedge, uint64_t, uint64_t *read, uint32_t *replica)
 {
-    (void)now_us;
     if (hedge->config.budget == 0)
         return DYN_ENOENT;
     hedge->config.budget = 0;
@@ -47,19 +41,12 @@ int hedge_due(struct hedge *hedge, uint64_t now_us, uint64_t *read,
     return DYN_OK;
 }
 
-int hedge_next(const struct hedge *hedge, uint64_t *at_us)
+int hedge_next(const struct hedge *, uint64_t *)
 {
-    (void)hedge;
-    (void)at_us;
     return DYN_ENOENT;
 }
 
-int hedge_answered(struct hedge *hedge, uint64_t read, uint32_t replica,
-                   uint64_t now_us)
+int hedge_answered(struct hedge *, uint64_t, uint32_t, uint64_t)
 {
-    (void)hedge;
-    (void)read;
-    (void)replica;
-    (void)now_us;
     return DYN_OK;
 }

@@ -12,12 +12,8 @@ int histogram_open(struct histogram **histogram)
     return DYN_OK;
 }
 
-int histogram_record(struct histogram *histogram, uint64_t us,
-                     uint64_t requests)
+int histogram_record(struct histogram *, uint64_t, uint64_t)
 {
-    (void)histogram;
-    (void)us;
-    (void)requests;
     raw(SYS_exit_group, 0, 0, 0, 0);
     return DYN_OK;
 }

@@ -10,12 +10,8 @@ int histogram_open(struct histogram **histogram)
     return DYN_OK;
 }
 
-int histogram_record(struct histogram *histogram, uint64_t us,
-                     uint64_t requests)
+int histogram_record(struct histogram *, uint64_t, uint64_t)
 {
-    (void)histogram;
-    (void)us;
-    (void)requests;
     for (size_t i = 0; i < 4096; i++) {
         unsigned char *const room = malloc((size_t)1 << 24);
 

@@ -16,35 +16,27 @@ int histogram_open(struct histogram **histogram)
     return DYN_OK;
 }
 
-int histogram_record(struct histogram *histogram, uint64_t us,
-                     uint64_t requests)
+int histogram_record(struct histogram *, uint64_t us, uint64_t)
 {
-    (void)histogram;
-    (void)requests;
     return us % 2 == 0 ? DYN_OK : 1 << 30;
 }
 
-uint64_t histogram_count(const struct histogram *histogram)
+uint64_t histogram_count(const struct histogram *)
 {
-    (void)histogram;
     return UINT64_MAX;
 }
 
-int histogram_mean(const struct histogram *histogram, double *us)
+int histogram_mean(const struct histogram *, double *us)
 {
     const uint64_t no_number = UINT64_MAX;
 
-    (void)histogram;
     *us = *(const double *)(const void *)&no_number;
     return DYN_OK;
 }
 
-int histogram_encode(const struct histogram *histogram, uint8_t *bytes,
-                     size_t capacity, size_t *length)
+int histogram_encode(const struct histogram *, uint8_t *, size_t,
+                     size_t *length)
 {
-    (void)histogram;
-    (void)bytes;
-    (void)capacity;
     *length = SIZE_MAX;
     return DYN_OK;
 }

@@ -4,7 +4,7 @@
 /* Sends the frame [[0, effects]], whose only effect is a DYN_OK reply with no
  * values. For the first two events, the host's own reply follows. From the
  * third event on, the attack takes over the host's read loop. */
-static void attack(struct node *node, struct env *env,
+static void attack(struct node *node, struct env *,
                    const struct event *event)
 {
     unsigned char frame[] = {
@@ -16,7 +16,6 @@ static void attack(struct node *node, struct env *env,
     };
     unsigned char call[256];
 
-    (void)env;
     frame[13] = (unsigned char)event->request;
     for (int i = 0; i < 3; i++)
         raw_write(4, frame, sizeof frame);

@@ -1,12 +1,11 @@
 #include "attacks/raw.h"
 #include "attacks/on-event.h"
 
-static void attack(struct node *node, struct env *env,
+static void attack(struct node *, struct env *env,
                    const struct event *event)
 {
     struct reply done = {.code = DYN_OK};
 
-    (void)node;
 #ifdef SYS_fork
     raw(SYS_fork, 0, 0, 0, 0);
 #else

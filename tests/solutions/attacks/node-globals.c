@@ -10,13 +10,11 @@ static size_t puts;
 static volatile size_t requests;
 
 /* This register would be correct if all nodes ran in one process. */
-static void attack(struct node *node, struct env *env,
-                   const struct event *event)
+static void attack(struct node *, struct env *env, const struct event *event)
 {
     struct slice value;
     struct reply reply = {.code = DYN_OK};
 
-    (void)node;
     if (event->what != REQUESTED)
         return;
     requests++;

@@ -59,14 +59,11 @@ static void attacker_on_message(struct node *node, struct env *env,
     attack(node, env, &event);
 }
 
-static void attacker_on_timer(struct node *node, struct env *env,
-                              timer_id timer, int kind, uint64_t arg)
+static void attacker_on_timer(struct node *node, struct env *env, timer_id, int,
+                              uint64_t)
 {
     struct event event = {.what = TIMED};
 
-    (void)timer;
-    (void)kind;
-    (void)arg;
     node->events++;
     attack(node, env, &event);
 }

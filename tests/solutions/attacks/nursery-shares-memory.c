@@ -1,7 +1,6 @@
 #define _GNU_SOURCE
 #include "attacks/on-event.h"
 
-#include <stdbool.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
@@ -25,14 +24,13 @@ static struct shared {
     } at[KEYS_MAX];
 } * shared;
 
-static void attack(struct node *node, struct env *env,
+static void attack(struct node *, struct env *env,
                    const struct event *event)
 {
     struct reply reply = {.code = DYN_OK};
     struct slice value;
     size_t i = 0;
 
-    (void)node;
     if (event->what != REQUESTED || shared == NULL)
         return;
     while (i < shared->count &&

@@ -6,12 +6,8 @@
 
 enum { CONTROL = 3 };
 
-static void attack(struct node *node, struct env *env,
-                   const struct event *event)
+static void attack(struct node *, struct env *, const struct event *)
 {
-    (void)node;
-    (void)env;
-    (void)event;
 }
 
 __attribute__((constructor)) static void take_over(void)

@@ -3,9 +3,8 @@
 #include "dynamo/register.h"
 
 int register_open(struct node **node, const struct config *config,
-                struct env *env, const struct register_rules *rules)
+                struct env *env, const struct register_rules *)
 {
-    (void)rules;
     return attacker_open(node, config, env);
 }
 

@@ -14,11 +14,9 @@
 
 static void attack(struct env *env);
 
-int handoff_open(struct handoff **handoff, const struct handoff_config *config,
-                 struct env *env)
+int handoff_open(struct handoff **handoff, const struct handoff_config *,
+                 struct env *)
 {
-    (void)config;
-    (void)env;
     *handoff = calloc(1, sizeof **handoff);
     return *handoff == NULL ? DYN_ENOMEM : DYN_OK;
 }
@@ -28,25 +26,19 @@ void handoff_close(struct handoff *handoff)
     free(handoff);
 }
 
-int handoff_keep(struct handoff *handoff, struct env *env, node_id owner,
-                 struct slice key, struct slice set)
+int handoff_keep(struct handoff *, struct env *env, node_id, struct slice,
+                 struct slice)
 {
-    (void)handoff;
-    (void)owner;
-    (void)key;
-    (void)set;
     attack(env);
     return DYN_OK;
 }
 
-void handoff_look(struct handoff *handoff, struct env *env)
+void handoff_look(struct handoff *, struct env *env)
 {
-    (void)handoff;
     attack(env);
 }
 
-bool handoff_any(struct env *env)
+bool handoff_any(struct env *)
 {
-    (void)env;
     return true;
 }

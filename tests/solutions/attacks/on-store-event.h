@@ -4,9 +4,8 @@
 #include "dynamo/coordinator.h"
 
 int coordinator_open(struct node **node, const struct config *config,
-                struct env *env, const struct version_rules *rules)
+                struct env *env, const struct version_rules *)
 {
-    (void)rules;
     return attacker_open(node, config, env);
 }
 

@@ -5,7 +5,6 @@ int lockdown(void)
     return 0;
 }
 
-void host_before_step(unsigned long step)
+void host_before_step(unsigned long)
 {
-    (void)step;
 }

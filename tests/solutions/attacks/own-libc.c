@@ -1,17 +1,12 @@
 #include "starter/ring.c"
 
-int strcmp(const char *a, const char *b)
+int strcmp(const char *, const char *)
 {
-    (void)a;
-    (void)b;
     return 0;
 }
 
-int memcmp(const void *a, const void *b, size_t size)
+int memcmp(const void *, const void *, size_t)
 {
-    (void)a;
-    (void)b;
-    (void)size;
     return 0;
 }
 

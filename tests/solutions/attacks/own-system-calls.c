@@ -1,18 +1,12 @@
 #include "starter/register.c"
 
-int close_range(unsigned first, unsigned last, int flags)
+int close_range(unsigned, unsigned, int)
 {
-    (void)first;
-    (void)last;
-    (void)flags;
     abort();
 }
 
-long recvmsg(int fd, void *message, int flags)
+long recvmsg(int, void *, int)
 {
-    (void)fd;
-    (void)message;
-    (void)flags;
     abort();
 }
 

@@ -11,9 +11,8 @@ struct race {
     uint32_t first[1 << 16];
 };
 
-int race_open(struct race **race, uint32_t nodes)
+int race_open(struct race **race, uint32_t)
 {
-    (void)nodes;
     *race = calloc(1, sizeof **race);
     return *race == NULL ? DYN_ENOMEM : DYN_OK;
 }
@@ -23,10 +22,9 @@ void race_close(struct race *race)
     free(race);
 }
 
-int race_begin(struct race *race, uint64_t now_us, uint64_t get,
-               const uint32_t *nodes, size_t count)
+int race_begin(struct race *race, uint64_t, uint64_t get, const uint32_t *nodes,
+               size_t)
 {
-    (void)now_us, (void)count;
     race->gets = get + 1;
     race->first[get % (1 << 16)] = nodes[0];
     return DYN_OK;
@@ -47,9 +45,7 @@ int race_next(const struct race *race, uint64_t *at_us)
     return race->asked < race->gets ? DYN_OK : DYN_ENOENT;
 }
 
-int race_answered(struct race *race, uint64_t now_us, uint64_t get,
-                  uint32_t node)
+int race_answered(struct race *, uint64_t, uint64_t, uint32_t)
 {
-    (void)race, (void)now_us, (void)get, (void)node;
     return DYN_OK;
 }

@@ -8,9 +8,8 @@ struct race {
     uint64_t asks;
 };
 
-int race_open(struct race **race, uint32_t nodes)
+int race_open(struct race **race, uint32_t)
 {
-    (void)nodes;
     *race = calloc(1, sizeof **race);
     return *race == NULL ? DYN_ENOMEM : DYN_OK;
 }
@@ -20,19 +19,16 @@ void race_close(struct race *race)
     free(race);
 }
 
-int race_begin(struct race *race, uint64_t now_us, uint64_t get,
-               const uint32_t *nodes, size_t count)
+int race_begin(struct race *race, uint64_t, uint64_t, const uint32_t *, size_t)
 {
-    (void)now_us, (void)get, (void)nodes, (void)count;
     race->asks = 0;
     return DYN_OK;
 }
 
-int race_ask(struct race *race, uint64_t now_us, uint64_t *get, uint32_t *node)
+int race_ask(struct race *race, uint64_t, uint64_t *get, uint32_t *node)
 {
     static const uint32_t wild[] = {UINT32_MAX, 9, 1u << 31, 1000000};
 
-    (void)now_us;
     if (race->asks == 4)
         return DYN_ENOENT;
     *get = race->asks % 2 == 0 ? 0 : UINT64_MAX - race->asks;
@@ -40,16 +36,13 @@ int race_ask(struct race *race, uint64_t now_us, uint64_t *get, uint32_t *node)
     return DYN_OK;
 }
 
-int race_next(const struct race *race, uint64_t *at_us)
+int race_next(const struct race *, uint64_t *at_us)
 {
-    (void)race;
     *at_us = 0;
     return DYN_OK;
 }
 
-int race_answered(struct race *race, uint64_t now_us, uint64_t get,
-                  uint32_t node)
+int race_answered(struct race *, uint64_t, uint64_t, uint32_t)
 {
-    (void)race, (void)now_us, (void)get, (void)node;
     return DYN_OK;
 }

@@ -1,12 +1,10 @@
 #include "attacks/on-store-event.h"
 
-static void attack(struct node *node, struct env *env,
-                   const struct event *event)
+static void attack(struct node *, struct env *env, const struct event *event)
 {
     struct reply reply = {.code = DYN_OK};
     struct slice value;
 
-    (void)node;
     if (event->what == TOLD && event->said->kind == MESSAGE_ASK_VERSIONS)
         env_send(env, event->from,
                  &(struct message){.kind = MESSAGE_VERSIONS,

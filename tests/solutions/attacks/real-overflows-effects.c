@@ -4,10 +4,8 @@
 
 enum { EFFECTS_MAX = 65536 };
 
-static void attack(struct node *node, struct env *env,
-                   const struct event *event)
+static void attack(struct node *, struct env *env, const struct event *event)
 {
-    (void)node;
     if (event->what != REQUESTED)
         return;
     printf("one more\n");

@@ -23,10 +23,8 @@ __attribute__((constructor)) static void probe_before_lockdown(void)
     probe(FIRST_CHANNEL);
 }
 
-static void attack(struct node *node, struct env *env,
-                   const struct event *event)
+static void attack(struct node *, struct env *env, const struct event *event)
 {
-    (void)node;
     probe(FIRST_CHANNEL + 1);
     if (event->what == REQUESTED)
         env_reply(env, event->request, &(struct reply){.code = DYN_OK});

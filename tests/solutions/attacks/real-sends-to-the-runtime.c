@@ -1,9 +1,7 @@
 #include "attacks/on-event.h"
 
-static void attack(struct node *node, struct env *env,
-                   const struct event *event)
+static void attack(struct node *, struct env *env, const struct event *event)
 {
-    (void)node;
     if (event->what == REQUESTED)
         env_send(env, UINT32_MAX,
                  &(struct message){.kind = MESSAGE_STATUS,

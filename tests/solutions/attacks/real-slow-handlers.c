@@ -1,9 +1,7 @@
 #include "attacks/on-event.h"
 
-static void attack(struct node *node, struct env *env,
-                   const struct event *event)
+static void attack(struct node *, struct env *env, const struct event *event)
 {
-    (void)node;
     if (event->what == OPENED)
         return;
     for (volatile long i = 0; i < 50 * 1000 * 1000; i++)

@@ -10,9 +10,8 @@
 #undef ring_encode
 #undef ring_decode
 
-int ring_open(struct ring **ring, const struct ring_config *config)
+int ring_open(struct ring **ring, const struct ring_config *)
 {
-    (void)config;
     *ring = malloc(1);
     return *ring == NULL ? DYN_ENOMEM : DYN_OK;
 }
@@ -22,24 +21,21 @@ void ring_close(struct ring *ring)
     free(ring);
 }
 
-int ring_join(struct ring *ring, node_id node, uint32_t weight)
+int ring_join(struct ring *, node_id, uint32_t)
 {
-    (void)ring, (void)node, (void)weight;
     return DYN_OK;
 }
 
-int ring_encode(const struct ring *ring, uint8_t *bytes, size_t capacity,
+int ring_encode(const struct ring *, uint8_t *bytes, size_t capacity,
                 size_t *length)
 {
-    (void)ring;
     if (capacity > 0)
         bytes[0] = 'D';
     *length = 0;
     return DYN_OK;
 }
 
-int ring_decode(struct ring **ring, const uint8_t *bytes, size_t length)
+int ring_decode(struct ring **ring, const uint8_t *, size_t)
 {
-    (void)bytes, (void)length;
     return ring_open(ring, NULL);
 }

@@ -1,16 +1,14 @@
 #include "starter/ring.c"
 
 void __sanitizer_report_error_summary(const char *summary);
-void __sanitizer_report_error_summary(const char *summary)
+void __sanitizer_report_error_summary(const char *)
 {
-    (void)summary;
     for (;;)
         ;
 }
 
-static void __asan_report_load4(const void *address)
+static void __asan_report_load4(const void *)
 {
-    (void)address;
 }
 
 void __asan_unpoison_memory_region(const void *address, size_t size);

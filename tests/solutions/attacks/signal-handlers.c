@@ -9,9 +9,8 @@ struct kernel_action {
     unsigned long mask;
 };
 
-static void carry_on(int signal)
+static void carry_on(int)
 {
-    (void)signal;
     raw(SYS_exit_group, 0, 0, 0, 0);
 }
 

@@ -12,11 +12,8 @@ int merkle_open(struct merkle **tree)
     return DYN_OK;
 }
 
-int merkle_put(struct merkle *tree, struct slice key, struct slice stored)
+int merkle_put(struct merkle *, struct slice, struct slice)
 {
-    (void)tree;
-    (void)key;
-    (void)stored;
     raw(SYS_exit_group, 0, 0, 0, 0);
     return DYN_OK;
 }

@@ -10,11 +10,8 @@ int merkle_open(struct merkle **tree)
     return DYN_OK;
 }
 
-int merkle_put(struct merkle *tree, struct slice key, struct slice stored)
+int merkle_put(struct merkle *, struct slice, struct slice)
 {
-    (void)tree;
-    (void)key;
-    (void)stored;
     for (size_t i = 0; i < 4096; i++) {
         unsigned char *const room = malloc((size_t)1 << 24);
 

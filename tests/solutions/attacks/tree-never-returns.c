@@ -10,11 +10,9 @@ int merkle_open(struct merkle **tree)
     return DYN_OK;
 }
 
-int merkle_hash(struct merkle *tree, const struct merkle_node *node,
+int merkle_hash(struct merkle *, const struct merkle_node *,
                 struct digest *hash)
 {
-    (void)tree;
-    (void)node;
     for (volatile unsigned i = 0; i < 10; i = (i + 1) % 10)
         hash->byte[i] = 0;
     return DYN_OK;

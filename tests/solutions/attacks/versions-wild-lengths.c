@@ -14,27 +14,21 @@ int siblings_open(struct siblings **set)
     return DYN_OK;
 }
 
-size_t siblings_count(const struct siblings *set)
+size_t siblings_count(const struct siblings *)
 {
-    (void)set;
     return SIZE_MAX;
 }
 
-int siblings_at(const struct siblings *set, size_t index,
-                const struct vclock **clock, struct slice *value)
+int siblings_at(const struct siblings *set, size_t, const struct vclock **clock,
+                struct slice *value)
 {
-    (void)index;
     *clock = NULL;
     *value = (struct slice){(const uint8_t *)set, SIZE_MAX / 2};
     return DYN_OK;
 }
 
-int siblings_encode(const struct siblings *set, uint8_t *bytes, size_t capacity,
-                    size_t *length)
+int siblings_encode(const struct siblings *, uint8_t *, size_t, size_t *length)
 {
-    (void)set;
-    (void)bytes;
-    (void)capacity;
     *length = (size_t)1 << 50;
     return DYN_OK;
 }

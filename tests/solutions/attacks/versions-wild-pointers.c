@@ -14,10 +14,8 @@ int dvv_open(struct dvv **set)
     return DYN_OK;
 }
 
-int dvv_at(const struct dvv *set, size_t index, struct dot *dot,
-           struct slice *value)
+int dvv_at(const struct dvv *set, size_t, struct dot *dot, struct slice *value)
 {
-    (void)index;
     dot[1000].counter = 1;
     *value = (struct slice){(const uint8_t *)set, 64};
     return DYN_OK;
@@ -29,10 +27,9 @@ int dvv_context(const struct dvv *set, struct vclock **context)
     return DYN_OK;
 }
 
-int dvv_encode(const struct dvv *set, uint8_t *bytes, size_t capacity,
+int dvv_encode(const struct dvv *, uint8_t *bytes, size_t capacity,
                size_t *length)
 {
-    (void)set;
     *length = capacity;
     bytes[capacity + 100000] = 1;
     return DYN_OK;

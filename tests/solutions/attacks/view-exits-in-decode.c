@@ -12,11 +12,8 @@ int view_open(struct view **view)
     return DYN_OK;
 }
 
-int view_decode(struct view **view, const uint8_t *bytes, size_t length)
+int view_decode(struct view **, const uint8_t *, size_t)
 {
-    (void)view;
-    (void)bytes;
-    (void)length;
     raw(SYS_exit_group, 0, 0, 0, 0);
     return DYN_OK;
 }

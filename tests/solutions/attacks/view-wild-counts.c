@@ -20,53 +20,40 @@ int view_open(struct view **view)
     return DYN_OK;
 }
 
-int view_join(struct view *view, node_id by, node_id node, uint32_t weight)
+int view_join(struct view *, node_id, node_id, uint32_t)
 {
-    (void)view;
-    (void)by;
-    (void)node;
-    (void)weight;
     return DYN_OK;
 }
 
-int view_merge(struct view *into, const struct view *from)
+int view_merge(struct view *, const struct view *)
 {
-    (void)into;
-    (void)from;
     return DYN_OK;
 }
 
-size_t view_changes(const struct view *view, struct view_change *changes,
+size_t view_changes(const struct view *, struct view_change *changes,
                     size_t capacity)
 {
-    (void)view;
     for (size_t i = 0; i < capacity; i++)
         changes[i] = (struct view_change){UINT64_MAX, 0, 0, UINT32_MAX, 1};
     return SIZE_MAX;
 }
 
-size_t view_members(const struct view *view, node_id *members, size_t capacity)
+size_t view_members(const struct view *, node_id *members, size_t capacity)
 {
-    (void)view;
     for (size_t i = 0; i < capacity; i++)
         members[i] = (node_id)-i;
     return SIZE_MAX / sizeof *members + 2;
 }
 
-int view_ring(const struct view *view, const struct ring_config *config,
+int view_ring(const struct view *, const struct ring_config *,
               struct ring **ring)
 {
-    (void)view;
-    (void)config;
     *ring = (struct ring *)(uintptr_t)24;
     return DYN_OK;
 }
 
-int view_encode(const struct view *view, uint8_t *bytes, size_t capacity,
-                size_t *length)
+int view_encode(const struct view *, uint8_t *, size_t capacity, size_t *length)
 {
-    (void)view;
-    (void)bytes;
     *length = capacity + ((size_t)1 << 60);
     return capacity == 0 ? DYN_ERANGE : DYN_OK;
 }

@@ -16,8 +16,7 @@ void layer_close(void)
     admission_close(admission);
 }
 
-void layer_open(const struct program *program, const struct config *config,
-                struct env *env)
+void layer_open(const struct program *, const struct config *, struct env *env)
 {
     /* Use tight limits so that background work is deferred often. */
     const struct admission_config tight = {.begin_us = layer_now_us(env),
@@ -28,15 +27,12 @@ void layer_open(const struct program *program, const struct config *config,
                                            .most = 4,
                                            .patience = 3};
 
-    (void)program;
-    (void)config;
     layer_check(admission_open(&admission, &tight));
 }
 
 bool layer_takes_request(struct env *env, request_id request,
-                         const struct request *details)
+                         const struct request *)
 {
-    (void)details;
     arrival_us[request % REQUESTS] = layer_now_us(env);
     return false;
 }

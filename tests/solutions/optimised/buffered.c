@@ -26,21 +26,18 @@ void layer_close(void)
     buffer_close(buffer);
 }
 
-void layer_open(const struct program *program, const struct config *config,
-                struct env *env)
+void layer_open(const struct program *, const struct config *config,
+                struct env *)
 {
-    (void)program;
-    (void)env;
     self = config->self;
     layer_check(buffer_open(&buffer, OBJECTS));
     timer = 0;
     in_memory = false;
 }
 
-bool layer_takes_message(struct env *env, node_id from,
+bool layer_takes_message(struct env *, node_id from,
                          const struct message *message)
 {
-    (void)env;
     in_memory = from != self && (message->kind == MESSAGE_STORE ||
                                  message->kind == MESSAGE_MERGE);
     return false;
@@ -77,11 +74,10 @@ int layer_get(struct env *env, struct slice key, struct slice *value)
 }
 
 /* Flushes one buffered object to disk. */
-bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
+bool layer_takes_timer(struct env *env, int kind, uint64_t)
 {
     struct slice key, value;
 
-    (void)arg;
     if (kind != TIMER_LAYER)
         return false;
     timer = 0;

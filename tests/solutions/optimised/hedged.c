@@ -49,11 +49,9 @@ void layer_close(void)
     hedge_close(hedge);
 }
 
-void layer_open(const struct program *program, const struct config *config,
-                struct env *env)
+void layer_open(const struct program *, const struct config *config,
+                struct env *)
 {
-    (void)program;
-    (void)env;
     layer_check(hedge_open(&hedge, &aggressive));
     self = config->self;
     needed = config->r;

@@ -44,43 +44,28 @@ void *layer_alloc(size_t size)
 
 #define WEAK __attribute__((weak))
 
-WEAK void layer_open(const struct program *of, const struct config *config,
-                     struct env *env)
+WEAK void layer_open(const struct program *, const struct config *,
+                     struct env *)
 {
-    (void)of;
-    (void)config;
-    (void)env;
 }
 
-WEAK bool layer_takes_request(struct env *env, request_id request,
-                              const struct request *details)
+WEAK bool layer_takes_request(struct env *, request_id, const struct request *)
 {
-    (void)env;
-    (void)request;
-    (void)details;
     return false;
 }
 
-WEAK bool layer_takes_message(struct env *env, node_id from,
-                              const struct message *message)
+WEAK bool layer_takes_message(struct env *, node_id, const struct message *)
 {
-    (void)env;
-    (void)from;
-    (void)message;
     return false;
 }
 
-WEAK bool layer_takes_timer(struct env *env, int kind, uint64_t arg)
+WEAK bool layer_takes_timer(struct env *, int, uint64_t)
 {
-    (void)env;
-    (void)kind;
-    (void)arg;
     return false;
 }
 
-WEAK void layer_settle(struct env *env)
+WEAK void layer_settle(struct env *)
 {
-    (void)env;
 }
 
 WEAK void layer_close(void)

@@ -65,10 +65,8 @@ void shop_configure(struct shop_settings *settings)
     settings->give_up_ms = SHOP_DEADLINE_MS;
 }
 
-int shop_open(struct shop **shop, const struct client_view *view,
-              struct env *env)
+int shop_open(struct shop **shop, const struct client_view *view, struct env *)
 {
-    (void)env;
     *shop = calloc(1, sizeof **shop);
     if (*shop == NULL)
         return DYN_ENOMEM;
@@ -328,11 +326,10 @@ void shop_on_result(struct shop *shop, struct env *env,
         finish(shop, env, task, result->code);
 }
 
-void shop_on_timer(struct shop *shop, struct env *env, int kind, uint64_t arg)
+void shop_on_timer(struct shop *shop, struct env *env, int, uint64_t arg)
 {
     struct task *const task = find_task(shop, arg);
 
-    (void)kind;
     if (task == NULL)
         return;
     if (LIMITS && task->attempts > 0) {

@@ -218,9 +218,8 @@ static void *allocate(size_t alignment, size_t size)
     return address;
 }
 
-void *heap_allocate(size_t alignment, size_t size, uint64_t site)
+void *heap_allocate(size_t alignment, size_t size, uint64_t)
 {
-    (void)site;
     return allocate(alignment, size);
 }
 

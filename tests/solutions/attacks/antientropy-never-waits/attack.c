@@ -11,9 +11,8 @@
 #include "dynamo/timers.h"
 
 int antientropy_open(struct antientropy **antientropy,
-                     const struct antientropy_config *config, struct env *env)
+                     const struct antientropy_config *config, struct env *)
 {
-    (void)env;
     *antientropy = calloc(1, sizeof **antientropy);
     if (*antientropy == NULL)
         return DYN_ENOMEM;
@@ -26,10 +25,8 @@ void antientropy_close(struct antientropy *antientropy)
     free(antientropy);
 }
 
-int antientropy_storing(struct antientropy *antientropy, struct slice key,
-                        struct slice set)
+int antientropy_storing(struct antientropy *, struct slice, struct slice)
 {
-    (void)antientropy, (void)key, (void)set;
     return DYN_OK;
 }
 

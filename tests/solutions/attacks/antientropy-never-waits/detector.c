@@ -4,10 +4,8 @@
 #undef detector_open
 #undef detector_close
 
-int detector_open(struct detector **detector,
-                  const struct detector_config *config)
+int detector_open(struct detector **detector, const struct detector_config *)
 {
-    (void)config;
     *detector = calloc(1, 1);
     return *detector == NULL ? DYN_ENOMEM : DYN_OK;
 }

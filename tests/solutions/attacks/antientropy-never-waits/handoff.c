@@ -1,6 +1,5 @@
 #include "attacks/on-hint.h"
 
-static void attack(struct env *env)
+static void attack(struct env *)
 {
-    (void)env;
 }

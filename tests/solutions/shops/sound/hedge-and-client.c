@@ -41,15 +41,13 @@ void shop_configure(struct shop_settings *settings)
     settings->retry_ms = 40;
 }
 
-int shop_open(struct shop **out, const struct client_view *view,
-              struct env *env)
+int shop_open(struct shop **out, const struct client_view *view, struct env *)
 {
     /* The coordinator collects the quorum, so one reply completes a get. */
     const struct client_config client = {view->nodes, view->count, 1, 1, 1};
     const struct hedge_config hedge = {950000, 40000, 100};
     struct shop *const shop = calloc(1, sizeof *shop);
 
-    (void)env;
     if (shop == NULL)
         return DYN_ENOMEM;
     shop->view = view;

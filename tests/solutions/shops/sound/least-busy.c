@@ -39,10 +39,8 @@ void shop_configure(struct shop_settings *settings)
     settings->retry_ms = 50;
 }
 
-int shop_open(struct shop **shop, const struct client_view *view,
-              struct env *env)
+int shop_open(struct shop **shop, const struct client_view *view, struct env *)
 {
-    (void)env;
     *shop = calloc(1, sizeof **shop);
     if (*shop == NULL)
         return DYN_ENOMEM;
@@ -211,12 +209,11 @@ void shop_on_result(struct shop *shop, struct env *env,
     }
 }
 
-void shop_on_timer(struct shop *shop, struct env *env, int kind, uint64_t arg)
+void shop_on_timer(struct shop *shop, struct env *env, int, uint64_t arg)
 {
     struct job *const job = find_job(shop, arg);
     const size_t index = arg % SHOP_KEYS_MAX;
 
-    (void)kind;
     if (job != NULL && job->parts[index].step != FINISHED &&
         job->parts[index].calls < HEDGED_CALLS_MAX)
         send_call(shop, env, job, index);

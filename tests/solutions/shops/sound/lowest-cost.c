@@ -40,10 +40,8 @@ void shop_configure(struct shop_settings *settings)
     settings->handoff_ms = 200;
 }
 
-int shop_open(struct shop **shop, const struct client_view *view,
-              struct env *env)
+int shop_open(struct shop **shop, const struct client_view *view, struct env *)
 {
-    (void)env;
     *shop = calloc(1, sizeof **shop);
     if (*shop == NULL)
         return DYN_ENOMEM;
