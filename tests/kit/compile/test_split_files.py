@@ -210,7 +210,7 @@ def test_names_may_have_letters_outside_ascii(workspace: Workspace) -> None:
     workspace.write(
         ring=REST + CALLS + "int zwölf(void);\nint helper(void) { return zwölf(); }\n",
         ring_part="static int größen[] = {1, 2};\n"
-        "inline int übrig(void) { return 0; }\n"
+        "static inline int übrig(void) { return 0; }\n"
         "int später(void);\nint unused(void) { return später(); }\n"
         "int zwölf(void) { return größen[übrig()]; }\n",
     )
