@@ -153,11 +153,11 @@ class Workspace:
         paths = (self.solution / f"{module}.c", compiled)
         return next((path for path in paths if path.is_file()), None)
 
-    def run(self, script: Path, *words: str | Path) -> list[str]:
+    def run(self, script: Path, *words: str | Path, **variables: str) -> list[str]:
         """Runs a shell script, and returns the lines that it prints."""
         done = subprocess.run(
             ["sh", script, *words],
-            env=os.environ | {"PROVIDED": str(self.provided)},
+            env=os.environ | {"PROVIDED": str(self.provided)} | variables,
             capture_output=True,
             text=True,
             errors="replace",
