@@ -77,7 +77,7 @@ def _check_lab(
         for each in download
     ]
     trials = _build(args, lab, out, sources, inputs) if sources else []
-    # The download usually repeats the stored files, which have a result.
+    # Most downloaded files are identical to stored ones, which have been graded.
     known = {t.submission: r for t, r in zip(trials, stored) if t.submission}
     for source, trial, result in zip_longest(sources, trials, stored):
         changes = _changes(lab, trial, result or known.get(trial.submission))

@@ -1,4 +1,4 @@
-"""Tests that a switch to the current rules first names the students whom it affects."""
+"""Tests that affected students are listed before a lab's rules are switched."""
 
 import json
 import zipfile

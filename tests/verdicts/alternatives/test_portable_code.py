@@ -43,15 +43,15 @@ def test_standard_c23_has_all_points(tmp_path: Path) -> None:
 
 SORTS = "int by(const {0} *, const {0} *); void h(int *a) {{ qsort(a, 1, 4, by); }}"
 NEWER = "newer than C23"
-# Each row has a line that is rejected, a phrase from its message, and the line after
-# following the advice. The rows of a table are built together.
+# Each row has a rejected line, a phrase from its error message, and the corrected line.
+# The rows of a table are compiled together.
 ADVICE = {
     "habits from older C": [
         ("typedef int bool;", "delete your own", ""),
         ("enum { false, true };", "delete your own", ""),
         ("int a(); int b() { return a(1); }", "list the parameters", "int a(int);"),
         ("void c() { d(); }", "add a prototype", "void d(); void c() { d(); }"),
-        ("void e(int nullptr);", "rename that", "void e(int none);"),
+        ("void e(int nullptr);", "rename any identifier", "void e(int none);"),
         ("void unreachable(int why);", "rename your function", "void die(int why);"),
         ("const f = 1;", "write it out", "const int f = 1;"),
         (SORTS.format("int"), "as const void", SORTS.format("void")),

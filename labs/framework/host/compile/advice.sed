@@ -1,5 +1,5 @@
-# advice.sed: prints "FILE:LINE: FIX" for each of gcc's errors that is a habit from older
-# C, or whose message does not name the fix. Run it with sed -nE.
+# advice.sed: prints "FILE:LINE: FIX" for each gcc error that is caused by a pre-C23 idiom,
+# or whose message does not suggest a fix. Run it with sed -nE.
 
 /^[^ ]+:[0-9]+:[0-9]+: error: /!d
 s,^([^ ]*/)?([^ /]+:[0-9]+):[0-9]+: error: ,\2 ,
@@ -8,7 +8,7 @@ s,^([^ ]*/)?([^ /]+:[0-9]+):[0-9]+: error: ,\2 ,
     s/ .*/: bool, true and false are built into C23; delete your own definitions/p; d
 }
 s/ keyword ('\w+') .* macro.*/: \1 is a keyword in C23; delete this line/p
-s/ expected .* before ('(alignas|alignof|constexpr|false|nullptr|static_assert|true|typeof|typeof_unqual)').*/: \1 is a keyword in C23; if you use it as a name, rename that/p
+s/ expected .* before ('(alignas|alignof|constexpr|false|nullptr|static_assert|true|typeof|typeof_unqual)').*/: \1 is a keyword in C23; rename any identifier with that name/p
 s/ macro 'unreachable' .*/: unreachable() is a macro in C23; rename your function/p
 s/ too many arguments to function ('\w+'); expected 0,.*/: () means no parameters in C23; list the parameters wherever \1 is declared/p
 s/ too many arguments to function '__assert_one_condition'.*/: assert takes one condition; write assert(condition \&\& "message")/p

@@ -12,6 +12,6 @@
 /* Keep the part that all versions have, such as SIZE_WIDTH and roundeven. */
 #undef __STDC_WANT_IEC_60559_BFP_EXT__
 #define __STDC_WANT_IEC_60559_BFP_EXT__ 1
-/* A pragma that asks for fast-math must not select other declarations. */
+/* A fast-math pragma must not change what the headers declare. */
 #undef __FAST_MATH__
 #undef __FINITE_MATH_ONLY__

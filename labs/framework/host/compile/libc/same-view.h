@@ -1,6 +1,6 @@
-/* same-view.h: included before every file of a student's. Together with the
- * other headers in this folder, it makes the same code compile on every
- * machine, whichever files and whichever version of glibc that machine has. */
+/* same-view.h: included before every student source file. Together with the
+ * other headers in this folder, it ensures that the same code compiles on every
+ * machine, regardless of the installed headers and the version of glibc. */
 #pragma GCC system_header
 
 #undef __has_include
