@@ -24,7 +24,6 @@ __OPTIONAL int vasprintf(char **, const char *, __builtin_va_list);
 __OPTIONAL void *memmem(const void *, __SIZE_TYPE__, const void *,
                         __SIZE_TYPE__);
 __OPTIONAL void *mempcpy(void *, const void *, __SIZE_TYPE__);
-__OPTIONAL void *reallocarray(void *, __SIZE_TYPE__, __SIZE_TYPE__);
 __OPTIONAL char *strcasestr(const char *, const char *);
 __OPTIONAL char *strchrnul(const char *, int);
 __OPTIONAL __SIZE_TYPE__ strlcat(char *, const char *, __SIZE_TYPE__);
@@ -32,6 +31,8 @@ __OPTIONAL __SIZE_TYPE__ strlcpy(char *, const char *, __SIZE_TYPE__);
 __OPTIONAL double exp10(double);
 __OPTIONAL float exp10f(float);
 __OPTIONAL long double exp10l(long double);
+/* <stdlib.h> names this as a deallocator, which must not be inline. */
+void *reallocarray(void *, __SIZE_TYPE__, __SIZE_TYPE__);
 
 #define __MISSING                                                              \
     [[__gnu__::__unavailable__("some machines lack it")]] __OPTIONAL
