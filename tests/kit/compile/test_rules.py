@@ -229,7 +229,7 @@ def test_an_ungraded_header_is_explained(tmp_path: Path, exists: bool) -> None:
         "ring.c:2: helper.h would be missing in grading, where your headers must be "
         "named ring_*.h and be in the same folder as ring.c; copy it to ring_helper.h "
         "and include that file\n"
-        'ring.c: not built; see "Coding rules" in the handout\n'
+        'ring.c: not built; see "Coding rules" in the guide\n'
     )
 
 

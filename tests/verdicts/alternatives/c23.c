@@ -76,7 +76,7 @@ static void check_c23(void)
     const union slot slot = {0};
     const int *table = (static const int[]){1, 2};
     unsigned _BitInt(256) wide = 1uwb;
-    auto large = UINT64_MAX;
+    const auto large = UINT64_MAX;
     typeof_unqual(large) sum;
 
     *strchr(constant, 'c') = u8'd';

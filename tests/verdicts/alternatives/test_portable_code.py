@@ -15,7 +15,7 @@ from labs.course.merged_source import whole
 from tests.verdicts import workbench
 
 LAB = lab_of("lab1")
-STARTER = "#include <assert.h>\n#include <stdlib.h>\n"
+STARTER = "".join(f"#include <{h}.h>\n" for h in ("assert", "math", "stdlib", "string"))
 STARTER += (ROOT / "starter/ring.c").read_text("utf-8")
 FIRST_LINE = STARTER.count("\n") + 1  # of the code that build() appends
 
@@ -78,6 +78,11 @@ ADVICE = {
             "[[noreturn, gnu::format(printf, 1, 2)]] void g(const char *, ...);",
         ),
     ],
+    "newer C libraries": [
+        ("void a(void *p) { free_sized(p, 1); }", "use free", ""),
+        ("void b(void *p) { memset_explicit(p, 0, 1); }", "use free, memset", ""),
+        ("double c() { return fmaximum(1, 2); }", "fmax or fmin", ""),
+    ],
     "stdbit.h": [
         ("#include <stdbit.h>", "__builtin_popcountg", "int a=__builtin_popcountg(7u);")
     ],
@@ -104,16 +109,6 @@ def test_a_plain_inline_function_gets_advice(tmp_path: Path) -> None:
     code, said = build(tmp_path, calls, "inline int one() { return 1; }\n")
     assert code == 2 and "an inline function must also be static" in said
     assert build(tmp_path, calls, "static inline int one() { return 1; }\n")[0] == 0
-
-
-@pytest.mark.parametrize(
-    "call",
-    ["memset_explicit(p, 0, 1)", "free_sized(p, 1)", "arc4random()", "fmaximum(1, 2)"],
-)
-def test_functions_of_newer_c_libraries_never_build(tmp_path: Path, call: str) -> None:
-    headers = "#include <math.h>\n#include <string.h>\n"
-    code, said = build(tmp_path, f"{headers}void f(void *p) {{ {call}; }}\n")
-    assert code == 1 and f"ring.c:{FIRST_LINE + 2}:" in said, said
 
 
 def test_diagnostics_refer_to_the_original_text(tmp_path: Path) -> None:
