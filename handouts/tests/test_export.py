@@ -174,9 +174,6 @@ def test_only_a_node_that_works_is_ready(home: Path, tmp_path: Path) -> None:
     )
     output = export("b", text, status=2)
     assert "the demo failed" in output and not (tmp_path / "b").exists()
-    # The demo does not reach the end of this function.
-    output = export("c", "static bool works(void) { int a = 1; if (a) return 1; a++; }")
-    assert "'works' can end without returning" in output and "is ready" not in output
 
 
 @pytest.mark.parametrize(

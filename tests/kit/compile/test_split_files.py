@@ -216,7 +216,7 @@ def test_names_may_have_letters_outside_ascii(workspace: Workspace) -> None:
     )
     assert workspace.build().returncode == 0
     workspace.write(ring_part="int zwölf(int n) { if (n) return n; }\n")
-    assert "can end without returning a value" in workspace.build().stderr
+    assert "add the missing return" in workspace.build().stderr
     workspace.write(
         ring_part="int maß(void);\nint zwölf(void) { return maß(); }\n",
         ring_größe="int maß(void) { return 1; }\n",
