@@ -80,7 +80,8 @@ def pytest_pycollect_makemodule(
 ) -> pytest.Module | None:
     if module_path.name == "__init__.py":
         return None  # pytest 7 collects packages through this hook too
-    return Module.from_parent(parent, path=module_path)
+    module: Module = Module.from_parent(parent, path=module_path)
+    return module
 
 
 @pytest.hookimpl(hookwrapper=True)

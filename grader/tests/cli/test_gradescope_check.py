@@ -64,7 +64,7 @@ UNUSABLE = {
     "is damaged": lambda _: REAL.read_bytes()[:-100_000],
     "is for another architecture": lambda _: for_arm(),
     "needs libcrypto": lambda at: compiled(at, "-Wl,--no-as-needed", "-lcrypto"),
-    "needs glibc 2.3": compiled,
+    "needs glibc 2.3": lambda at: compiled(at),
     "does not work in another folder": lambda at: compiled(at, "-static"),
 }
 

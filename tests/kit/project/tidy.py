@@ -101,7 +101,7 @@ def mentions(files: list[Path]) -> list[str]:
         if page.suffix != ".md" or is_handout(page):
             continue
         text, place = page.read_text("utf-8"), page.relative_to(ROOT)
-        text = re.sub(r"(?ms)^## Removed names$.*?^## ", "", text)
+        text = re.sub(r"(?ms)^### Removed names$.*?^## ", "", text)
         for path in re.findall(r"`((?:[\w-]+/)+[\w.-]*)`", text):
             # grades/ and handout/ exist only in a course folder.
             if re.search("build/|LAB|NAME|^(grades|handout)/", path):

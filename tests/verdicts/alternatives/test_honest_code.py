@@ -320,7 +320,7 @@ def test_the_pure_standard_headers_are_allowed_in_full(tmp_path: Path) -> None:
         .splitlines()
     )
     allowed = "|".join([*lines, r"_\w+|\w+_l|wcsto\w+"])
-    # same-view.h makes memset_explicit unavailable. The others round to a narrower type,
+    # same-view.h disables memset_explicit. The others round to a narrower type,
     # convert to an integer, or inspect a NaN.
     rare = r"memset_explicit|[fd](add|sub|mul|div|fma|sqrt)l?|u?fromfpx?[fl]?"
     rare += r"|(canonicalize|[gs]etpayload(sig)?|totalorder(mag)?)[fl]?"
