@@ -11,13 +11,13 @@ import re
 import shutil
 from collections.abc import Callable, Iterator
 from functools import cache
-from glob import glob
 from pathlib import Path
 
 from handouts.tests.course_packages import Package, solution
 from handouts.tests.documents import Document, from_html, from_markdown
 from labs.course.lab_loader import all_labs
 from labs.course.starter import starter_of
+from tests.support import run
 
 PARTS = re.compile(r"\b[Pp]arts? ([A-Z])\b|PART=(\w+)")
 TEST = re.compile(r"(?<![\w./])[A-Z][a-z]\w+\.(?:[A-Z][a-z]\w*\*?|\*)")
@@ -28,7 +28,7 @@ FILE = re.compile(
 FOLDER = re.compile(r"(?!\d)(?:\.?[\w-]+/)+[\w-]*")
 PLACEHOLDER = re.compile(r"[A-Z]{3,}|^Suite\.|^\.\.\.$|^file$|^folder$")
 SUITES = {test.name.partition(".")[0] for lab in all_labs() for test in lab.tests}
-SYSTEM_HEADERS = ["/usr/include", *glob("/usr/lib/gcc/*/*/include")]
+SYSTEM_HEADERS = ["/usr/include", run("gcc", "-print-file-name=include").strip()]
 # Alternative names for each file in phrases like "your dots". The file's stem is always
 # recognized too.
 NOUNS = {
@@ -126,7 +126,7 @@ def programs(package: Package, document: Document) -> Iterator[str]:
 
 @cache
 def identifiers(package: Package) -> frozenset[str]:
-    sources = (".c", ".h", ".cc", ".def", ".js", ".txt")
+    sources = (".c", ".h", ".cc", ".def", ".js", ".sed", ".txt")
     texts = [package.read(name) for name in package.files if name.endswith(sources)]
     return frozenset(re.findall(r"\w+", "\n".join(texts)))
 

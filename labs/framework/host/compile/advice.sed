@@ -12,7 +12,7 @@ s/ expected .* before ('(alignas|alignof|constexpr|false|nullptr|static_assert|t
 s/ macro 'unreachable' .*/: unreachable() is a macro in C23; rename your function/p
 s/ too many arguments to function ('\w+'); expected 0,.*/: () means no parameters in C23; list the parameters wherever \1 is declared/p
 s/ too many arguments to function '__assert_one_condition'.*/: assert takes one condition; write assert(condition \&\& "message")/p
-s/ .*('(free_(aligned_)?sized|memset_explicit|f(max|min)imum\w*)')(;| is unavailable| \[).*/: \1 is missing on some machines; use free, memset, fmax or fmin instead/p
+s/ .*('(free_sized|free_aligned_sized|memset_explicit|f(max|min)imum\w*)')(;| is unavailable| \[).*/: \1 is missing on some machines; use free, memset, fmax or fmin instead/p
 s/ implicit declaration of function ('\w+').*/: \1 is not declared; check its spelling, include its header, or add a prototype above/p
 s/ .*\[-Wimplicit-int\]$/: the type is missing; write it out, even if it is int/p
 s/ passing argument (4 of 'qsort|5 of 'bsearch)' from incompatible .*/: declare the comparator's two parameters as const void *, and convert them in its body/p
