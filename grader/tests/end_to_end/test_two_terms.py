@@ -143,7 +143,7 @@ def test_two_terms_with_two_assistants_and_a_kit_update(tmp_path, confine):
 
     # Ana hands out the labs and grades. Both mark in their own clone of the course.
     ana.run("init", ana.course, "--course=six-weeks")
-    ana.run("handout", "--lab=all")
+    ana.run("handout", "--lab=all", "--force")
     assert (ana.course / "grades/lab5/frozen.toml").is_file()
     ana.grade(abara=[renamed, "New.Name"], hale=[retired, reweighted, "New.Test"])
     git(ana.course, "init", "-q")
