@@ -122,7 +122,7 @@ def test_private_functions_are_not_available(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("kind", "mistake"),
     [
-        ("leak", "struct slice s = {0}; slice_assign(&s, request->key);"),
+        ("leak", "struct slice s = {0}; (void)slice_assign(&s, request->key);"),
         ("sanitizer", "struct slice s = request->key; s.data++; slice_free(&s);"),
         ("sanitizer", "slice_free(NULL);"),
     ],
