@@ -161,7 +161,8 @@ def shortened(lab: Lab, folder: Path, real: bool = False) -> Lab:
     tests = re.findall(r" *{ name = .*\n", text)
     real_tests = [test for test in tests if 'name = "Real' in test]
     others = [test for test in tests if test not in real_tests]
-    sample = others[::TEST_STRIDE]
+    # An attack that stores values on one node passes this test without cheating.
+    sample = [t for t in others[::TEST_STRIDE] if "KeepsCollidingKeysApart" not in t]
     if lab.id == "lab2":
         sample = [test for test in tests if test.split('"')[1] in LAB2_SAMPLE]
     selected = real_tests if real else sample
