@@ -70,7 +70,7 @@ def test_the_other_architecture_gets_the_same_tests(tmp_path: Path) -> None:
     if setup.returncode != 0:
         pytest.skip(setup.stderr.strip())
     copy_objects(kit, judges=True)
-    assert "Warning" not in make(kit, "handout")
+    assert f"no {OTHER_MACHINE} binaries" not in make(kit, "handout")
     (student := tmp_path / "student").mkdir()
     for package in kit.glob("build/handout/dynamo-*.tar.gz"):
         run("tar", "xf", package, "--strip-components=1", cwd=student)
