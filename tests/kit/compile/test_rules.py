@@ -6,6 +6,7 @@ tests/verdicts/alternatives/test_honest_code.py checks that valid code is accept
 """
 
 import os
+import platform
 import re
 import subprocess
 from pathlib import Path
@@ -14,6 +15,7 @@ import pytest
 
 from tests.builds import build_host
 from tests.kit.judge import bad_ring
+from tests.support import write_files
 
 HEAD = r"""#define _GNU_SOURCE
 #include "dynamo/ring.h"
@@ -247,6 +249,26 @@ def test_headers_in_other_folders_are_rejected(tmp_path: Path) -> None:
     built = bad_ring.compile_host(tmp_path / "own", f'#include "{place}/helper.h"\n')
     assert built.returncode == 2
     assert f"ring.c:1: {place}/helper.h would be missing in grading" in built.stderr
+
+
+@pytest.mark.parametrize(
+    "name", ["include/cpuid.h", "include/my_intrin.h", "libc/stdbit.h"]
+)
+def test_a_header_named_like_a_system_header_is_rejected(
+    tmp_path: Path, name: str
+) -> None:
+    write_files(tmp_path, {name: b"#define HELPER 1\n"})
+    built = bad_ring.compile_host(tmp_path, f'#include "{name}"\n')
+    assert built.returncode == 2
+    assert f"ring.c:1: {name} would be missing in grading" in built.stderr
+
+
+def test_processor_specific_headers_are_rejected(tmp_path: Path) -> None:
+    name = "immintrin.h" if platform.machine() == "x86_64" else "arm_neon.h"
+    built = bad_ring.compile_host(tmp_path, f"#include <{name}>\n")
+    assert built.returncode == 2
+    assert built.stderr.startswith(f"ring.c:1: <{name}> is not available on every")
+    assert len(built.stderr.splitlines()) == 2
 
 
 def test_files_in_proc_are_rejected(tmp_path: Path) -> None:
