@@ -40,7 +40,7 @@ lab4 lab3-dotted-merge-resurrects lab4-outage-never-probes
 """.splitlines()
 
 
-@pytest.mark.parametrize("line", sampled(SUBMISSIONS, SUBMISSIONS[4], SUBMISSIONS[8]))
+@pytest.mark.parametrize("line", sampled(SUBMISSIONS, SUBMISSIONS[4]))
 def test_no_correct_file_is_blamed(tmp_path, line):
     lab_id, *names = line.split()
     lab = without_real_clusters(LABS[lab_id])

@@ -1,6 +1,6 @@
 """Follows a self-learner through the checkpoint of every step, at a terminal.
 
-The learner types the Check commands of labs 1 and 2. With THOROUGH=1, the learner runs
+The learner types the Check commands of lab 1. With THOROUGH=1, the learner runs
 all tests after each step of every lab, and every checkpoint is also graded.
 """
 
@@ -125,7 +125,7 @@ def test_the_tests_of_unread_steps_are_not_shown_as_failures(learner):
 
 
 @pytest.mark.parametrize(
-    "lab", list(LABS.values())[: None if is_thorough() else 2], ids=lambda lab: lab.id
+    "lab", list(LABS.values())[: None if is_thorough() else 1], ids=lambda lab: lab.id
 )
 def test_each_checkpoint_leads_to_the_next_step(learner, lab):
     start_over(learner, lab)
@@ -160,6 +160,7 @@ def test_taking_the_whole_file_keeps_every_earlier_version(learner):
     assert "pending_set_retry" in path.read_text()
 
 
+@pytest.mark.thorough(only=True)
 def test_the_first_evening_leads_from_the_starter_shop_to_lab_1(learner):
     for lab in LABS.values():
         start_over(learner, lab)

@@ -10,7 +10,7 @@ from tests.kit.journeys.clone import Shell
 from tests.support import PYTHON, ROOT
 from tests.verdicts.shops import designs
 
-pytestmark = [pytest.mark.thorough, pytest.mark.xdist_group("targets")]
+pytestmark = [pytest.mark.thorough(only=True), pytest.mark.xdist_group("targets")]
 DESIGNS = {design.target: design for design in designs.ladder() if design.target}
 
 
