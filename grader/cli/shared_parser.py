@@ -140,10 +140,11 @@ def add_hidden_scores(
     sub: argparse.ArgumentParser,
     choices: Sequence[str] = ("visible", "after_due_date", "after_published"),
 ) -> None:
+    """The last choice must be the command's default."""
     sub.add_argument(
         "--hidden-scores",
         choices=choices,
-        help="when students see their scores on hidden tests (default: after_due_date)",
+        help=f"when students see their scores on hidden tests (default: {choices[-1]})",
     )
 
 

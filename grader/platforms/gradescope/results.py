@@ -15,7 +15,7 @@ from grader.scores.visibility import ShownStatus, ShownTest, View, view
 from labs.course.lab import total
 
 PATH = "results/results.json"  # relative to the autograder's folder
-DEFAULT_HIDDEN = "after_due_date"
+DEFAULT_HIDDEN = "after_published"  # after_due_date ignores later extensions
 
 
 def results_json(

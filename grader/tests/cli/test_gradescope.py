@@ -70,7 +70,7 @@ def test_a_hidden_verdict_changes_nothing_before_the_deadline(course, action):
     public = "Ring.Finds fail\nRing.Opens measure 3\n"
     plain = autograde(course, public)
     other = autograde(course, f"{public}{HIDDEN[0]} {action}")
-    assert hidden_visibility(other) == "after_due_date"
+    assert hidden_visibility(other) == "after_published"
     assert before_the_deadline(other) == before_the_deadline(plain)
     assert [each["value"] for each in other["leaderboard"]] == [3]
     assert "Points lost" in other["tests"][-1]["output"]
@@ -113,6 +113,8 @@ def test_an_extension_delays_the_hidden_tests(
     own = {"due_date": march(own_due), "late_due_date": march(own_late)}
     table = autograde(
         course,
+        "",
+        "--hidden-scores=after_due_date",
         created_at=march(submitted),
         assignment={"due_date": march(10), "late_due_date": march(late)},
         users=[{"name": "Ada"}, {"name": "Bob", "assignment": own}],
@@ -213,7 +215,7 @@ def test_a_score_that_was_cut_short_is_not_exported(course):
     assert call(course, "export", "gradescope") == 0
     (path,) = course.out.glob("gradescope/*/results.json")
     assert path.parent.name == "bob"
-    assert hidden_visibility(json.loads(path.read_text())) == "after_due_date"
+    assert hidden_visibility(json.loads(path.read_text())) == "after_published"
 
 
 @dataclass(frozen=True)
