@@ -1,6 +1,6 @@
 """Writes gradebook.csv, the table of all scores in the labs' own points.
 
-The columns are Student, ID, SIS User ID, SIS Login ID, Section and one column per lab.
+The columns are Name, User ID, Student ID, Login, Section and one column per lab.
 With several labs, a column named "Final Points" holds the total. A lab with marks then
 has a column for its code and one for each mark. If any score includes a deduction or an
 adjustment, one more column explains it. The header is followed by a "Points Possible"
@@ -21,9 +21,11 @@ from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults, Row
 from labs.course.lab import total
 
-COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")
+# Canvas refuses to import a file with these titles, so it cannot overwrite any grades.
+COLUMNS = ("Name", "User ID", "Student ID", "Login", "Section")
+OLD_COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")  # until 3.0.0
 TOTAL_COLUMN = "Final Points"
-NOTES_COLUMN = "Final Points Notes"  # an import ignores titles with "Final Points"
+NOTES_COLUMN = "Final Points Notes"
 
 
 def score_cell(entry: Entry) -> str:
@@ -112,5 +114,6 @@ def is_gradebook(data: bytes, course_results: Sequence[LabResults]) -> bool:
     """Returns whether a file has the column titles that to_csv() writes by default."""
     start = data[: csv.field_size_limit()].replace(b"\0", b" ")
     header = start.decode("utf-8", "replace").splitlines()[:1]
-    titles = [*COLUMNS, *(cell(each.lab.label) for each in course_results)]
-    return next(csv.reader(header), [])[: len(titles)] == titles
+    labs = [cell(each.lab.label) for each in course_results]
+    titles = next(csv.reader(header), [])[: len(COLUMNS) + len(labs)]
+    return titles in ([*COLUMNS, *labs], [*OLD_COLUMNS, *labs])

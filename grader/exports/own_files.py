@@ -11,12 +11,12 @@ from labs.course.lab_loader import all_labs
 
 
 def _is_gradebook(roster: Roster, labs: Sequence[Lab]) -> bool:
-    """Recognizes gradebook.csv even after it was renamed or resaved. In a platform's
-    export, assignments have an ID in their title, and students have a section."""
-    width = len(gradebook.COLUMNS)
-    return (
-        tuple(roster.header[:width]) == gradebook.COLUMNS
-        and roster.points is not None
+    """Recognizes gradebook.csv even after it was renamed or resaved. Its old header is
+    also Canvas's, but there assignments have an ID and students have a section."""
+    columns = tuple(roster.header[: len(gradebook.COLUMNS)])
+    return roster.points is not None and (
+        columns == gradebook.COLUMNS
+        or columns == gradebook.OLD_COLUMNS
         and not any(roster.cell(line, SECTION) for line in roster.students)
         and any(
             roster.cell(line, lab.label)

@@ -446,7 +446,8 @@ def test_the_graders_own_files_are_not_exports(run, fall):
     grade(run, {MIA: GOOD})
     run("collect", roster())
     run("collect", "--to=../renamed.csv")
-    for name in ("../renamed.csv", "grades/import.csv"):
+    run("collect", "--to=../titled.csv", "--column=Homework")
+    for name in ("../renamed.csv", "../titled.csv", "grades/import.csv"):
         assert "written by the grader" in run("collect", "--roster", name, status=2)
 
 

@@ -56,7 +56,7 @@ def graded(course: Course) -> Course:
 def test_marks_are_in_the_gradebook_and_the_pages(graded: Course) -> None:
     titles = ["Code (lab1)", "Written question 1 (lab1)", "Check-off (lab1)"]
     assert report(graded, MARKS) == {
-        "Student": ["Lab 1: The ring", *titles],
+        "Name": ["Lab 1: The ring", *titles],
         "Points Possible": ["80", "70", "2", "8"],
         "ada": ["69.50", "60", "1.50", "8"],
         "bob": ["", "70", "2", "not marked"],

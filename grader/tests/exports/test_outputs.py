@@ -200,7 +200,7 @@ def test_spreadsheet_formulas_are_escaped(course: Course) -> None:
     ]
     text = gradebook.to_csv([lab_results(course.lab, *each)])
     table = list(csv.reader(io.StringIO(text, newline="")))
-    assert table[0][:5] == ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"]
+    assert table[0][:5] == ["Name", "User ID", "Student ID", "Login", "Section"]
     for line in table[2:]:
         assert not line[0].startswith(("=", "+", "-", "@", "\t", "\r", "\n", "＝"))
         assert line[5] == "70"

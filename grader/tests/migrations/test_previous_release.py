@@ -51,6 +51,7 @@ def fall(tmp_path, monkeypatch):
 
 def test_a_class_of_version_3_keeps_its_grades_and_rules(fall, capsys):
     before, gradebook = contents(fall), (OUT / "gradebook.csv").read_bytes()
+    gradebook = b"Name,User ID,Student ID,Login," + gradebook.split(b",", 4)[4]
     for command in (["regrade"], ["handout", "--lab=lab1"], ["package-gradescope"]):
         assert main(command) == 2 and contents(fall) == before
         assert "use version 3.0.0" in capsys.readouterr().err
@@ -60,6 +61,16 @@ def test_a_class_of_version_3_keeps_its_grades_and_rules(fall, capsys):
         assert (OUT / "gradebook.csv").read_bytes() == gradebook
     for name in ("frozen.toml", "settings.json", "results/bob.json"):
         assert (OUT / name).read_bytes() == before[fall / OUT / name]
+
+
+def test_the_gradebook_of_version_3_is_no_roster_and_is_replaced(fall, capsys):
+    old = (OUT / "gradebook.csv").read_bytes()
+    Path("../renamed.csv").write_bytes(old)
+    assert main(["collect", "--lab=lab1", "--roster=../renamed.csv"]) == 2
+    assert "written by the grader" in capsys.readouterr().err
+    (OUT / ".generated.json").unlink(missing_ok=True)
+    assert main(["report", "--lab=lab1"]) == 0
+    assert (OUT / "gradebook.csv").read_text().startswith("Name,")
 
 
 def test_the_switch_names_the_files_that_are_not_c23(fall, capsys):
