@@ -23,7 +23,7 @@ from labs.course.course_file import Course
 # Glob patterns for the contents of a results folder. A folder that the user has chosen
 # may hold other files too, so only these are made private.
 RESULTS = """results logs files students attachments checkoffs marks extracted shards
-    failures gradescope/*/results.json similarity/submissions similarity/joined
+    failures withheld gradescope/*/results.json similarity/submissions similarity/joined
     frozen.toml frozen-*.toml.bak adjustments.toml settings.json unfinished.json
     written.json* marked.jsonl gradebook.csv import.csv import-*.csv feedback.zip
     junit.xml overview.html answers.html similar.html leaderboard.html

@@ -111,6 +111,12 @@ def print_problems(
 
 
 def flag_outdated_files(fresh: Freshness, ignored: Collection[str] = ()) -> None:
+    """Warns about outdated files, and removes any withheld reports from them."""
+    stale = fresh.outdated()
+    for path in (each for each in stale if each.name == REPORTS):
+        from grader.report.pages import report  # not part of the autograder
+
+        report.write_notices(fresh.labs_of(path), path)
     labs = {each.folder: f" --lab {each.lab.id}" for each in fresh.course_results}
     commands = {
         GRADEBOOK: "collect",
@@ -119,7 +125,7 @@ def flag_outdated_files(fresh: Freshness, ignored: Collection[str] = ()) -> None
     }
     files = [
         f"{relative(p)} ({commands.get(p.name, 'report')}{labs.get(p.parent, '')})"
-        for p in fresh.outdated()
+        for p in stale
         if p.name not in ignored
     ]
     if files:

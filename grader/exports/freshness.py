@@ -20,8 +20,9 @@ from grader.scores.entries import Entry, LabResults
 
 NAME = ".generated.json"
 GRADEBOOK, IMPORT_FILE = "gradebook.csv", "import.csv"
-REPORTS, FEEDBACK_ZIP = "students", "feedback.zip"
+REPORTS, WITHHELD_REPORTS, FEEDBACK_ZIP = "students", "withheld", "feedback.zip"
 LEADERBOARD = "leaderboard.html"
+FORMAT = "2"  # change it if files that earlier releases generated must be replaced
 
 
 def _state(entry: Entry, roster: Roster | None) -> str:
@@ -88,15 +89,19 @@ class Freshness:
         for index, each in enumerate(self.course_results):
             states = sorted(_state(row.entries[index], each.roster) for row in rows)
             choices = [*each.waivers, *sorted(each.confirmed)]
-            data = "".join([each.course.title, *states, *choices]).encode()
+            data = "".join([FORMAT, each.course.title, *states, *choices]).encode()
             sections = [each.roster, *each.roster.sections] if each.roster else []
             roster = b"".join(sorted(section.without_grades for section in sections))
             found[each.lab.id] = hashlib.sha256(data + roster).hexdigest()
         return found
 
+    def labs_of(self, path: Path) -> Sequence[LabResults]:
+        """Returns the labs that a generated file covers."""
+        own = [each for each in self.course_results if each.folder == path.parent]
+        return own or self.course_results
+
     def expected(self, path: Path) -> dict[str, str]:
-        own = [e.lab.id for e in self.course_results if e.folder == path.parent]
-        return {lab: self.fingerprints[lab] for lab in own or self.fingerprints}
+        return {e.lab.id: self.fingerprints[e.lab.id] for e in self.labs_of(path)}
 
     def record(self, path: Path) -> None:
         _store(path.parent, path.name, self.expected(path))

@@ -1,10 +1,12 @@
 """Decides whether a student's grade and report are held back, because the grader cannot
 tell whether they are right."""
 
+from collections.abc import Sequence
+
 from grader.common.text import Advice, Reason, number
 from grader.results import settings
 from grader.scores import class_results
-from grader.scores.entries import Entry, LabResults
+from grader.scores.entries import Entry, LabResults, Row
 
 
 def out_of_time(lab_results: LabResults) -> Reason:
@@ -46,3 +48,14 @@ def reason(entry: Entry, lab_results: LabResults) -> Reason | None:
         detail = f"score {number(entry.code_score or 0)}"
         return out_of_time(lab_results)._replace(detail=detail)
     return None
+
+
+def withholds_report(entry: Entry, lab_results: LabResults) -> bool:
+    """Returns whether a student must not see their report yet."""
+    return entry.adjustment.withhold or reason(entry, lab_results) is not None
+
+
+def withheld_reports(rows: Sequence[Row], course_results: Sequence[LabResults]) -> set[str]:
+    """Returns the file names of the students whose report is withheld in any lab."""
+    held = (r for r in rows if any(map(withholds_report, r.entries, course_results)))
+    return {row.student.file for row in held}

@@ -22,10 +22,10 @@ from labs.course.lab import ROOT, Test
 NAME = "failures"
 
 
-def create(out: Path) -> Path:
-    """Creates the failures folder inside a lab's results folder. The new folder has its
-    own .gitignore, so git ignores it in any repository that holds the results."""
-    ignore = out / NAME / ".gitignore"
+def create(out: Path, name: str = NAME) -> Path:
+    """Creates a folder for the staff's pages inside a results folder. It has its own
+    .gitignore, so git ignores it in any repository that holds the results."""
+    ignore = out / name / ".gitignore"
     if not ignore.exists():
         write_shared(ignore, b"*.html\n.gitignore\n")
     return ignore.parent

@@ -10,6 +10,8 @@ from pathlib import Path
 from markupsafe import Markup
 
 from grader.common.text import number
+from grader.exports import holds
+from grader.exports.freshness import REPORTS, WITHHELD_REPORTS
 from grader.report.pages.failures_page import FailurePages
 from grader.report.pages.student_page import LabView, StudentView
 from grader.report.pages.templating import render
@@ -168,6 +170,12 @@ class TableContext:
     slowest: int  # the longest grading time, in ms
     logs: dict[str, Logs]  # by lab ID
     failures: dict[str, FailurePages]  # by lab ID
+    withheld: set[str]  # the file names of the students whose reports are withheld
+
+    def report_link(self, row: Row) -> str:
+        """Returns the path of a student's full report, relative to the overview."""
+        folder = WITHHELD_REPORTS if row.student.file in self.withheld else REPORTS
+        return f"{folder}/{row.student.file}.html"
 
     def failures_link(self, entry: Entry) -> str:
         """Returns the path of the failures page for an entry, or "" if it has none."""
@@ -180,14 +188,15 @@ def table_context(
 ) -> TableContext:
     """Builds the context. If the output folder `out` is given, rows link to files."""
     slowest = max((row.spent_ms for row in students), default=0) or 1
+    withheld = holds.withheld_reports(students, course_results)
     if out is None:
-        return TableContext(slowest, {}, {})
+        return TableContext(slowest, {}, {}, withheld)
     logs = {each.lab.id: logs_of(each.lab, out) for each in course_results}
     failures = {
         each.lab.id: FailurePages(each, students, index, out)
         for index, each in enumerate(course_results)
     }
-    return TableContext(slowest, logs, failures)
+    return TableContext(slowest, logs, failures, withheld)
 
 
 @dataclass

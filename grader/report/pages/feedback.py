@@ -16,8 +16,7 @@ from grader.exports.freshness import FEEDBACK_ZIP
 from grader.platforms import registry
 from grader.platforms.recipients import Address
 from grader.report.pages.report_formats import converted, zipped
-from grader.report.pages.student_page import student_page
-from grader.report.pages.templating import environment
+from grader.report.pages.student_page import student_page, withheld_page
 from grader.results import attempt_log
 from grader.results.result import write_shared
 from grader.scores import class_results
@@ -130,8 +129,7 @@ class _Packer:
             self.mention(STILL_VISIBLE, rows)
         else:
             self.mention(REPLACED, rows)
-            template = environment().get_template("withheld.html")
-            yield path, template.render(title=self.lab_results.lab.label).encode()
+            yield path, withheld_page([self.lab_results.lab]).encode()
 
     def was_offered(self, team: list[Row], address: Address) -> bool:
         """Returns whether an earlier zip file had the current report of a team whose
@@ -167,8 +165,7 @@ class _Packer:
 
     def is_due(self, row: Row) -> bool:
         """Returns whether a student should get a report now."""
-        entry = self.entry(row)
-        return not (entry.adjustment.withhold or holds.reason(entry, self.lab_results))
+        return not holds.withholds_report(self.entry(row), self.lab_results)
 
     def files(self) -> Iterator[tuple[str, bytes]]:
         by_path: dict[str, list[tuple[Row, Address]]] = {}

@@ -1,6 +1,7 @@
 """Writes one HTML page per student, covering all labs, and an overview of the class.
 
     OUT/students/NAME.html  self-contained and safe to share (student_page.py)
+    OUT/withheld/NAME.html  the staff's copy of a report, if students/ has only a notice
     OUT/overview.html       for instructors only (overview.py)
 
 Each lab's results folder also gets similar.html (similar_page.py), answers.html
@@ -16,7 +17,7 @@ from pathlib import Path
 
 from grader.common.errors import GraderError, StoreError
 from grader.common.text import counted
-from grader.exports import freshness
+from grader.exports import freshness, holds
 from grader.report import attention, failure_folder
 from grader.report.pages import answers_page, feedback, similar_page
 from grader.report.pages.class_statistics import (
@@ -27,7 +28,7 @@ from grader.report.pages.class_statistics import (
     table_context,
 )
 from grader.report.pages.overview import overview_page
-from grader.report.pages.student_page import StudentView
+from grader.report.pages.student_page import StudentView, withheld_page
 from grader.report.pages.templating import is_generated
 from grader.results.result import write_atomically
 from grader.scores.class_results import rows
@@ -51,18 +52,18 @@ _worker_state: tuple[
 ]  # set by each worker's initializer
 
 
-def _init_worker(students: Sequence[Row], folder: Path, table: TableContext) -> None:
+def _init_worker(students: Sequence[Row], out: Path, table: TableContext) -> None:
     global _worker_state
-    _worker_state = students, folder, table
+    _worker_state = students, out, table
 
 
 def _write_batch(start: int) -> Statistics:
-    students, folder, table = _worker_state
+    students, out, table = _worker_state
     batch = [
         StudentView.of(row.with_tests()) for row in students[start : start + BATCH_SIZE]
     ]
     for shown in batch:
-        _write(folder / f"{shown.row.student.file}.html", shown.render())
+        _write(out / table.report_link(shown.row), shown.render())
         for entry in shown.row.entries:
             pages, result = table.failures[entry.lab.id], entry.result
             if result and result.student.file in pages.files:
@@ -78,7 +79,7 @@ def write_all(
 ) -> Path:
     """Writes all pages and returns the path of the overview, which shows `warnings`.
     `packed` has the IDs of the labs whose feedback.zip has just been written."""
-    folder = out / "students"
+    folder = out / freshness.REPORTS
     try:
         folder.mkdir(parents=True, exist_ok=True)
     except OSError as error:
@@ -86,11 +87,15 @@ def write_all(
     students = rows(course_results)
     _remove_obsolete(folder, {row.student.file for row in students})
     table = table_context(students, course_results, out)
+    write_notices(course_results, folder)
+    _remove_obsolete(out / freshness.WITHHELD_REPORTS, table.withheld)
+    if table.withheld:
+        failure_folder.create(out, freshness.WITHHELD_REPORTS)
     for failures in table.failures.values():
         _remove_obsolete(failures.folder, failures.files)
         if failures.files:
             failure_folder.create(failures.lab_results.folder)
-    state = students, folder, table
+    state = students, out, table
     batches = range(0, len(students), BATCH_SIZE)
     jobs = min(default_jobs(), len(batches))
     if jobs < 2:
@@ -142,6 +147,13 @@ def write_all(
     overview = out / "overview.html"
     write_atomically(overview, page.encode("utf-8"))
     return overview
+
+
+def write_notices(course_results: Sequence[LabResults], folder: Path) -> None:
+    """Replaces each withheld report in a folder of students' pages with a notice."""
+    labs = [each.lab for each in course_results]
+    for file in holds.withheld_reports(rows(course_results), course_results):
+        _write(folder / f"{file}.html", withheld_page(labs))
 
 
 def _remove_obsolete(folder: Path, current: Collection[str]) -> None:

@@ -12,6 +12,7 @@ from grader.scores.class_results import label
 from grader.scores.entries import Entry, Row
 from grader.scores.part_scores import PartScore, part_scores
 from grader.scores.visibility import ShownStatus, View, reason, view
+from labs.course.lab import Lab
 
 
 @dataclass
@@ -60,3 +61,8 @@ class StudentView(NamedTuple):
 
 def student_page(row: Row) -> str:
     return StudentView.of(row).render()
+
+
+def withheld_page(labs: list[Lab]) -> str:
+    """Returns the notice that replaces a withheld report."""
+    return environment().get_template("withheld.html").render(title=label(labs))
