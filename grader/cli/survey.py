@@ -3,7 +3,7 @@
 Students control this evidence, so it is used only for decisions about a whole download.
 """
 
-from collections.abc import Sequence
+from collections.abc import Sequence, Set
 from contextlib import suppress
 from functools import cache
 
@@ -47,6 +47,38 @@ def _has(own: frozenset[str], lines: frozenset[str]) -> bool:
 
 def _lacks(own: frozenset[str], lines: frozenset[str]) -> bool:
     return len(lines) >= MIN_LINES and len(own & lines) <= WRITTEN * len(lines)
+
+
+def _headers(lab: Lab, name: str) -> set[str]:
+    return {each for each in provided_files(lab) if parent_file(each, [name])}
+
+
+def _builds_on(lab: Lab, other: Lab, name: str, text: bytes, split: Set[str]) -> bool:
+    """Returns whether a file uses code or a header that `lab` provides but `other` does
+    not. `split` has the names of the student's own helper files."""
+    own = _lines(text.decode(errors="replace"))
+    ours, theirs = (_starter_lines(each, name) for each in (lab, other))
+    # Copies of the reference, with or without its split files, suit every track.
+    rest = _reference_lines(lab, name) - ours - theirs
+    if _has(own, ours - theirs) and _lacks(own, rest):
+        return True
+    needed = quoted_strings(text) & (_headers(lab, name) - _headers(other, name))
+    return bool(needed - split) and not reference_helpers({name: text})
+
+
+def _does_without(lab: Lab, other: Lab, name: str, text: bytes) -> bool:
+    """Returns whether a file resembles the starter of `other`, and lacks the code or
+    the header that only `lab` provides."""
+    own, reference = _lines(text.decode(errors="replace")), _reference_lines(lab, name)
+    ours, theirs = (_starter_lines(each, name) for each in (lab, other))
+    if _has(own, theirs) and _lacks(own, (reference & ours) - theirs):
+        return True
+    return (
+        bool(_headers(lab, name) - _headers(other, name))
+        and quoted_strings(text).isdisjoint(_headers(lab, name))
+        and len(own & theirs) >= max(1, len(own & ours))
+        and not _has(own, reference)
+    )
 
 
 class Contents:
@@ -101,37 +133,14 @@ class Contents:
         """Compares two selections of one lab. Returns a positive number if the files
         come from a package of `other`, which is larger for a better match."""
         texts = self.texts(lab)
+        names, split = texts.keys() & set(other.files), self.choice(lab).split.keys()
+        if any(_builds_on(lab, other, name, texts[name], split) for name in names):
+            return 0  # other files may differ, because provided code is optional
         evidence = int(set(other.files) == texts.keys() != set(lab.files))
-        for name in texts.keys() & set(other.files):
-            own = _lines(texts[name].decode(errors="replace"))
-            ours, theirs = (_starter_lines(each, name) for each in (lab, other))
-            reference = _reference_lines(lab, name)
-            # A copy of the reference has every track's provided code, and the rest too.
-            has_more = _has(own, theirs - ours) and _lacks(
-                own, reference - ours - theirs
-            )
-            has_less = _has(own, theirs) and _lacks(own, (reference & ours) - theirs)
-            if has_more or has_less or self._headers_fit(other, lab, name):
+        for name in names:
+            has_more = _builds_on(other, lab, name, texts[name], split)
+            if has_more or _does_without(lab, other, name, texts[name]):
+                own = _lines(texts[name].decode(errors="replace"))
+                theirs = _starter_lines(other, name)
                 evidence += max(1, len(own & theirs) - len(theirs - own))
         return evidence
-
-    def _headers_fit(self, other: Lab, lab: Lab, name: str) -> bool:
-        """Returns whether a file needs a header that only `other` provides, or does
-        without the header that only `lab` provides."""
-        text = self.texts(lab)[name]
-        ours, theirs = (
-            {each for each in provided_files(selection) if parent_file(each, [name])}
-            for selection in (lab, other)
-        )
-        included = quoted_strings(text)
-        # Copies of the reference, with or without its split files, suit every track.
-        if theirs and not ours:
-            missing = (included & theirs) - self.choice(lab).split.keys()
-            return bool(missing) and not reference_helpers({name: text})
-        own = _lines(text.decode(errors="replace"))
-        return (
-            bool(ours - theirs)
-            and included.isdisjoint(ours)
-            and not own.isdisjoint(_starter_lines(other, name))
-            and not _has(own, _reference_lines(lab, name))
-        )

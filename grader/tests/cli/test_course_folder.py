@@ -163,6 +163,17 @@ def test_a_download_from_another_track_is_not_graded(run, lab, track, parts, wor
     run(*command, f"--track={track}", f"--parts={parts}", "--no-report")
 
 
+@pytest.mark.parametrize("is_rewritten", [False, True])
+def test_a_class_may_do_without_a_provided_header(run, is_rewritten):
+    files, name = work("lab4", "core"), "antientropy.c"
+    if is_rewritten:  # only the other files show the track
+        files[name] = work("lab4", "full")[name]
+    else:
+        files = {n: re.sub(r'#include "\w+\.h"', "", text) for n, text in files.items()}
+    words = "--lab=lab4", "--track=core", "--out=out", "--no-report"
+    run("grade", download("in", files), *words)
+
+
 @pytest.mark.parametrize("release", ["1344457", "c29d016", "0de38cd"])
 def test_released_results_keep_their_grades(run, release):
     """Each archive has a class that the release graded, and its gradebook."""
