@@ -36,6 +36,7 @@ dependencies:
   - pytest
   - pytest-xdist
   - jinja2
+  - markdown-it-py
   - pyyaml
   - beautifulsoup4
   - python-libarchive-c

@@ -2,14 +2,15 @@
 to the model answer and the rubric."""
 
 import os
-import re
 from base64 import b64encode
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from statistics import median
+from urllib.parse import unquote
 
-from markupsafe import Markup, escape
+from markdown_it import MarkdownIt
+from markupsafe import Markup
 
 from grader.common.errors import StoreError
 from grader.common.text import format_names, visible
@@ -35,6 +36,10 @@ SVG_VIEWER = (
     b'<!doctype html><html style="height: 100%%; background: white center / contain '
     b'no-repeat url(data:image/svg+xml;base64,%s)"><title>Attachment</title>'
 )
+PICTURES = ".png", ".jpg", ".jpeg", ".gif", ".webp", ".bmp", ".svg.html"
+# Raw HTML, links and images stay as typed, so the output contains no addresses.
+MARKDOWN = MarkdownIt("js-default").disable(["link", "autolink", "image", "reference"])
+MAX_MARKDOWN = 20_000  # limits the characters and table cells, and thus the parse time
 
 
 @dataclass(frozen=True)
@@ -68,6 +73,16 @@ class Author:
     @property
     def name(self) -> str:
         return "; ".join(row.name for row in self.rows)
+
+    def pictures(self, answer: str) -> dict[str, str]:
+        """Returns the links of the pictures that `answer` names, or no answer names."""
+        everything = unquote("\n".join(self.answers.by_question.values()))
+        return {
+            name: link
+            for name, link in self.links.items()
+            if link.lower().endswith(PICTURES)
+            and (name in unquote(answer) or name not in everything)
+        }
 
     def mark(self, table: str) -> str:
         """Describes the mark so far. A group has several if its members' differ."""
@@ -176,20 +191,12 @@ def _section(
     return Section(question, answered, attached, unanswered, table, to_paste)
 
 
-def _inline(text: str) -> Markup:
-    safe = str(escape(visible(text)))
-    return Markup(re.sub(r"`([^`]+)`", r"<code>\1</code>", safe))
-
-
-def _paragraphs(text: str) -> Markup:
-    """Formats the text of a question or a model answer. Students' text is never
-    formatted."""
-    return Markup("").join(
-        Markup("<pre>{}</pre>").format(re.sub(r"(?m)^    ", "", block))
-        if block.startswith("    ")
-        else Markup("<p>{}</p>").format(_inline(block))
-        for block in text.split("\n\n")
-    )
+def _markdown(text: str) -> Markup:
+    """Renders untrusted Markdown. Text that is too large is shown as it was typed."""
+    text = visible(text)
+    if max(len(text), text.count("|") * text.count("\n")) > MAX_MARKDOWN:
+        return Markup("<pre>{}</pre>").format(text)
+    return Markup(MARKDOWN.render(text))
 
 
 def write(
@@ -220,8 +227,7 @@ def write(
         base=WorkingFolder.of(lab_results.course).description,
         report=command(lab_results, "report"),
         collect=command(lab_results, "collect"),
-        inline=_inline,
-        paragraphs=_paragraphs,
+        markdown=_markdown,
     )
     write_shared(path, page.encode("utf-8"))
     files = (author.answers for author in authors)

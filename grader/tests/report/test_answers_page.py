@@ -141,6 +141,54 @@ def test_student_text_stays_text(course: Course) -> None:
     assert "&lt;/script&gt; `y` {{ 7 * 7 }} \\u202e</pre>" in page(course)
 
 
+def test_markdown_is_rendered(course: Course) -> None:
+    submit(course, "ada", "**Yes**, `r`\n\n|N|R|\n|-|-|\n|3|2|")
+    grade(course)
+    for markup in ("<strong>Yes</strong>", "<code>r</code>", "<td>3</td>"):
+        assert markup in page(course)
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "<img src=//example.com/a onerror=x>",
+        "![a](https://example.com/a.png)",
+        "[a](javascript:x) <https://example.com>",
+        "![a][b]\n\n[b]: //example.com/a.png",
+    ],
+)
+def test_html_and_addresses_stay_as_typed(text: str) -> None:
+    rendered = answers_page._markdown(text)
+    assert set(re.findall(r"<(\w+)", rendered)) == {"p"}
+    assert text_of(str(rendered)) == " ".join(text.split())
+
+
+@pytest.mark.parametrize(
+    "text",
+    ["*a_ " * 60_000, "|a" * 1000 + "\n" + "|-" * 1000 + "\na" * 2000],
+    ids=["long", "millions of cells"],
+)
+def test_text_that_would_be_slow_to_parse_is_not_parsed(text: str) -> None:
+    assert answers_page._markdown(text) == f"<pre>{text}</pre>"
+
+
+def test_a_picture_is_shown_with_the_answer_that_names_it(course: Course) -> None:
+    path = submit(course, "ada", "![](my%20plot.png)", "![](ring.svg)", "Three")
+    for name in ("my plot.png", "other.png"):
+        path.with_name(name).write_bytes(b"\x89PNG" + name.encode())
+    path.with_name("ring.svg").write_text("<svg></svg>")
+    grade(course)
+    shown = [
+        set(re.findall(r'<(?:img|iframe sandbox) src="attachments/\w+/(.*?)"', each))
+        for each in page(course).split("<section>")[1:]
+    ]
+    assert shown == [
+        {"my_plot.png", "other.png"},
+        {"ring.svg.html", "other.png"},
+        {"other.png"},
+    ]
+
+
 def linked_file(course: Course) -> Path:
     (link,) = set(re.findall(r'href="(attachments/[^"]+)"', page(course)))
     return course.out / unquote(link)

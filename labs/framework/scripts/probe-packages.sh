@@ -21,6 +21,7 @@ probe() {
     redis-tools) command -v redis-cli ;;
     python3) "$python" -c '' ;;
     python3-libarchive-c) has_module libarchive ;;
+    python3-markdown-it) has_module markdown_it ;;
     python3-clang-*) return 2 ;; # every version has the same module name
     python3-*) has_module "${1##*-}" ;;
     tzdata) "$python" -c 'import zoneinfo; zoneinfo.ZoneInfo("Europe/Paris")' ;;
