@@ -63,7 +63,7 @@ def test_the_site_has_only_the_released_labs(site: Path) -> None:
     assert "A failed run" in home and "The scorecard" not in home
     handout = " ".join((site / "lab1.html").read_text("utf-8").split())
     assert handout.partition("Expect to spend ")[2].partition(",")[0] + "<br>" in home
-    assert 'href="index.html"' in handout
+    assert 'href="index.html"' in handout and 'href="dynamo-lab1.tar.gz"' in handout
     with tarfile.open(site / "dynamo-lab1.tar.gz") as package:
         file = package.extractfile("dynamo-lab1/handouts/lab1.html")
         assert file and b'href="index.html"' not in file.read()

@@ -40,7 +40,9 @@ def write_navigation(draft: Draft, labs: Sequence[Lab], home: str) -> None:
     following = {lab.id: navigation.lab_after(lab, labs) for lab in labs}
     for name in ("guide", *following):
         text = draft.path(f"{name}.html").read_text("utf-8")
-        text = navigation.with_links(text, home, following.get(name))
+        *_, package = site_files.names(name)
+        package = package if draft.path(package).is_file() else ""
+        text = navigation.with_links(text, home, following.get(name), package)
         (draft.new / f"{name}.html").write_text(text, "utf-8")
 
 
