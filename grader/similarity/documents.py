@@ -97,7 +97,7 @@ def of_class(
     for (team, _), members in owners.items():
         result = members[0].entries[index].result
         assert result is not None
-        name = " and ".join(row.name for row in members)
+        name = " + ".join(row.name for row in members)
         files = _own_files(lab, out, result)
         documents.append(Document(name, files, members[0].student.file, team))
     return documents, missing

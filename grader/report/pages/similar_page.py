@@ -23,7 +23,7 @@ BASELINE_PAIRS = 10  # the number of unflagged pairs that are shown for comparis
 MAX_PASSAGES = 25  # for each pair
 # If there are many pairs, each gets fewer passages, so that the page stays small.
 PAGE_PASSAGES, MIN_PASSAGES = 1000, 4
-MAX_LINES = 60  # for each passage
+PASSAGE_LINES = 60  # an average, because a pair's passages share their lines
 
 
 @dataclass(frozen=True)
@@ -43,22 +43,24 @@ class Passage:
     code: str
 
 
-def _passage(document: Document, lines: range) -> Passage:
+def _passage(document: Document, lines: range, max_lines: int) -> Passage:
     found = document.lines[lines.start : lines.stop]
     name, first, _ = found[0]
-    code = [text[:200].expandtabs(4) for _, _, text in found[:MAX_LINES]]
-    if len(found) > MAX_LINES:
-        code.append(f"[{len(found) - MAX_LINES} more lines]")
+    code = [text[:200].expandtabs(4) for _, _, text in found[:max_lines]]
+    if len(found) > max_lines:
+        code.append(f"[{len(found) - max_lines} more lines]")
     return Passage(f"{name}, from line {first}", "\n".join(code))
 
 
 def _passages(pair: Pair, limit: int) -> list[tuple[Passage, Passage]]:
     """Returns the longest passages that a pair has in common."""
-    runs = sorted(pair.runs, key=lambda run: -run.tokens)[:limit]
-    return [
-        (_passage(pair.one, run.lines), _passage(pair.other, run.other_lines))
-        for run in runs
-    ]
+    found, budget = [], limit * PASSAGE_LINES
+    for run in sorted(pair.runs, key=lambda run: -run.tokens)[:limit]:
+        if budget > 0:
+            left = _passage(pair.one, run.lines, budget)
+            found.append((left, _passage(pair.other, run.other_lines, budget)))
+            budget -= max(len(run.lines), len(run.other_lines))
+    return found
 
 
 def _earlier_terms(lab: Lab, folder: Path) -> tuple[list[Document], list[str]]:

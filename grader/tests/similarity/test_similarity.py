@@ -134,6 +134,17 @@ def submit(course: Course, **students: str) -> None:
     grade(course)
 
 
+def test_a_teams_whole_copy_is_shown(course: Course) -> None:
+    course.lab.path.write_text(course.lab.path.read_text().replace("kb = 8", "kb = 99"))
+    course.out.mkdir()
+    (course.out / "adjustments.toml").write_text('[bob]\nsubmission = "ada"')
+    code = alternative("lab1-naive", "ring.c")
+    submit(course, ada=code, bob="int b;", cyd=code)
+    page = text_of(course.out / "similar.html")
+    assert re.search(r"ada \+ bob vs. cyd|cyd vs. ada \+ bob", page)
+    assert "more lines" not in page
+
+
 def test_the_page_and_earlier_terms(course: Course, capsys: Any) -> None:
     course.lab.path.write_text(course.lab.path.read_text().replace("kb = 8", "kb = 99"))
     naive, tree = (alternative(n, "ring.c") for n in ("lab1-naive", "lab1-tree"))
