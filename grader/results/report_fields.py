@@ -12,6 +12,7 @@ EXPECTED, SEEN, WHERE = "expected", "seen", "where"
 STORY, STORY_STEP = "story", "story_step"
 LINK, AGAIN, PICTURE = "link", "again", "picture"
 COMMANDS = (AGAIN, "fault_replay", "step", "debug")
+TEXT_COLUMNS = 88  # the judge wraps the text of a field at this width
 
 
 class Field(NamedTuple):
@@ -32,3 +33,14 @@ def render(fields: Iterable[Field], message: str = "") -> str:
         for _, label, text in fields
     )
     return "".join(lines) + message
+
+
+def unwrapped(text: str) -> str:
+    """Joins the lines that the judge wrapped, so that the text fits any width."""
+    lines = text.split("\n")
+    joined = lines[0]
+    for previous, line in zip(lines, lines[1:]):
+        word = line.partition(" ")[0]
+        is_wrapped = word and TEXT_COLUMNS - len(word) <= len(previous) <= TEXT_COLUMNS
+        joined += (" " if is_wrapped else "\n") + line
+    return joined

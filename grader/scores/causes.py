@@ -20,6 +20,7 @@ from grader.results.report_fields import (
     STORY_STEP,
     WHERE,
     Field,
+    unwrapped,
 )
 from grader.results.score import CAUSE_SHARE, MINOR_SHARE
 from grader.results.statuses import BuildStatus, Status
@@ -66,7 +67,7 @@ class Failure:
 
     def _excerpt(self, field: Field) -> str | None:
         if field.name != STORY:
-            return cut(field.text, FIELD_MAX)
+            return cut(unwrapped(field.text), FIELD_MAX)
         # Join the lines of each step, so that the steps fit any width.
         steps = [
             " ".join(f"{label}{text}".split())

@@ -77,6 +77,12 @@ def test_a_page_shows_the_main_fields_of_a_report(course: Course) -> None:
     assert "Story:" not in main_fields(course, long_story)
 
 
+def test_lines_that_the_judge_wrapped_are_joined(course: Course) -> None:
+    full, rest = "word " * 16 + "until", "later.\nA new sentence.\n  #0 in find"
+    seen = Field("seen", "Seen ", f"{full}\n{rest}")
+    assert main_fields(course, (seen,)) == {"Seen": f"{full} {rest}"}
+
+
 def test_fields_reveal_neither_hidden_tests_nor_local_paths(course: Course) -> None:
     seen = Field("seen", "Seen ", f"\x1b[31m<b> like {HIDDEN[0]} in {ROOT}/ring.c")
     assert main_fields(course, (seen,)) == {"Seen": "&lt;b&gt; like [hidden] in ring.c"}
