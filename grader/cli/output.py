@@ -4,9 +4,11 @@ import argparse
 import sys
 from collections.abc import Collection, Sequence
 from pathlib import Path
+from statistics import mean
 
 from grader.cli import arguments, gradescope, handout
 from grader.common.errors import GraderError, StoreError
+from grader.common.text import number
 from grader.decisions import adjustments, stray_files
 from grader.exports import checkoff_advice, gradebook
 from grader.exports.freshness import (
@@ -221,8 +223,13 @@ def finish_grading(
     out: Path,
     warnings: Sequence[str] = (),
 ) -> None:
-    """Prints warnings, then writes the gradebook and reports for all stored results."""
+    """Prints means and warnings, and writes the whole class's gradebook and reports."""
     course_results = arguments.read(args, targets)
+    students = class_results.rows(course_results)
+    for index, each in enumerate(course_results):
+        if scores := class_results.code_scores(students, index):
+            maximum = number(each.scheme.max) + " without marks" * bool(each.marks)
+            print(f"Mean score in {each.lab.id}: {mean(scores):.1f} of {maximum}.")
     warnings = [*warnings, *stale_warnings(args, course_results)]
     for finding in attention.findings(course_results):
         print(finding.text)

@@ -55,7 +55,9 @@ def withholds_report(entry: Entry, lab_results: LabResults) -> bool:
     return entry.adjustment.withhold or reason(entry, lab_results) is not None
 
 
-def withheld_reports(rows: Sequence[Row], course_results: Sequence[LabResults]) -> set[str]:
+def withheld_reports(
+    rows: Sequence[Row], course_results: Sequence[LabResults]
+) -> set[str]:
     """Returns the file names of the students whose report is withheld in any lab."""
     held = (r for r in rows if any(map(withholds_report, r.entries, course_results)))
     return {row.student.file for row in held}

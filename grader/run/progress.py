@@ -105,10 +105,6 @@ def summary(tally: Tally, zero_refused: bool = False) -> Iterator[str]:
             f"graded: {format_names(tally.changed)}. Their grades are unchanged. "
             "Download this lab's submissions again, grade them, and repeat the regrade."
         )
-    if scores := [each for each in tally.scores.values() if each.code is not None]:
-        mean = sum(each.code or 0 for each in scores) / len(scores)
-        marks = " without marks" if scores[0].max != scores[0].code_max else ""
-        yield f"Mean score {mean:.1f} of {number(scores[0].code_max)}{marks}."
     if tally.seconds:
         yield (
             f"Median time {median(tally.seconds):.1f} s per submission (wall clock, "

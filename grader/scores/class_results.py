@@ -181,6 +181,12 @@ def rows(course_results: Sequence[LabResults]) -> list[Row]:
     return [row for row in everybody(course_results) if row.has_page]
 
 
+def code_scores(students: Sequence[Row], index: int) -> list[float]:
+    """Returns one lab's scores as in the gradebook, one per student, without marks."""
+    scores = (row.entries[index].final_code_score for row in students)
+    return [score for score in scores if score is not None]
+
+
 def named(among: Sequence[Row], names: Sequence[str]) -> list[Row]:
     """Returns the rows of the students whom the instructor named in an option."""
     if not names:

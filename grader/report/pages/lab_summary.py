@@ -13,7 +13,7 @@ from grader.common.text import number, visible
 from grader.decisions.waivers import Waivers
 from grader.report.pages.class_statistics import OutcomeCounts, Statistics
 from grader.results.seeds import explicit_seed
-from grader.scores import attempt_list
+from grader.scores import attempt_list, class_results
 from grader.scores.entries import Entry, LabResults, Row
 from labs.course.lab import Lab, Part, total
 
@@ -163,7 +163,7 @@ def lab_summary(
     lab = lab.with_tests(replace(t, points=worth(t.name, t.points)) for t in lab.tests)
     entries = [row.entries[index] for row in students]
     results = [entry.result for entry in entries if entry.result is not None]
-    scores = [e.final_code_score for e in entries if e.final_code_score is not None]
+    scores = class_results.code_scores(students, index)
     ran = [result.spent_ms / 1000 for result in results if result.build is not None]
     numbers = {
         "graded": sum(result.counts for result in results),
@@ -182,7 +182,7 @@ def lab_summary(
     return LabSummary(
         lab,
         numbers,
-        histogram(scores, lab.points),
+        histogram(scores, max([lab.points, *scores])),
         table,
         sorted({explicit_seed(r) or "derived from each submission" for r in results}),
         sorted(

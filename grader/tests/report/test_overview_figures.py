@@ -98,3 +98,24 @@ def test_most_failed_tests_omit_the_tests_of_a_file_that_does_not_build():
     page = overview_page([lab_results(LAB, broken, result("bob", REGISTER[:1]))])
     listed = text_of(page.partition("Most-failed tests")[2].partition("</table>")[0])
     assert listed.split()[3:] == [quorum, "1", "ada", REGISTER[0], "1", "bob"]
+
+
+def test_grade_prints_the_overviews_mean(course: Course, capsys):
+    course.add_submission("ada", "Ring.Finds fail")
+    course.add_submission("bob", "")
+    course.add_submission("cy", "")
+    course.out.mkdir()
+    (course.out / "adjustments.toml").write_text('[bob]\nsubmission = "ada"\n')
+    grade(course)
+    assert mean_score((course.out / "overview.html").read_text()) == 63.3
+    assert "Mean score in lab1: 63.3 of 70." in capsys.readouterr().out
+
+
+def test_a_bonus_extends_the_histogram_and_its_note_is_a_quotation(course: Course):
+    course.add_submission("ada", "")
+    grade(course)
+    (course.out / "adjustments.toml").write_text("[ada]\nbonus = 6\n")
+    assert call(course, "report") == 0
+    page = (course.out / "overview.html").read_text()
+    assert "<title>70-80: 1</title>" in page
+    assert "report says: <q>The instructor added 6 points.</q>" in page
