@@ -115,5 +115,5 @@ def is_gradebook(data: bytes, course_results: Sequence[LabResults]) -> bool:
     start = data[: csv.field_size_limit()].replace(b"\0", b" ")
     header = start.decode("utf-8", "replace").splitlines()[:1]
     labs = [cell(each.lab.label) for each in course_results]
-    titles = next(csv.reader(header), [])[: len(COLUMNS) + len(labs)]
-    return titles in ([*COLUMNS, *labs], [*OLD_COLUMNS, *labs])
+    known = [*COLUMNS, *labs], [*OLD_COLUMNS, *labs]
+    return any(row[: len(known[0])] in known for row in csv.reader(header))
