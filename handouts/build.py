@@ -368,6 +368,8 @@ def of_course(lab: Lab, folder: Path) -> tuple[Lab, list[str]]:
     metadata = [f"course={escape(course.title)}"]
     if due := course.due.get(lab.id):
         metadata.append(f"due={course_file.due_text(due)}")
+    if credit := course.late_credit.get(lab.id):
+        metadata.append(f"late={course_file.late_text(credit)}")
     if points := course.checkoff_points.get(lab.id):
         metadata.append(f"checkoff={points:g}")
     metadata.append(f"policy={policy.to_html(course.policy)}")

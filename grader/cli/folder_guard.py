@@ -29,8 +29,8 @@ RESULTS = """results logs files students attachments checkoffs marks extracted s
     junit.xml overview.html answers.html similar.html leaderboard.html
     .checkoff-* .generated.json .grade-log .local/grades.json .lock .marked .roster*
     .sections .seeds.json .similar.json .students.json* .turns confirmed.jsonl
-    .exports.jsonl .moodle-progress.json .moodle-sync.json
-    .offered-reports.jsonl""".split()
+    deliveries.jsonl .local/sync.json .exports.jsonl .moodle-progress.json
+    .moodle-sync.json .offered-reports.jsonl""".split()
 EXAMPLES = "examples"  # where grade stores its example class
 AUTOGRADERS = "gradescope-lab*.zip"
 

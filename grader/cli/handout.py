@@ -96,6 +96,8 @@ def _fingerprint(course: Course, lab_id: str) -> str:
     if record is not None:
         shown += [record.syllabus.track, record.parts, record.checksum, record.puzzles]
         shown += [record.edition, *(each.text for each in record.questions or ())]
+    if lab_id in course.late_credit:
+        shown.append(course.late_credit[lab_id])
     if lab_id in course.checkoff_points:
         shown.append(course.checkoff_points[lab_id])
     if (agents := course.agents_file()) is not None:

@@ -1,5 +1,8 @@
 """Declares the options and help of the command in sync.py."""
 
+from argparse import SUPPRESS
+from pathlib import Path
+
 from grader.cli.shared_parser import (
     Commands,
     add_command,
@@ -8,7 +11,7 @@ from grader.cli.shared_parser import (
     add_hidden_scores,
     add_jobs,
 )
-from grader.common.options import BUILT, declare
+from grader.common.options import BUILT
 
 
 def add_commands(commands: Commands) -> None:
@@ -17,9 +20,9 @@ def add_commands(commands: Commands) -> None:
         "sync",
         "sync:sync",
         "grade Moodle's current submissions, and return the grades and reports",
-        "Students get a provisional report before their deadline, and the grade and "
-        "the full report afterwards. The first run of a lab is a preview. A run that "
-        "changes nothing prints nothing, so you can run this command from cron.",
+        "Students get a provisional report until you publish the lab, and then the "
+        "grade and the full report. The first run of a lab is a preview. Each run "
+        "lists what you have to decide; from cron, only if that list has changed.",
         default_labs="all labs that have an assignment in course.toml",
     )
     sub.set_defaults(track=None, parts=None)
@@ -38,7 +41,7 @@ def add_commands(commands: Commands) -> None:
     mode.add_argument(
         "--start",
         action="store_true",
-        help="start writing to Moodle after a preview; later runs remember this",
+        help="let this copy of the course folder write to Moodle from now on",
     )
     mode.add_argument(
         "--accept",
@@ -49,6 +52,12 @@ def add_commands(commands: Commands) -> None:
         "'all' accepts every lowered grade",
     )
     sub.add_argument(
+        "--publish",
+        action="store_true",
+        help="release the grades and the full reports, as soon as each student's "
+        "deadline has passed; later runs remember this",
+    )
+    sub.add_argument(
         "--force",
         action="store_true",
         help="preview submissions that look like another lab or track",
@@ -56,4 +65,5 @@ def add_commands(commands: Commands) -> None:
     add_hidden_scores(sub, ("visible", "after_due_date"))
     add_decisions(sub)
     add_jobs(sub)
-    declare(sub.add_argument, "confine", *BUILT)
+    for name in ("confine", *BUILT):
+        sub.add_argument(f"--{name}", type=Path, help=SUPPRESS)

@@ -11,6 +11,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 PSEUDONYM = "Participant"  # precedes a student's number during blind marking
+# Precedes a Moodle user ID, which could otherwise be mistaken for a participant number.
+MOODLE_USER = "moodle-user-"
 
 
 @dataclass(frozen=True)
@@ -20,17 +22,34 @@ class Student:
     id: str = ""  # the university's student ID
     login: str = ""
     email: str = ""
-    canvas: str = ""  # the platform's user ID (the gradebook's "ID" column)
+    canvas: str = ""  # the user ID in an exported gradebook's "ID" column
     # The number that the platform puts in file names. It may be valid for only one
     # assignment.
     participant: str = ""
     group: str = ""  # the team with which the student submitted
+    moodle: str = ""  # the user ID from Moodle's web services
+
+    @classmethod
+    def parse(cls, stored: Mapping[str, str]) -> Student:
+        """The inverse of json()."""
+        other, _, moodle = stored.get("canvas", "").partition(MOODLE_USER)
+        return cls(**{**stored, "canvas": other, "moodle": moodle})
+
+    def json(self) -> dict[str, str]:
+        """Stored records have a single field for the user ID of any platform."""
+        stored = vars(self) | {"canvas": self.user}
+        return {key: value for key, value in stored.items() if key != "moodle"}
+
+    @property
+    def user(self) -> str:
+        """The user ID on the student's platform, as the staff see and type it."""
+        return MOODLE_USER + self.moodle if self.moodle else self.canvas
 
     @property
     def keys(self) -> list[str]:
         """Each identifier with its kind, starting with the most reliable one."""
-        kinds = "canvas", "participant", "id", "login", "email", "name"
-        return [f"{kind} {value}" for kind in kinds if (value := getattr(self, kind))]
+        stored, kinds = self.json(), "canvas participant id login email name".split()
+        return [f"{kind} {stored[kind]}" for kind in kinds if stored[kind]]
 
     @property
     def key(self) -> str:
@@ -45,7 +64,7 @@ class Student:
 
 def describe(student: Student) -> str:
     """Returns the name, followed by an identifier that distinguishes namesakes."""
-    known = student.login or student.email or student.id or student.canvas
+    known = student.login or student.email or student.id or student.user
     known = known or student.participant
     return f"{student.name} ({known})" if known not in student.name else student.name
 
@@ -78,7 +97,7 @@ class Receipt:
 class Upload:
     """A file that a student uploaded and that the platform has renamed."""
 
-    name: str  # the original file name on the student's machine
+    name: str  # the original file name, which may include folders
     path: Path
     member: str | None = None  # the entry name, if the file is in a bulk export zip
     number: int = 0  # assigned by the platform; later uploads have larger numbers

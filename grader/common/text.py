@@ -107,6 +107,16 @@ class Reason(NamedTuple):
     title: str
     advice: str = ""
     detail: str = ""  # applies to one student only
+    # A code and the facts of one case identify a reason, whatever its wording.
+    code: str = ""
+    facts: str = ""
+
+    @property
+    def key(self) -> str:
+        return f"{self.code} {self.facts}"
+
+    def about(self, facts: str, detail: str) -> Reason:
+        return self._replace(facts=facts, detail=detail)
 
 
 class Advice(str):

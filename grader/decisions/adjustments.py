@@ -21,7 +21,7 @@ from labs.course.typed_toml import due_date, read_text
 CHECKOFF_COLUMN = ".checkoff-column"  # written by exports/checkoff_column.py
 TEMPLATE = """\
 # Your decisions for this lab. The grader never changes this file. Edits take effect the
-# next time you run collect, report, grade or regrade. Remove the # to use an example.
+# next time you run a command of the grader. Remove the # to use an example.
 # Several markers can each have a file of their own, such as marks/ana.toml.
 #
 # Start each student's section with a login, ID, email address or name, in quotes.
@@ -30,8 +30,9 @@ TEMPLATE = """\
 # ["jdoe"]
 # score = 0                 # replaces the score from the tests
 # bonus = 5                 # is added to the score; may be negative
+# total = 0                 # replaces the sum of the score, the bonus and the marks
 # due = 2030-10-07          # an extension of the deadline
-# withhold = true           # omits the student's report from feedback.zip
+# withhold = true           # keeps the report from the student
 # comment = "Shown on the student's report."
 # submission = "asmith"     # grade jdoe on this submission, such as a partner's
 #
@@ -53,6 +54,7 @@ _POINTS = "a number, without quotes"
 _KEYS: dict[str, tuple[tuple[type, ...], str]] = {
     "score": ((int, float), _POINTS),
     "bonus": ((int, float), _POINTS),
+    "total": ((int, float), _POINTS),
     "excused": ((bool,), "true or false, without quotes"),
     "withhold": ((bool,), "true or false, without quotes"),
     "comment": ((str,), "text in quotes"),
@@ -71,6 +73,13 @@ class Adjustment:
     submission: str = ""
     due: datetime | None = None  # an extension
     withhold: bool = False  # omit the student's report from feedback.zip
+    # Not part of repr(), whose hash is stored in the progress of existing labs.
+    total: float | None = field(default=None, repr=False)
+
+    @property
+    def is_scored(self) -> bool:
+        """Whether the instructor has replaced the points from the tests."""
+        return self.score is not None or self.total is not None
 
     @property
     def is_only_extension(self) -> bool:
@@ -81,13 +90,15 @@ class Adjustment:
         notes = []
         if self.excused:
             notes.append("The instructor excused you from this lab.")
+        elif self.total is not None:
+            notes.append(f"The instructor set the total to {number(score.score or 0)}.")
         elif score.override is not None:
             earned = score.tests
             tests = "" if earned is None else f" The tests gave {number(earned)}."
             notes.append(
                 f"The instructor set the score to {number(score.override)}.{tests}"
             )
-        if self.bonus and score.code is not None:
+        if self.bonus and score.code is not None and self.total is None:
             verb = "added" if self.bonus > 0 else "subtracted"
             plural = "" if abs(self.bonus) == 1 else "s"
             points = f"{number(abs(self.bonus))} point{plural}"
@@ -134,6 +145,14 @@ class Adjustments:
         tables = [each for each in self.tables if each is not self.checkoff]
         tables += [self.checkoff] * included
         return replace(self, tables=tuple(tables), separate_checkoff=not included)
+
+    def deadline(self, own: Adjustment, platform: float) -> float:
+        """Returns the latest of a student's deadlines as a Unix time, given the one on
+        the platform. A typed deadline includes its last minute."""
+        typed = (
+            in_zone(each, self.zone or UTC) for each in (own.due, self.due) if each
+        )
+        return max([platform, *(each.timestamp() + 60 for each in typed)])
 
     def is_late(self, own: Adjustment, submitted: str, flagged: bool) -> bool | None:
         """Returns whether a submission is late, or None if that is unknown. `submitted`
@@ -186,8 +205,8 @@ def _value(key: Key, line: Line) -> Any:
     types, description = _KEYS[name]
     if type(value) not in types or (float in types and not abs(value) < 1e6):
         raise GraderError(f"{where} {name} must be {description}")
-    if name == "score" and value < 0:
-        raise GraderError(f"{where} score is negative; use bonus to subtract points")
+    if name in ("score", "total") and value < 0:
+        raise GraderError(f"{where} {name} is negative; use bonus to subtract points")
     return str(value) if name == "submission" else value
 
 
@@ -236,8 +255,8 @@ def _with_checkoff(typed: Adjustments, course: Course, out: Path) -> Adjustments
 
 
 def _check_consistent(who: str, own: Adjustment, lines: dict[Key, Line]) -> None:
-    if own.excused and (own.score is not None or own.bonus):
-        name = "bonus" if own.score is None else "score"
+    if own.excused and (own.is_scored or own.bonus):
+        name = next(k for k in ("score", "total", "bonus") if (who, k) in lines)
         raise GraderError(
             f'["{who}"] is excused in {lines[who, "excused"].path}, but has a {name} '
             f"in {lines[who, name].path}; delete one of these lines"

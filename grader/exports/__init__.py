@@ -12,6 +12,7 @@ holds                decides which grades and reports are held back
 accounting           explains why students on the roster have no grade
 freshness            detects outdated gradebooks, import files and reports
 offered_reports      remembers the reports that were offered for upload
+sync_state           remembers the runs of sync in this copy of the course folder
 own_files            tells the grader's own CSV files from a platform's export
 checkoff_column      decides whether a lab's column includes its check-off
 checkoff_advice      tells the instructor where a check-off's marks go

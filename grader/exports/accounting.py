@@ -19,7 +19,7 @@ ZEROED = Reason(
 def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
     """Explains why a student on the roster has no score."""
     if entry.adjustment.excused:
-        return Reason("excused")
+        return Reason("excused", code="excused")
     if entry.unmarked and entry.has_withheld_marks:
         return Reason(
             "marked for an earlier answer",
@@ -40,7 +40,7 @@ def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
         advice = "Their reports say why. To give them 0, add --zero-refused."
         return Reason("refused", advice, detail)
     if entry.result:
-        return Reason("unfinished", "Grade the download again.", detail)
+        return Reason("unfinished", "Grade the download again.", detail, "unfinished")
     if row.is_test_student:
         return Reason("test student")
     if teams := [roster.new_teams[i] for i in entry.lines if roster.new_teams.get(i)]:
@@ -55,7 +55,7 @@ def without_score(row: Row, entry: Entry, roster: Roster) -> Reason:
     if row.candidates or has_submitted:
         advice = "Grade a current download, and resolve any unmatched submissions."
         return Reason("no matching submission", advice, detail)
-    return Reason("no submission", detail=detail)
+    return Reason("no submission", detail=detail, code="absent")
 
 
 def summary(
@@ -82,7 +82,8 @@ def summary(
                 if reason is None and entry.score is not None:
                     graded += 1
                     continue
-                title, advice, detail = reason or without_score(row, entry, each.roster)
+                reason = reason or without_score(row, entry, each.roster)
+                title, advice, detail, *_ = reason
                 name = f"{row.name} ({detail})" if detail else row.name
                 names.setdefault((title, advice), []).append(name)
         students = counted(len(lines), "student")

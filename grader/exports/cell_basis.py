@@ -64,7 +64,8 @@ class Inputs:
     def basis(self, entry: Entry, value: str) -> Basis:
         grade = grade_changes.grade_of(entry, json.dumps(self.lab_results.waivers))
         excused, since = entry.adjustment.excused, self.versions.get(grade.author, 0)
-        return Basis(value, grade, excused, self.column, self.scale, self.files, since)
+        where = self.column, self.scale, self.files
+        return Basis(value, grade, excused, *where, float(since))
 
     @cached_property
     def history(self) -> list[dict[str, Grade]]:
@@ -77,7 +78,7 @@ class Inputs:
         for old in (each[key] for each in self.history for key in keys if key in each):
             points = old.total or 0, old.total_max, self.target or old.total_max
             if old.total is not None and number(score.scaled(*points)) == value:
-                return Basis(value, old, False, self.column, self.scale, [], 0)
+                return Basis(value, old, False, self.column, self.scale, [], 0.0)
         return None
 
     def missing(self, old: Basis, new: Basis) -> Iterator[str]:

@@ -16,12 +16,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 from grader.common.errors import GraderError
-from grader.results import json_lines
 from grader.rosters import stored_roster
 from grader.rosters.roster import Roster
+from grader.scores import delivery_log
 from labs.course.lab import Lab
 
-NAME = ".exports.jsonl"
 # Files that were copied together get nearly equal modification times, in any order.
 COPY_TOLERANCE_S = 1
 
@@ -53,11 +52,11 @@ def _describe(path: Path, roster: Roster) -> Export:
 
 
 def _load(out: Path) -> list[Export]:
-    try:
-        rows = map(Export._make, json_lines.read(out / NAME))
+    def parse(records: delivery_log.Records) -> list[Export]:
+        rows = (Export(*row) for _, row in records("export"))
         return [e._replace(saved=float(e.saved), used=float(e.used)) for e in rows]
-    except (TypeError, ValueError):
-        raise GraderError(f"cannot read {out / NAME}; delete it") from None
+
+    return delivery_log.load(out, parse)
 
 
 def _known(given: Export, roster: Roster, lab: Lab, out: Path) -> Iterator[Export]:
@@ -111,4 +110,5 @@ def record(path: Path, roster: Roster, lab: Lab, out: Path) -> None:
         e._replace(titles=[], students=[]) if {*e.students} <= {*given.students} else e
         for e in own
     ]
-    json_lines.write(out / NAME, [*own, given._replace(used=used)])
+    own.append(given._replace(used=used))
+    delivery_log.save(out, export={f"{e.saved} {e.digest}": e for e in own})

@@ -39,6 +39,7 @@ def _state(entry: Entry, roster: Roster | None) -> str:
     if not (work or notes or entry.has_marks):
         return ""
     notes += ["separate check-off"] * entry.separate_checkoff
+    notes += map(str, entry.scheme.late_credit)
     return repr((who, work, entry.code_score, entry.max, marks, notes))
 
 
@@ -62,11 +63,14 @@ def _store(folder: Path, key: str, value: object) -> None:
 def is_news(folder: Path, topic: str, text: str) -> bool:
     """Returns whether `text` differs from that of the previous call for this topic. It
     keeps unchanged advice from being printed on every run."""
-    key = f"advice on {topic}"
-    if load(folder).get(key, "") == text:
+    if latest_advice(folder, topic) == text:
         return False
-    _store(folder, key, text)
+    _store(folder, f"advice on {topic}", text)
     return bool(text)
+
+
+def latest_advice(folder: Path, topic: str) -> str:
+    return str(load(folder).get(f"advice on {topic}", ""))
 
 
 def _has_no_rows(path: Path) -> bool:
@@ -88,7 +92,7 @@ class Freshness:
         rows, found = class_results.everybody(self.course_results), {}
         for index, each in enumerate(self.course_results):
             states = sorted(_state(row.entries[index], each.roster) for row in rows)
-            choices = [*each.waivers, *sorted(each.confirmed)]
+            choices = [*each.waivers, *sorted(each.confirmed | each.held_by_sync)]
             data = "".join([FORMAT, each.course.title, *states, *choices]).encode()
             sections = [each.roster, *each.roster.sections] if each.roster else []
             roster = b"".join(sorted(section.without_grades for section in sections))

@@ -76,9 +76,9 @@ def rows(course_results: Sequence[LabResults]) -> list[list[str]]:
         # Fall back to the name, because a folder name is usually a login. This does not
         # apply to names that come with a user ID.
         login = student.login or student.email
-        login = login or ("" if student.canvas else student.name)
+        login = login or ("" if student.user else student.name)
         name = row.name if student.participant else student.name
-        known = [name, student.canvas, student.id, login, ""]
+        known = [name, student.user, student.id, login, ""]
         marks = [text for entry in row.entries for text in _mark_cells(entry)]
         table.append(known + scores(row) + marks + [notes(row)] * with_notes)
     return table

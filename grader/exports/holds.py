@@ -52,7 +52,10 @@ def reason(entry: Entry, lab_results: LabResults) -> Reason | None:
 
 def withholds_report(entry: Entry, lab_results: LabResults) -> bool:
     """Returns whether a student must not see their report yet."""
-    return entry.adjustment.withhold or reason(entry, lab_results) is not None
+    roster = lab_results.roster
+    users = {roster.students[line].user for line in entry.lines if roster}
+    is_held = users & lab_results.held_by_sync or reason(entry, lab_results)
+    return bool(entry.adjustment.withhold or is_held)
 
 
 def withheld_reports(

@@ -4,20 +4,13 @@ whether they were uploaded, so the grader assumes that they may have been."""
 import zipfile
 from pathlib import Path
 
-from grader.common.errors import GraderError
 from grader.exports.freshness import FEEDBACK_ZIP
-from grader.results import json_lines
-
-NAME = ".offered-reports.jsonl"
+from grader.scores import delivery_log
 
 
 def load(out: Path) -> dict[str, int]:
     """Returns the CRC-32 of the latest report for each path in the zip file."""
-    try:
-        lines = json_lines.read(out / NAME)
-        return {path: int(crc) for crc, path in (line.split(" ", 1) for line in lines)}
-    except (AttributeError, ValueError):
-        raise GraderError(f"cannot read {out / NAME}; delete it") from None
+    return delivery_log.load(out, lambda records: dict(records("report")))
 
 
 def offer(out: Path) -> bool:
@@ -28,5 +21,5 @@ def offer(out: Path) -> bool:
     with zipfile.ZipFile(out / FEEDBACK_ZIP) as archive:
         current = {each.filename: each.CRC for each in archive.infolist()}
     old = load(out)
-    json_lines.write(out / NAME, (f"{c} {p}" for p, c in (old | current).items()))
+    delivery_log.save(out, report=old | current)
     return not current.items() <= old.items()

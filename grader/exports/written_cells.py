@@ -4,9 +4,8 @@ A cell may be overwritten only if the grader wrote its current value. An import 
 never be imported, so a value is remembered until an export shows a later one. It is
 then forgotten, because the instructor may restore it by hand.
 
-The same file stores the inputs that each value was computed from (see cell_basis.py),
-so that both are committed together. It also lists the cells that the instructor has
-changed on the platform.
+The log also stores the inputs that each value was computed from (see cell_basis.py),
+and the cells that the instructor has changed on the platform.
 """
 
 import json
@@ -14,17 +13,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import NamedTuple
 
-from grader.common.errors import GraderError
 from grader.exports import cell_basis
 from grader.exports.cell_basis import Basis
-from grader.results import json_lines
 from grader.rosters import participants, stored_roster
 from grader.rosters.roster import Formats, Roster
+from grader.scores import delivery_log
 from grader.scores.grade_changes import Grade
-
-NAME = "written.jsonl"
-BASIS = "basis of "  # key prefix for the lines that hold a Basis
-KEPT = "kept for "  # key prefix for the lines that hold a KeptCell
 
 
 class KeptCell(NamedTuple):
@@ -74,23 +68,19 @@ class WrittenCells:
         return {basis.column for each in self.bases.values() for basis in each.values()}
 
 
+def _parse(records: delivery_log.Records) -> WrittenCells:
+    written = WrittenCells()
+    for key, values in records("cell"):  # after a merge, both copies' values count
+        written.values.setdefault(key, []).extend(map(str, values))
+    for key, values in records("basis"):
+        bases = {each.value: each for each in map(cell_basis.parse, values)}
+        written.bases.setdefault(key, {}).update(bases)
+    written.kept = {key: KeptCell(*map(str, cell)) for key, cell in records("kept")}
+    return written
+
+
 def load(out: Path) -> WrittenCells:
-    path, written = out / NAME, WrittenCells()
-    try:
-        for key, values in json_lines.read(path):  # a merge may repeat a key
-            if key.startswith(BASIS):
-                bases = {each.value: each for each in map(cell_basis.parse, values)}
-                written.bases.setdefault(key.removeprefix(BASIS), {}).update(bases)
-            elif key.startswith(KEPT):
-                written.kept[key.removeprefix(KEPT)] = KeptCell(*map(str, values))
-            else:
-                written.values.setdefault(key, []).extend(map(str, values))
-        return written
-    except (AttributeError, TypeError, ValueError):
-        raise GraderError(
-            f"cannot read {path}; delete it, and use --overwrite to replace "
-            "grades that you have already imported"
-        ) from None
+    return delivery_log.load(out, _parse)
 
 
 def last_grades(out: Path) -> list[Grade | None]:
@@ -102,27 +92,26 @@ def last_grades(out: Path) -> list[Grade | None]:
 
 
 def save(out: Path, written: WrittenCells) -> None:
-    lines = dict(written.values)
+    texts = {}
     for key in written.values.keys() | written.kept.keys():
         values = written.values.get(key, [])
         if kept := written.kept.get(key):
             values = list(dict.fromkeys([*values, kept.graded, kept.latest]))
         bases = filter(None, (written.basis(key, value) for value in values))
-        lines[BASIS + key] = [json.dumps(each) for each in bases]
-    lines |= {KEPT + key: list(cell) for key, cell in written.kept.items()}
-    json_lines.write(out / NAME, lines.items())
+        texts[key] = [json.dumps(each) for each in bases]
+    delivery_log.save(out, cell=written.values, basis=texts, kept=written.kept)
 
 
 def follow_roster(out: Path, new: Roster, formats: Formats) -> None:
     """Moves the records to the keys of a roster that is about to be stored, if a lab
     changes between a platform's exports and its web services. One of them identifies
     students by participant number, and the other by user ID."""
-    old = stored_roster.own(out, formats) if (out / NAME).is_file() else None
+    old = stored_roster.own(out, formats)
     if old is None or not new.platform or old.platform != new.platform:
         return
     before, after = list(old.students.values()), list(new.students.values())
-    if any(s.participant for s in before) != any(s.participant for s in after):
-        written = load(out)
+    is_switch = any(s.participant for s in before) != any(s.participant for s in after)
+    if is_switch and (written := load(out)) != WrittenCells():
         for index, student in participants.pairs(after, before):
             if index is not None:
                 written.rename(student.key, after[index].key)

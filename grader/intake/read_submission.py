@@ -242,4 +242,5 @@ def _group_uploads(uploads: Sequence[Upload]) -> Iterator[Sequence[Upload]]:
 def _upload_ref(upload: Upload) -> FileRef:
     if upload.member is not None:
         return class_zip.open_zip(upload.path).file_ref(upload.member, (upload.name,))
-    return FileRef((upload.name,), folder_reader.file_ref(upload.path).read)
+    parts = tuple(upload.name.split("/"))
+    return FileRef(parts, folder_reader.file_ref(upload.path).read)

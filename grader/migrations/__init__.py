@@ -7,7 +7,8 @@ stored_class       opens a results folder: the class's points, settings and resu
 migrate_points     recovers the points of a class that has no frozen.toml
 migrate_options    recovers the options of a class that has not stored them
 migrate_names      finds results that were stored under other names
-migrate_records    converts the records of students, exported cells and offered reports
+migrate_records    converts the records of students
+migrate_deliveries reads the records of exports and deliveries
 migrate_checkoffs  records whether exported grades included the check-off
 old_scoring        the former scoring rules, which stored grades still need
 old_reports        recovers the fields of a failure report that was stored as text
@@ -18,6 +19,10 @@ lab_copies         loads an instructor's copy of a lab.toml
 from grader.migrations.checkoff_pages import back_up_checkoff_pages
 from grader.migrations.lab_copies import load_lab
 from grader.migrations.migrate_checkoffs import record_checkoff_column
+from grader.migrations.migrate_deliveries import (
+    delete_earlier_deliveries,
+    earlier_deliveries,
+)
 from grader.migrations.migrate_names import rename_results, with_stored_names
 from grader.migrations.migrate_options import reference_exceptions
 from grader.migrations.migrate_records import convert_records, seen_students
@@ -33,6 +38,8 @@ __all__ = [
     "back_up_checkoff_pages",
     "class_lab",
     "convert_records",
+    "delete_earlier_deliveries",
+    "earlier_deliveries",
     "load_lab",
     "open_class",
     "open_results",

@@ -51,7 +51,7 @@ def record_checkoff_column(
     `last_grades` reads each student's last exported grade from a results folder."""
     if (out / CHECKOFF_COLUMN).exists() or not os.access(out, os.W_OK):
         return
-    if not (out / "written.jsonl").exists():
+    if not (any(out.glob("written.json*")) or (out / "deliveries.jsonl").exists()):
         return
     typed = adjustments.load(course, out)
     last = last_grades(out) if typed.has_checkoff else ()

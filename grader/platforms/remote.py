@@ -7,10 +7,22 @@ from typing import NamedTuple, Protocol
 
 from grader.common.students import Source
 from grader.common.text import Reason
+from grader.exports.sync_state import SyncState
 from grader.rosters.roster import Roster
 from grader.scores.entries import Entries, Finding, LabResults, Row
 
 EVERYBODY = "all"  # the value of --accept that accepts every lowered grade
+
+
+class Request(NamedTuple):
+    """The options of one run of sync, and the state that earlier runs have left."""
+
+    state: SyncState
+    login_command: str
+    preview: bool
+    start: bool
+    publish: bool
+    accept: Sequence[str]  # names the students whose changes the instructor accepts
 
 
 class Received(NamedTuple):
@@ -20,12 +32,13 @@ class Received(NamedTuple):
     time: datetime | None
     notice: str
     is_tested: bool  # whether the stored result describes this submission
+    is_due: bool  # whether the student's deadline has passed
 
 
 class Pages(Protocol):
     """Renders and recognizes students' reports."""
 
-    def full(self, row: Row) -> bytes: ...
+    def full(self, row: Row, grade: str) -> bytes: ...
 
     def provisional(self, row: Row, received: Received) -> bytes: ...
 
@@ -36,8 +49,10 @@ class Pages(Protocol):
 
 class Outcome(NamedTuple):
     updates: int  # the number of students who were updated, or would be in a preview
-    news: list[Finding]  # the held students whom no earlier run has reported
-    reported: list[Finding]  # the other held students
+    held: list[Finding]
+    notices: list[str]  # about the assignment's dates
+    is_over: bool  # whether the class's deadline has passed
+    is_published: bool
     has_failures: bool
 
 
@@ -48,13 +63,15 @@ class RemoteLab(Protocol):
     roster: Roster
     token_file: Path
     is_new: bool  # whether this is the assignment's first run
-    is_started: bool  # whether the instructor has allowed writes
+    is_started: bool  # whether --start has run in any copy of the course folder
+    is_owner: bool  # whether it has run in this copy
+    is_preview: bool
 
-    def save_roster(self, accepted: Sequence[str]) -> None:
-        """`accepted` names the students whose changes the instructor accepts."""
+    def save_roster(self) -> None:
+        """Also records --accept and --publish, so that a killed run resumes them."""
 
-    def download(self, archive: Path) -> list[Source]:
-        """Writes the submissions that need grading to a zip file."""
+    def download(self, folder: Path) -> list[Source]:
+        """Downloads the submissions that need grading."""
 
     def record_graded(self, sources: Sequence[Source]) -> None: ...
 
@@ -64,10 +81,6 @@ class RemoteLab(Protocol):
         entries: Entries,
         pages: Pages,
         outdated: Mapping[str, Reason],
-        is_preview: bool,
     ) -> Outcome:
-        """Updates the grades and reports. Unless `is_preview`, also starts the lab.
-        `outdated` has the results that need a regrade, by name."""
-
-    def record_reported(self) -> None:
-        """Records that the held students have been reported."""
+        """Updates the grades and reports. `outdated` has the results that need a
+        regrade, by name."""

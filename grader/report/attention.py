@@ -52,7 +52,7 @@ def _waiting_submissions(course_results: Sequence[LabResults]) -> Iterator[str]:
         decided = {
             e.result.student.file
             for e in entries
-            if e.result and (e.adjustment.excused or e.adjustment.score is not None)
+            if e.result and (e.adjustment.excused or e.adjustment.is_scored)
         }
         waiting = [w for w in unfinished.load(each.folder) if w.file not in decided]
         if waiting:

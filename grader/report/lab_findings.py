@@ -16,6 +16,7 @@ from grader.scores.row_builder import has_zip_times
 
 def _lateness(entry: Entry) -> str:
     time = entry.result.receipt.time.replace("T", " ") if entry.result else ""
+    time = entry.lateness.text if entry.lateness else time
     due = entry.adjustment.due
     extension = f"extension until {due:%Y-%m-%d %H:%M}" if due else ""
     return "; ".join(filter(None, (time, extension)))
@@ -270,7 +271,18 @@ def _adjustment_findings(
         [(each.row, each.text) for each in stale_marks.find(lab_results, entries)],
         (no_total if lab_results.withheld else "")
         + "Mark the new work, or keep these values by adding --confirm-marks STUDENT "
-        "to the report or collect command.",
+        "to the report, collect or sync command.",
+        needs_action=True,
+    )
+    yield Finding(
+        "Scored 0, but with points from marks",
+        [
+            (row, _score(entry))
+            for row, entry in entries
+            if entry.adjustment.score == 0 and entry.adjustment.total is None
+            if entry.decisions.written and entry.breakdown.tests
+        ],
+        f"To give no points at all, replace their score with total = 0 in {file}.",
         needs_action=True,
     )
     yield Finding(

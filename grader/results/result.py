@@ -348,7 +348,7 @@ class Result:
         }
 
     def json(self) -> dict[str, Any]:
-        table = asdict(self)
+        table = asdict(self) | {"student": self.student.json()}
         table["sandbox"] = {"level": table.pop("level"), "reason": table.pop("reason")}
         table.update(schema=SCHEMA, complete=self.complete)
         table["receipt"] = {k: value for k, value in table["receipt"].items() if value}
@@ -451,7 +451,7 @@ def _parse_student(table: dict[str, Any]) -> Student:
     for name, value in table.items():
         if not isinstance(value, str):
             raise TypeError(f"the student's {name} is not a string")
-    return Student(**table)
+    return Student.parse(table)
 
 
 def _parse_receipt(table: dict[str, Any]) -> Receipt:

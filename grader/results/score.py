@@ -6,8 +6,11 @@ The steps are, in order:
 2. Apply the deduction, which limits the cost of one mistake that fails many tests, and
    gives safety failures a minimum cost.
 3. Scale the score if it is not out of the class's maximum.
-4. Apply the instructor's score and bonus. The result is never negative.
-5. Add the marks.
+4. Apply the late credit, and the instructor's score and bonus. The result is never
+   negative.
+5. Add the marks. The late credit also applies to those for written answers.
+
+The instructor's total replaces the results of steps 4 and 5.
 """
 
 from __future__ import annotations
@@ -78,6 +81,7 @@ class Scheme:
 
     lab: Lab  # with the frozen points
     waivers: Mapping[str, Waiver] = field(default_factory=dict)  # by test name
+    late_credit: Sequence[float] = ()  # the percentage for each day after the deadline
 
     @cached_property
     def max(self) -> float:
@@ -96,6 +100,15 @@ class Alternative:
     points: Mapping[str, float] = field(default_factory=dict)  # overrides, by test name
 
 
+class LateCredit(NamedTuple):
+    """The fraction of its points that an upload keeps, and the alternative of counting
+    the last on-time upload."""
+
+    share: float = 1
+    timely_tests: float | None = None  # the on-time upload's points after step 3
+    timely_share: float = 1  # the fraction of the written marks that it keeps
+
+
 @dataclass(frozen=True)
 class Decisions:
     """The instructor's decisions about one student."""
@@ -105,6 +118,9 @@ class Decisions:
     excused: bool = False
     # The value and the maximum of each mark. The value is None until it is marked.
     marks: Sequence[tuple[float | None, float]] = ()
+    total: float | None = None  # out of the frozen points and the marks' points
+    late: LateCredit = LateCredit()
+    written: float = 0  # the sum of the marks for written answers
 
 
 @dataclass(frozen=True)
@@ -153,6 +169,9 @@ class Breakdown:
     score: float | None  # after step 5
     max: float
     charges: Charges | None
+    # The points that lateness costs in steps 4 and 5. The first value is negative if an
+    # on-time upload counts that passed more tests.
+    late: tuple[float, float] = (0, 0)
 
     @property
     def reasons(self) -> list[str]:
@@ -184,15 +203,36 @@ def breakdown(
     if decisions.score is not None:
         override = scaled(decisions.score, scheme.lab.points, scheme.max)
     base = tests if override is None else override
-    if base is not None and not decisions.excused:
-        code = max(0, scaled(total([base, decisions.bonus])))
+    extra = [points for _, points in decisions.marks]
+    maximum, late = total([scheme.max, *extra]), (0.0, 0.0)
+    if decisions.total is not None:
+        score = scaled(decisions.total, total([scheme.lab.points, *extra]), maximum)
+        code = min(score, scheme.max)
+    elif base is not None and not decisions.excused:
+        late = _late_costs(base, decisions)
+        code = max(0, scaled(total([base, -late[0], decisions.bonus])))
         marked = [value for value, _ in decisions.marks if value is not None]
         if len(marked) == len(decisions.marks):
-            score = total([code, *marked])
-    maximum = total([scheme.max, *(points for _, points in decisions.marks)])
-    return Breakdown(
-        tests, deduction, allowance, override, code, scheme.max, score, maximum, charges
+            score = total([code, *marked, -late[1]])
+    steps = tests, deduction, allowance, override, code, scheme.max, score, maximum
+    return Breakdown(*steps, charges, late)
+
+
+def _late_costs(base: float, decisions: Decisions) -> tuple[float, float]:
+    """Returns Breakdown.late for the upload that is better for the student."""
+    late, written = decisions.late, decisions.written
+    if late == LateCredit():
+        return 0, 0
+    uploads = [(scaled(base, 1, late.share), late.share)]
+    if late.timely_tests is not None:
+        uploads.append((late.timely_tests, late.timely_share))
+    costs = (
+        (total([base, -points]), total([written, -scaled(written, 1, share)]))
+        for points, share in uploads
     )
+    if decisions.score is not None:
+        costs = ((0, marks) for _, marks in costs)
+    return min(costs, key=sum)
 
 
 def _waived(outcome: Outcome, scheme: Scheme) -> Outcome:

@@ -8,7 +8,7 @@ from grader.rosters.identity import first_last, normalize_text
 
 
 def _identifiers(student: Student) -> Iterator[str]:
-    yield from (student.file, student.login, student.email, student.id, student.canvas)
+    yield from (student.file, student.login, student.email, student.id, student.user)
     if student.participant:
         yield from (student.participant, f"Participant {student.participant}")
 

@@ -139,7 +139,7 @@ def _local_parts(student: Student) -> set[str]:
 
 def _has_only_name(student: Student) -> bool:
     """Returns whether the record has only a name, which may really be a login or ID."""
-    return not (student.canvas or student.id or student.login or student.email)
+    return not (student.user or student.id or student.login or student.email)
 
 
 def _bare_name(student: Student) -> set[str]:
@@ -159,7 +159,7 @@ class Step:
 
 
 def _folded(step: Step) -> Step:
-    fold = normalize_id if step.name in ("canvas", "id") else normalize_text
+    fold = normalize_id if step.name in ("user", "id") else normalize_text
 
     def of(tokens: Tokens) -> Tokens:
         return lambda student: {fold(token) for token in tokens(student)} - {""}
@@ -174,7 +174,7 @@ def _same(name: str, tokens: Tokens, reliable: bool = False) -> Step:
 
 
 _EXACT = (
-    _same("canvas", lambda s: _nonempty(s.canvas), reliable=True),
+    _same("user", lambda s: _nonempty(s.user), reliable=True),
     _same("participant", lambda s: _nonempty(s.participant), reliable=True),
     _same("id", lambda s: _nonempty(s.id), reliable=True),
     _same("login", lambda s: _nonempty(s.login), reliable=True),
@@ -183,7 +183,7 @@ _EXACT = (
     Step("login", _bare_name, lambda s: _nonempty(s.login)),
     Step("id", _bare_name, lambda s: _nonempty(s.id)),
     Step("email", _bare_name, _emails),
-    Step("canvas", _bare_name, lambda s: _nonempty(s.canvas)),
+    Step("user", _bare_name, lambda s: _nonempty(s.user)),
     _same("name", lambda s: _nonempty(first_last(s.name))),
 )
 STEPS = (
@@ -201,7 +201,7 @@ STEPS = (
 
 # ---- Matching ----
 
-KINDS = ("canvas", "id", "login", "email")
+KINDS = ("user", "id", "login", "email")
 
 
 def _values(students: Iterable[Student], kind: str) -> set[str]:
@@ -294,7 +294,7 @@ class _Matcher:
         users: dict[tuple[str, str], set[str]] = {}
         for student in students:
             for value in _reliable_values(student):
-                users.setdefault(value, set()).add(student.canvas)
+                users.setdefault(value, set()).add(student.user)
         joins = {student: self.best_identifier(student) for student in students}
         first: dict[Student, int] = {}
         key = 0
@@ -358,7 +358,7 @@ class _Matcher:
             return True  # namesakes on the rosters of different labs
         # On rosters, the ID also outranks a login, which may have been reassigned.
         outranked = not step.reliable or listed and step.name in ("login", "email")
-        kinds = ["canvas"] if step.name != "canvas" else []
+        kinds = ["user"] if step.name != "user" else []
         kinds += ["id"] if outranked and "id" in self.matched_kinds else []
         return any(_differ(_students(one), _students(other), kind) for kind in kinds)
 

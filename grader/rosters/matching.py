@@ -69,7 +69,7 @@ class Person:
         best = [s for s in named if not s.file or " " in s.name] or named
         values = {
             kind: next((value for s in self.records if (value := getattr(s, kind))), "")
-            for kind in (*identity.KINDS, "file", "participant")
+            for kind in "canvas moodle id login email file participant".split()
         }
         fallback = values["login"] or values["email"] or values["id"]
         return Student(best[0].name if best else fallback, **values)
@@ -99,7 +99,7 @@ class Groups:
     def is_team(self, submitter: Student) -> bool:
         """Returns whether a submission is named after a group. It then has the group's
         ID in place of a participant number."""
-        if self.members and self.named(submitter.name, submitter.canvas):
+        if self.members and self.named(submitter.name, submitter.user):
             return True
         member = self.participants.get(submitter.participant)
         # Some downloads have a folder named "GROUP-STUDENT" for each member. Any other
@@ -112,9 +112,9 @@ class Groups:
     def named(self, name: str, user: str = "") -> set[str]:
         """Returns the groups that a name may refer to. `user` is a member's ID."""
         members = self.members.get(name_key(name), [])
-        if user and any(s.canvas for s in members):
+        if user and any(s.user for s in members):
             # Anybody can set their display name to the name of a group.
-            members = [s for s in members if s.canvas == user]
+            members = [s for s in members if s.user == user]
         groups = {s.group for s in members}
         return groups & {name} or groups
 
@@ -247,7 +247,7 @@ def _search(text: str, table: dict[str, list[Person]]) -> list[Person]:
 def _is_searchable(student: Student) -> bool:
     """Returns whether the name is that of a folder, file or repository. A platform's
     display names are never searched, because they may contain anybody's login."""
-    identified = student.canvas or student.participant or student.email
+    identified = student.user or student.participant or student.email
     return not identified and student.login in ("", student.name)
 
 
@@ -323,7 +323,7 @@ def _share_in_groups(people: list[Person], index: int, assignment: Assignment) -
     groups = Groups(assignment.roster)
     by_group: dict[str, list[int]] = {}
     for position, student in enumerate(assignment.submitters):
-        names = groups.named(student.group or student.name, student.canvas)
+        names = groups.named(student.group or student.name, student.user)
         if len(names) == 1:
             by_group.setdefault(names.pop(), []).append(position)
     for positions in by_group.values() if groups.participants else ():

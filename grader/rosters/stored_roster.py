@@ -58,7 +58,7 @@ def seen(out: Path, groups: bool = True) -> Seen:
         rows = (
             json_lines.read(path) if path.is_file() else migrations.seen_students(out)
         )
-        found = [(Student(**student), set(aliases)) for student, aliases in rows]
+        found = [(Student.parse(student), set(aliases)) for student, aliases in rows]
         return [
             (student, sorted(aliases))
             if groups
@@ -91,7 +91,7 @@ def _aliases(student: Student, earlier: Seen) -> set[str]:
         numbers = numbers_in(aliases) if old.email != student.email else set()
         found.update(set(aliases) - numbers, (old.login, old.id, old.email))
         if student.participant:  # a roster with participant numbers has no user IDs
-            found.add(old.canvas)
+            found.add(old.user)
     return found - {""}
 
 
@@ -197,7 +197,7 @@ def _save_students(out: Path, whole: Roster, roster: Roster, new_teams: bool) ->
     ]
     earlier = dict(seen(out))
     rows += [(s, sorted(numbers_in(earlier.get(s, ())))) for s in whole.former]
-    json_lines.write(out / SEEN, [(vars(s) | {"participant": ""}, a) for s, a in rows])
+    json_lines.write(out / SEEN, [(s.json() | {"participant": ""}, a) for s, a in rows])
 
 
 def save(

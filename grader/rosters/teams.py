@@ -38,7 +38,7 @@ def applied(roster: Roster, results: Iterable[Result]) -> Roster:
 
 
 def _with_team(receipt: Receipt, submitter: Student, groups: Groups) -> Receipt:
-    names = groups.named(submitter.group or submitter.name, submitter.canvas)
+    names = groups.named(submitter.group or submitter.name, submitter.user)
     if len(names) != 1:
         return replace(receipt, team="", members=())
     (team,) = names

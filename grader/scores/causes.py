@@ -225,7 +225,14 @@ def _other_causes(entry: Entry) -> Iterator[Cause]:
         refused = entry.result and entry.result.status == Status.REFUSED
         title = "Your submission was refused." if refused else "No tests were graded."
         yield Cause(title, score.code_max)
-    yield Cause("Adjustment by the instructor", total([tested, -score.code]))
+    adjusted = total([tested, -score.late[0], -score.code])
+    if entry.adjustment.total is not None:
+        marks = total([score.max, -score.code_max, score.code, -(score.score or 0)])
+        yield Cause("Adjustment by the instructor", total([adjusted, marks]))
+        return
+    yield Cause("Adjustment by the instructor", adjusted)
+    late = total(score.late)
+    yield Cause("Late upload" if late > 0 else "Your on-time upload counts", late)
     for mark in entry.marks:
         if mark.value is not None and not mark.upcoming:
             yield Cause(f"{mark.title}: {mark.text}", total([mark.max, -mark.value]))
@@ -237,7 +244,9 @@ def points_lost(entry: Entry) -> float | None:
     if entry.code_score is None:
         return None
     marks = (m.max if m.value is None or m.upcoming else m.value for m in entry.marks)
-    score = total([entry.code_score, *marks])
+    score = total([entry.code_score, *marks, -entry.breakdown.late[1]])
+    if entry.adjustment.total is not None:
+        score = entry.score or 0
     return total([float(number(entry.max)), -float(number(score))])
 
 

@@ -22,6 +22,7 @@ from grader.results.statuses import Status
 from grader.rosters import stored_roster, teams
 from grader.rosters.directory import Directory
 from grader.rosters.roster import Formats
+from grader.scores import delivery_log, lateness
 from grader.scores.entries import Entry, LabResults, Pair, Row
 from grader.scores.row_builder import build_rows
 from labs.course.course_file import Course
@@ -153,6 +154,7 @@ def with_decisions(
             sources=inherited.sources | typed.sources,
             skip_unknown=bool(inherited.students),
         )
+    is_synced = course.lab_with_results(out) in course.assignments
     return LabResults(
         lab,
         pairs,
@@ -162,7 +164,15 @@ def with_decisions(
         out,
         course,
         confirmed=confirmations.load(out),
+        times=lateness.load(out) if is_synced else None,
+        held_by_sync=held_by_sync(out) if is_synced else frozenset(),
     )
+
+
+def held_by_sync(out: Path) -> frozenset[str]:
+    """Returns the user IDs of the students whose full report sync is holding."""
+    records = delivery_log.load(out, lambda each: dict(each("student")))
+    return frozenset(user for user in records if records[user].get("is_report_held"))
 
 
 def _zero(result: Result) -> Result:

@@ -17,9 +17,10 @@ from grader.decisions.waivers import Waivers
 from grader.results import attempt_log
 from grader.results.reader import with_tests
 from grader.results.result import Result
-from grader.results.score import Breakdown, Decisions, Scheme
+from grader.results.score import Breakdown, Decisions, LateCredit, Scheme
 from grader.results.statuses import Status
 from grader.rosters.roster import TEST_STUDENT, Roster
+from grader.scores.lateness import Lateness, Times
 from grader.scores.rescoring import score_result, score_summary
 from labs.course.course_file import Course
 from labs.course.lab import Lab, total
@@ -47,6 +48,8 @@ class LabResults:
     # statuses still decide which reports are packed, but cause no warnings.
     old_rows: frozenset[int] = frozenset()
     confirmed: frozenset[str] = frozenset()  # see decisions/confirmations.py
+    times: Times | None = None  # set only for a synced lab
+    held_by_sync: frozenset[str] = frozenset()  # see class_results.held_by_sync()
 
     @property
     def results(self) -> list[Result]:
@@ -54,7 +57,8 @@ class LabResults:
 
     @cached_property
     def scheme(self) -> Scheme:
-        return Scheme(self.lab, self.waivers)
+        credit = self.course.late_credit.get(self.lab.id, ())
+        return Scheme(self.lab, self.waivers, credit)
 
     @cached_property
     def with_other_points(self) -> set[str]:
@@ -96,6 +100,7 @@ class Entry:
     overruled: tuple[Result, ...] = ()  # replaced by a `submission` line
     separate_checkoff: bool = False  # only the platform has the check-off's mark
     is_confirmed: bool = False  # the instructor accepts a score that was cut short
+    lateness: Lateness | None = None  # set only in a synced lab
 
     def with_tests(self) -> Entry:
         """Returns a copy with all tests in memory."""
@@ -120,7 +125,10 @@ class Entry:
     @property
     def decisions(self) -> Decisions:
         own, marks = self.adjustment, [(mark.value, mark.max) for mark in self.marks]
-        return Decisions(own.score, own.bonus, own.excused, marks)
+        late = self.lateness.credit if self.lateness else LateCredit()
+        written = total(mark.value or 0 for mark in self.marks if mark.shared)
+        typed = own.score, own.bonus, own.excused, marks, own.total
+        return Decisions(*typed, late, written)
 
     @cached_property
     def breakdown(self) -> Breakdown:
@@ -155,7 +163,7 @@ class Entry:
     def unmarked(self) -> list[Mark]:
         """The missing marks that prevent a student from having a score."""
         missing = [mark for mark in self.marks if mark.value is None]
-        return missing if self.code_score is not None else []
+        return missing if self.code_score is not None and self.score is None else []
 
     @property
     def score(self) -> float | None:
@@ -177,7 +185,7 @@ class Entry:
         """Whether the score may be too low because of the time limit, and the
         instructor has neither confirmed nor replaced it."""
         score, own = self.breakdown, self.adjustment
-        if self.is_confirmed or own.score is not None or own.excused:
+        if self.is_confirmed or own.is_scored or own.excused:
             return False
         is_full = score.tests is None or score.tests >= score.code_max
         return bool(self.result and self.result.out_of_time) and not is_full
@@ -200,7 +208,7 @@ class Entry:
     @property
     def is_zeroed(self) -> bool:
         """Whether the score for the code comes from --zero-refused."""
-        decided = self.adjustment.score is not None or self.adjustment.excused
+        decided = self.adjustment.is_scored or self.adjustment.excused
         return bool(self.result and self.result.zero) and not decided
 
     @property
@@ -213,7 +221,10 @@ class Entry:
 
     @property
     def adjustment_notes(self) -> list[str]:
-        return self.adjustment.notes(self.breakdown)
+        notes = self.adjustment.notes(self.breakdown)
+        if self.lateness and any(self.breakdown.late):
+            notes.insert(0, f"Your upload was {self.lateness.text}.")
+        return notes
 
 
 @dataclass(frozen=True)

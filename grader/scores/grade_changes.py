@@ -48,10 +48,17 @@ class Grade(NamedTuple):
     author: str
     submission: str
     waivers: str
-    adjustment: list[float | None]
+    adjustment: list[float | None]  # the score, the bonus and, if it is set, the total
     marks: list[float | None]  # each mark, followed by its maximum
     # The grading inputs, keyed as in REGRADES. Older records lack them.
     run: dict[str, str] = {}
+    late: list[float | None] = []  # a LateCredit, if the upload was late
+
+    @property
+    def is_typed(self) -> bool:
+        """Whether the instructor's score or total has replaced the tests' points."""
+        score, _, *total = self.adjustment
+        return score is not None or bool(total)
 
     @property
     def mark_values(self) -> list[float]:
@@ -92,7 +99,7 @@ def _regrade_reasons(old: Grade, new: Grade) -> list[str]:
 
 
 def grade_of(entry: Entry, waivers: str) -> Grade:
-    score, result = entry.breakdown, entry.result
+    score, result, own = entry.breakdown, entry.result, entry.adjustment
     return Grade(
         score.code,
         score.code_max,
@@ -102,9 +109,10 @@ def grade_of(entry: Entry, waivers: str) -> Grade:
         result.student.file if result else "",
         result.submission[:12] if result else "",
         waivers,
-        [entry.adjustment.score, entry.adjustment.bonus],
+        [own.score, own.bonus, *([] if own.total is None else [own.total])],
         [each for mark in entry.marks for each in (mark.typed, mark.max)],
         _run_of(result),
+        list(entry.lateness.credit) if any(score.late) and entry.lateness else [],
     )
 
 
@@ -126,7 +134,9 @@ def reasons(old: Grade, new: Grade) -> Iterator[str]:
         yield from _regrade_reasons(old, new)
     if old.adjustment != new.adjustment:
         yield "the score or bonus was edited"
-    has_totals = None not in (old.total, new.total)
+    if old.late != new.late:
+        yield "the late credit changed"
+    has_totals = None not in (old.total, new.total) and old.late == new.late
     if len(old.marks) == len(new.marks) and old.mark_maximums != new.mark_maximums:
         yield "the points for marks changed"
         if any(new.mark_values) and old.mark_values == new.mark_values:
@@ -153,8 +163,9 @@ def _change(old: Grade, new: Grade) -> tuple[float, str]:
 
 def keys_of(row: Row) -> Iterator[str]:
     """Yields a student's identifiers, starting with the most stable one."""
+    stored = row.student.json()
     for kind in ("canvas", "id", "login", "email", "file"):
-        if value := getattr(row.student, kind):
+        if value := stored[kind]:
             yield f"{kind} {value}"
 
 

@@ -1,7 +1,7 @@
 """Builds each student's row: selects the result that counts, and adds the marks."""
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -17,7 +17,9 @@ from grader.results.statuses import Status
 from grader.rosters import matching
 from grader.rosters.identity import first_last
 from grader.rosters.matching import Person
+from grader.scores import lateness
 from grader.scores.entries import Entry, LabResults, Pair, Row
+from grader.scores.lateness import Times
 from grader.scores.stored_answers import answer_code, answers_of
 from labs.course import questions
 
@@ -181,10 +183,33 @@ def _with_withheld_marks(entry: Entry, lab_results: LabResults) -> Entry:
     return replace(entry, marks=marks)
 
 
+def _with_lateness(
+    entries: list[Entry], people: list[Person], lab_results: LabResults, times: Times
+) -> Iterator[Entry]:
+    deadlines: dict[str, list[float]] = {}  # by team
+    for entry, person in zip(entries, people):
+        if entry.lines:
+            on_site = times.deadline(person.student.user)
+            own = lab_results.adjustments.deadline(entry.adjustment, on_site)
+            deadlines.setdefault(entry.team, []).append(own)
+    has_written_marks = any(mark.shared for mark in lab_results.marks)
+    for entry in entries:
+        if (result := entry.result) and entry.lines:
+            uploads = times.uploads.get(result.student.file, ())
+            due = max(deadlines[entry.team])
+            if late := lateness.of(
+                result, uploads, due, entry.scheme, has_written_marks
+            ):
+                entry = replace(entry, late=True, lateness=late)
+        yield entry
+
+
 def _entries(lab_results: LabResults, people: list[Person], index: int) -> list[Entry]:
     """Returns each student's entry for one lab."""
     entries = [_entry(lab_results, person, index) for person in people]
     entries = _with_shared_marks(_with_teams(entries))
+    if lab_results.times:
+        entries = list(_with_lateness(entries, people, lab_results, lab_results.times))
     if lab_results.adjustments.separate_checkoff:
         entries = [replace(entry, separate_checkoff=True) for entry in entries]
     if lab_results.withheld:

@@ -21,7 +21,8 @@ def scorer(
     """Returns a function that applies the instructor's decisions to a result.
 
     It ignores decisions that differ between the members of a group. It also ignores the
-    marks for written work, which may be for an answer that this download replaces.
+    marks for written work, which may be for an answer that this download replaces,
+    and the late credit, which depends on the time of the new upload.
     """
     pairs: list[Pair] = [
         (Result(lab.id, each, "", "", "", "", 0, status=Status.GRADED), None)
@@ -32,7 +33,9 @@ def scorer(
     neutral = Entry(pending.scheme, None, marks=pending.marks)
     entries: dict[str, Entry] = {}
     if typed.students or typed.tables:
-        for each in class_results.everybody([replace(pending, adjustments=typed)]):
+        for each in class_results.everybody(
+            [replace(pending, adjustments=typed, times=None)]
+        ):
             (entry,) = each.entries
             if any(mark.shared for mark in entry.marks):
                 entry = replace(entry, marks=pending.marks)

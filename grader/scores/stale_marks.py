@@ -29,7 +29,7 @@ from labs.course.lab import Lab
 FOLDER, LEGACY_NAME = ".marked", "marked.jsonl"
 UNKNOWN = "unknown"  # the work of a mark that may be for any of several answers
 NEW_ANSWER, OTHER_CODE = "new answer", "new answer or question"
-SCORE = "score"  # stands in for the name of a table of marks
+SCORE, TOTAL = "score", "total"  # these stand in for the name of a table of marks
 
 
 class Record(NamedTuple):
@@ -61,13 +61,16 @@ class Stale(NamedTuple):
 def _identifiers(row: Row) -> list[str]:
     """Returns all of a student's identifiers, since a new roster can add some."""
     s = row.student
-    return [each for each in (s.canvas, s.id, s.email, s.login, s.file) if each]
+    return [each for each in (s.user, s.id, s.email, s.login, s.file) if each]
 
 
 def _current(row: Row, entry: Entry) -> Iterator[Record]:
     who, code = _identifiers(row)[0], entry.result.submission if entry.result else ""
     if (score := entry.adjustment.score) is not None:
         yield Record(who, SCORE, score, code, "", number(score and entry.lab.points))
+    if (total := entry.adjustment.total) is not None:
+        points = entry.lab.points + sum(mark.max for mark in entry.marks)
+        yield Record(who, TOTAL, total, code, "", number(total and points))
     written = entry.written_work
     answers = written.answers if written else ""
     attachments = " ".join(sorted(written.attachments.values())) if written else ""
@@ -174,11 +177,11 @@ def _answer(lab_results: LabResults, basis: Record) -> object:
 
 def _change(lab_results: LabResults, old: Record, now: Record) -> str:
     if old.context != now.context:
-        what = "maximum" if now.table == SCORE else "question"
+        what = "maximum" if now.table in (SCORE, TOTAL) else "question"
         return f"the {what} was {old.context}"
     if old.wording != now.wording:
         return "the question was reworded"
-    if now.table in (SCORE, marks.CHECKOFF):
+    if now.table in (SCORE, TOTAL, marks.CHECKOFF):
         return "new code" if old.work != now.work else ""
     if old.work == UNKNOWN:
         return "resubmitted, and the line does not say which answer was marked"

@@ -6,6 +6,7 @@ is located with sim_c too, which recognizes it even after reformatting or renami
 
 import re
 from collections.abc import Mapping, Sequence
+from copy import copy
 from dataclasses import dataclass, replace
 from functools import cache, cached_property
 from pathlib import Path
@@ -18,7 +19,7 @@ from grader.results.reader import everything
 from grader.results.result import Result
 from grader.rosters import stored_roster
 from grader.scores import class_results
-from grader.scores.entries import LabResults, Row
+from grader.scores.entries import Entry, LabResults, Row
 from grader.similarity import sim
 from grader.similarity.repetition import without_repetition
 from labs.course.c_comments import without_comments
@@ -74,6 +75,21 @@ def _own_files(lab: Lab, out: Path, result: Result) -> dict[str, bytes]:
     }
 
 
+def _counted(entry: Entry) -> Result | None:
+    """Returns the result, but with the files of the on-time upload if that counts."""
+    result, late = entry.result, entry.lateness
+    if result and late and late.timely:
+        share, timely_tests, _ = late.credit
+        if (timely_tests or 0) > share * (entry.breakdown.tests or 0):
+            result = copy(result)
+            result.stored, result.submission = (
+                late.timely.stored,
+                late.timely.submission,
+            )
+            result.untouched = False
+    return result
+
+
 def of_class(
     lab: Lab, out: Path, rows: Sequence[Row], index: int = 0
 ) -> tuple[list[Document], list[str]]:
@@ -83,19 +99,16 @@ def of_class(
     missing = []
     for row in rows:
         entry = row.entries[index]
-        if (
-            entry.result is None
-            or entry.breakdown.tests is None
-            or entry.result.untouched
-        ):
+        result = _counted(entry)
+        if result is None or entry.breakdown.tests is None or result.untouched:
             continue
-        if file_store.has_files(out, entry.result):
-            owners.setdefault((entry.team, entry.result.submission), []).append(row)
-        elif entry.result.build is not None:
+        if file_store.has_files(out, result):
+            owners.setdefault((entry.team, result.submission), []).append(row)
+        elif result.build is not None:
             missing.append(row.name)
     documents = []
     for (team, _), members in owners.items():
-        result = members[0].entries[index].result
+        result = _counted(members[0].entries[index])
         assert result is not None
         name = " + ".join(row.name for row in members)
         files = _own_files(lab, out, result)

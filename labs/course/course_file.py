@@ -3,6 +3,7 @@
 The recommended courses in recommended/ have the same format.
 """
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, tzinfo
 from pathlib import Path
@@ -26,6 +27,7 @@ _LAB_KEYS = (
     "parts",
     "due",
     "assignment",
+    "late_credit",
     "puzzles",
     "checkoff",
     INCLUDES_CHECKOFF,
@@ -44,9 +46,12 @@ timezone = {timezone}
 # One table for each lab that you assign.
 #   track       "core" (the central algorithms) or "full" (students write everything)
 #   parts       "all", or a list of names or letters, such as "voting,register"
-#   due         optional; later submissions are listed as late, without a penalty
+#   due         optional; the handout shows it, and later submissions are listed as late
 #   assignment  optional; the address of the lab's Moodle assignment, in quotes. The
 #               sync command then grades that assignment.
+#   late_credit optional, with an assignment; the percentage of its points that an
+#               upload keeps on each day after the deadline, such as [90, 75, 50].
+#               sync holds any other late work for your decision.
 #   puzzles     optional, in labs 2 to 4; the points for each of the lab's puzzles
 #   checkoff    optional; the points for a supervised quiz of about fifteen minutes, in
 #               addition to the code's 100. A coding assistant can earn all other
@@ -80,6 +85,7 @@ class Course:
     # Whether a lab's column on the platform includes its check-off, if it is stated.
     includes_checkoff: dict[str, bool] = field(default_factory=dict)  # by lab ID
     assignments: dict[str, str] = field(default_factory=dict)  # URLs, by lab ID
+    late_credit: dict[str, tuple[float, ...]] = field(default_factory=dict)  # by lab ID
 
     @property
     def folder(self) -> Path:
@@ -132,6 +138,35 @@ def _zone(reader: Reader) -> ZoneInfo | None:
         raise reader.error(f"has the {error}") from None
 
 
+def _late_credit(reader: Reader) -> tuple[float, ...]:
+    credit = reader.table.get("late_credit", [])
+    is_valid = isinstance(credit, list) and all(
+        type(each) in (int, float) and (each == 0 or 1 <= each <= previous)
+        for previous, each in zip([100, *credit], credit)
+    )
+    if not is_valid:
+        raise reader.error(
+            "needs late_credit to be a list of percentages from 100 to 0 that never "
+            f"rise, such as [90, 75, 50], not {credit!r}"
+        )
+    if credit and not reader.text("assignment", "").strip():
+        raise reader.error(
+            "has late_credit, which only sync applies; add the assignment's address, "
+            "or remove that line and use your platform's late policy"
+        )
+    return tuple(credit)
+
+
+def late_text(credit: Sequence[float]) -> str:
+    """Returns the late policy as students read it."""
+    days = (f"{each:g}% on day {day}" for day, each in enumerate(credit, 1))
+    return (
+        "After the deadline, an upload keeps this share of its points: "
+        f"{', '.join(days)}. The course staff decide on later work. A late upload "
+        "never lowers the points of an on-time submission that got a report."
+    )
+
+
 def in_zone(time: datetime, zone: tzinfo | None) -> datetime:
     """Interprets a time in `zone`, unless it has an offset of its own."""
     return time.replace(tzinfo=time.tzinfo or zone)
@@ -150,6 +185,7 @@ def load(path: Path) -> Course:
     zone = _zone(top)
     labs, due, puzzle_points, checkoffs, includes = {}, {}, {}, {}, {}
     assignments: dict[str, str] = {}
+    late_credit = {}
     for lab in (each for each in ids if each in table):
         reader = Reader(path, f"[{lab}]", table[lab])
         reader.check_keys(_LAB_KEYS)
@@ -161,6 +197,8 @@ def load(path: Path) -> Course:
             if address in assignments.values():
                 raise reader.error("has the assignment of another lab; correct one")
             assignments[lab] = address
+        if credit := _late_credit(reader):
+            late_credit[lab] = credit
         if points := reader.other_points("puzzles", "for each puzzle"):
             if lab in valid and not puzzles.paths(valid[lab]):
                 raise reader.error("has no puzzles; remove that line")
@@ -184,6 +222,7 @@ def load(path: Path) -> Course:
         checkoff_points=checkoffs,
         includes_checkoff=includes,
         assignments=assignments,
+        late_credit=late_credit,
     )
 
 

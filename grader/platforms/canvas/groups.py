@@ -121,7 +121,7 @@ def _has_personal_grade(entry: Entry) -> bool:
     """Returns whether a student's grade includes more than the group's own work."""
     own = entry.adjustment
     has_mark = any(not mark.shared and mark.typed is not None for mark in entry.marks)
-    return own.score is not None or bool(own.bonus) or own.excused or has_mark
+    return own.is_scored or bool(own.bonus) or own.excused or has_mark
 
 
 class GroupColumn(LabColumn):

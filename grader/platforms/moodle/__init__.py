@@ -12,12 +12,13 @@ progress         tracks whether a lab's grades in Moodle are final
 findings         finds problems that the worksheet reveals
 recipients       addresses the reports
 known_names      matches a download with the results that sync has stored
-ledger           remembers what earlier runs of sync have seen and reported
+ledger           remembers what earlier runs of sync have seen and decided
 held             lists the students whom sync is holding
 sync             grades through Moodle's web services
 """
 
 from collections.abc import Iterable, Sequence
+from contextlib import AbstractContextManager
 from pathlib import Path
 
 from grader.common.students import Source, Student
@@ -34,7 +35,7 @@ from grader.platforms.moodle import (
 from grader.platforms.moodle.download import MoodleDownload
 from grader.platforms.moodle.recipients import MoodleRecipients
 from grader.platforms.moodle.worksheet import WorksheetFormat
-from grader.platforms.remote import RemoteLab
+from grader.platforms.remote import RemoteLab, Request
 from grader.results.result import Result
 from grader.rosters.roster import Formats, Roster
 from grader.scores import class_results
@@ -98,14 +99,16 @@ class Moodle(MoodleDownload, WorksheetFormat, Platform):
     ) -> list[str]:
         return progress.record_download(out, path, sources, is_chosen)
 
-    def log_in(self, addresses: Sequence[str]) -> None:
+    def log_in(self, addresses: Sequence[str], login_command: str) -> None:
         """Obtains a token for each site on which these assignments are."""
         from grader.platforms.moodle.sync import site, tokens
 
         for root in sorted({site.parse_address(each)[0] for each in addresses}):
-            tokens.log_in(root)
+            tokens.log_in(root, login_command)
 
-    def connect(self, course: Course, lab: Lab, formats: Formats) -> RemoteLab:
-        from grader.platforms.moodle.sync.lab_sync import LabSync
+    def connect(
+        self, course: Course, lab: Lab, formats: Formats, request: Request
+    ) -> AbstractContextManager[RemoteLab]:
+        from grader.platforms.moodle.sync.lab_sync import connect
 
-        return LabSync(course, lab, formats)
+        return connect(course, lab, self, formats, request)

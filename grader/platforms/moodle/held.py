@@ -7,15 +7,12 @@ from grader.platforms.moodle import ledger
 from grader.scores import class_results
 from grader.scores.entries import Entries, Finding, LabResults, Overlap, Row
 
-# A placeholder for the command that accepts a change. Only the reasons whose advice
-# contains it can be accepted.
-ACCEPT = "{accept}"
-_NEEDS_NO_ACTION = "no submission", "excused"
+ACCEPT = "{accept}"  # a placeholder for the command that accepts a change
 
 
 def findings(results: LabResults, held: Iterable[tuple[Row, Reason]]) -> list[Finding]:
     groups: dict[tuple[str, str], list[tuple[Row, str]]] = {}
-    for row, (title, advice, detail) in held:
+    for row, (title, advice, detail, *_) in held:
         groups.setdefault((title, advice), []).append((row, detail))
     where = results.course, results.lab, results.folder
     accept = class_results.command(*where, "sync", "--accept", "STUDENT")
@@ -24,7 +21,6 @@ def findings(results: LabResults, held: Iterable[tuple[Row, Reason]]) -> list[Fi
             f"Held by sync: {title}",
             students,
             Advice(advice.replace(ACCEPT, accept), [accept]),
-            needs_action=title not in _NEEDS_NO_ACTION,
             overlap=Overlap.NONE,
         )
         for (title, advice), students in sorted(groups.items())
@@ -37,7 +33,7 @@ def stored_findings(results: LabResults, entries: Entries) -> list[Finding]:
     held = (
         (row, reason)
         for row, entry in entries
-        if entry.lines and row.student.canvas in records
-        for reason in records[row.student.canvas].held
+        if entry.lines and row.student.user in records
+        for reason in records[row.student.user].held
     )
     return findings(results, held)

@@ -6,16 +6,12 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.students import Source, Student
+from grader.common.students import MOODLE_USER, Source, Student
 from grader.common.text import format_names
 from grader.results.reader import results_in
 from grader.rosters import matching
 from grader.rosters.identity import name_key
 from grader.rosters.roster import Roster
-
-# sync identifies a student, and names their result, by this prefix and their user ID. A
-# bare number could be mistaken for somebody else's participant number.
-USER_PREFIX = "moodle-user-"
 
 
 def _records(students: Sequence[Student], roster: Roster) -> dict[int, int]:
@@ -27,10 +23,10 @@ def _records(students: Sequence[Student], roster: Roster) -> dict[int, int]:
 
 
 def applied(sources: list[Source], out: Path, roster: Roster | None) -> list[Source]:
-    if roster is None or not any(out.glob(f"results/{USER_PREFIX}*")):
+    if roster is None or not any(out.glob(f"results/{MOODLE_USER}*")):
         return sources
     synced = [
-        r.student for r in results_in(out) if r.student.file.startswith(USER_PREFIX)
+        r.student for r in results_in(out) if r.student.file.startswith(MOODLE_USER)
     ]
     owners = {line: synced[i] for i, line in _records(synced, roster).items()}
     lines, found = _records([each.student for each in sources], roster), list(sources)

@@ -10,22 +10,18 @@ cannot be compared with those of a download. A lab is therefore confirmed in two
 Any later change of a submission or a grade starts again at step 1.
 """
 
-import json
 import time
 from collections.abc import Sequence
 from dataclasses import asdict, dataclass, field
 from hashlib import sha256
 from pathlib import Path
 
-from grader.common.errors import GraderError
 from grader.common.students import Source
 from grader.common.text import counted
 from grader.platforms.moodle import download, file_names
 from grader.results import attempts
-from grader.results.result import read_json, write_shared
+from grader.scores import delivery_log
 from grader.scores.entries import Entries, LabResults
-
-NAME = ".moodle-progress.json"
 
 
 @dataclass
@@ -73,17 +69,18 @@ class Progress:
     exported_from: float = 0
 
 
+def _parse(records: delivery_log.Records) -> Progress:
+    table = dict(records("progress"))
+    parts = {"download": Download, "worksheet": Worksheet, "match": Match}
+    return Progress(**table | {k: parts[k](**table[k]) for k in parts if k in table})
+
+
 def load(out: Path) -> Progress:
-    try:
-        table = read_json(out / NAME) or {}
-        parts = {"download": Download, "worksheet": Worksheet, "match": Match}
-        return Progress(**table | {k: parts[k](**table[k]) for k in parts if table})
-    except (GraderError, KeyError, TypeError):
-        return Progress()  # for example after a merge conflict; both steps are repeated
+    return delivery_log.load(out, _parse)
 
 
 def save(out: Path, progress: Progress) -> None:
-    write_shared(out / NAME, json.dumps(asdict(progress), indent=1).encode())
+    delivery_log.save(out, progress=asdict(progress))
 
 
 def digest(values: object) -> str:

@@ -86,7 +86,7 @@ def omission(
     roster: Roster, line: int, result: Result | None, own: Adjustment
 ) -> Reason | None:
     """Returns the reason to omit a student's grade and report, if there is one."""
-    if own.score is not None or own.submission or own.excused:
+    if own.is_scored or own.submission or own.excused:
         return None
     detail = f'submission = "{result.student.file}"' if result else ""
     if result and is_shared_by_default_group(result, roster):

@@ -50,8 +50,8 @@ class WorksheetFormat(GradebookFormat, ImportFormat):
         return worksheet_check.mismatch(roster, lab, out, submitters)
 
     def student(self, listed: Student, identifier: str) -> Student | None:
-        if listed.canvas and not identifier:  # see sync/class_list.py
-            return listed
+        if listed.canvas and not identifier:  # a roster that sync has stored
+            return Student.parse(listed.json())
         participant = re.sub(r"\D", "", identifier)  # a row of totals has none
         return replace(listed, participant=participant) if participant else None
 

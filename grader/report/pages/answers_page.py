@@ -226,7 +226,7 @@ def write(
         ],
         base=WorkingFolder.of(lab_results.course).description,
         report=command(lab_results, "report"),
-        collect=command(lab_results, "collect"),
+        collect=command(lab_results, "sync" if lab_results.times else "collect"),
         markdown=_markdown,
     )
     write_shared(path, page.encode("utf-8"))

@@ -93,7 +93,7 @@ def costly_errors(entry: Entry) -> list[str]:
     than COSTLY_SHARE of the lab. Also describes each build error that costs as much, or
     that keeps other files from linking. Costs include hidden tests and other parts."""
     result, score = entry.result, entry.breakdown
-    if result is None or score.charges is None or entry.adjustment.score is not None:
+    if result is None or score.charges is None or entry.adjustment.is_scored:
         return []
     charges, names_by_site = score.charges, defaultdict(set)
     for test in result.tests:

@@ -18,8 +18,8 @@ from grader.scores.visibility import view
 class DeliveredPages:
     shows_hidden: bool  # whether provisional reports include the hidden tests
 
-    def full(self, row: Row) -> bytes:
-        return student_page(row.with_tests()).encode()
+    def full(self, row: Row, grade: str) -> bytes:
+        return student_page(row.with_tests(), grade).encode()
 
     def provisional(self, row: Row, received: Received) -> bytes:
         (entry,) = row.entries

@@ -56,7 +56,7 @@ def _authors_first(rows: Sequence[Row], index: int) -> list[Row]:
         entry = row.entries[index]
         if (work := entry.written_work or entry.result) is None:
             return True
-        is_uploader = work.student.canvas and work.student.canvas == row.student.canvas
+        is_uploader = work.student.user and work.student.user == row.student.user
         return not (is_uploader or work.student.file == row.student.file)
 
     return [row for team in teams.values() for row in sorted(team, key=is_partner)]
@@ -64,7 +64,7 @@ def _authors_first(rows: Sequence[Row], index: int) -> list[Row]:
 
 def _identifier(s: Student, directory: Directory) -> str:
     """Returns the most stable identifier that no other student has."""
-    known = filter(None, (s.id, s.canvas, s.login, s.email, s.participant))
+    known = filter(None, (s.id, s.user, s.login, s.email, s.participant))
     best = next((each for each in known if len(directory.find(each)) == 1), s.file)
     reserved = POINTS, OTHERS, LAB
     return best.upper() if best in reserved else best  # lookups ignore the case

@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from grader.common.text import format_names
 from grader.common.working_folder import WorkingFolder
 from grader.report import attention
+from grader.report.pages import sync_status
 from grader.report.pages.answers_page import AnswersLink
 from grader.report.pages.class_statistics import (
     Statistics,
@@ -53,7 +54,7 @@ def _ungraded(rows: list[Row]) -> list[ReviewItem]:
     found = []
     for row in rows:
         for entry in row.entries:
-            decided = entry.adjustment.excused or entry.adjustment.score is not None
+            decided = entry.adjustment.excused or entry.adjustment.is_scored
             for result in () if decided else (entry.result, entry.newer):
                 if result is not None and (reason := _missing_grade_reason(result)):
                     found.append(ReviewItem(row, entry, result, [reason]))
@@ -141,6 +142,7 @@ def overview_page(
                 replace(each, advice=base.relative(each.advice))
                 for each in attention.findings(course_results)
             ],
+            synced=[sync_status.section(e.folder) for e in course_results if e.times],
             similar=similar,
             answers=answers,
             submissions=statistics.rows,

@@ -134,6 +134,7 @@ def write_all(
             groups = counted(len(each.unsettled), "group")
             name = page_name(out / each.link)
             print(f"Similar submissions: {groups} in {name}", file=sys.stderr)
+    freshness.is_news(out, "pages", "\n".join(problems))  # for the list of decisions
     page = overview_page(
         course_results,
         [*warnings, *problems],

@@ -95,9 +95,7 @@ def write(
     compared = [document for document, _ in limited] + documents.reference(lab)
     ranked = pairs.rank(lab, compared, folder / CACHE)
     scored = {
-        row.student.file
-        for row in rows
-        if row.entries[index].adjustment.score is not None
+        row.student.file for row in rows if row.entries[index].adjustment.is_scored
     }
     flagged = sorted(groups.of(ranked), key=lambda group: group.is_settled(scored))
     baseline = [pair for pair in ranked if not pair.needs_review][:BASELINE_PAIRS]

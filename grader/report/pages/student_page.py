@@ -53,14 +53,15 @@ class StudentView(NamedTuple):
     def of(cls, row: Row) -> StudentView:
         return cls(row, [_lab_view(entry) for entry in row.entries])
 
-    def render(self) -> str:
+    def render(self, grade: str = "") -> str:
+        """`grade` is a sentence that states the grade on the course's platform."""
         title = label([entry.lab for entry in self.row.entries])
         template = environment().get_template("student.html")
-        return template.render(title=title, row=self.row, labs=self.labs)
+        return template.render(title=title, row=self.row, labs=self.labs, grade=grade)
 
 
-def student_page(row: Row) -> str:
-    return StudentView.of(row).render()
+def student_page(row: Row, grade: str = "") -> str:
+    return StudentView.of(row).render(grade)
 
 
 def withheld_page(labs: list[Lab]) -> str:

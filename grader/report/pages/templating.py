@@ -10,6 +10,7 @@ import markupsafe
 
 from grader.common.text import Advice, number, visible
 from grader.platforms import registry
+from labs.course.course_file import late_text
 
 TEMPLATES = Path(__file__).parent / "templates"
 
@@ -52,7 +53,11 @@ def environment() -> jinja2.Environment:
         auto_reload=False,
     )
     environment.filters.update(
-        visible=visible, number=number, commands=commands, breakable=breakable
+        visible=visible,
+        number=number,
+        commands=commands,
+        breakable=breakable,
+        late_text=late_text,
     )
     environment.tests.update(using_folder_names=using_folder_names)
     return environment

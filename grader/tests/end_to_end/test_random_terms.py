@@ -229,7 +229,7 @@ class Term:
 
     def colleague(self, lab):
         """A colleague changes and exports grades in a copy of the folder, but initially
-        shares only written.jsonl."""
+        shares only deliveries.jsonl."""
         self.collect(lab)
         model, local = self.models[lab], shutil.ignore_patterns(".local")
         before, copy = dict(model.cells), shutil.copytree(".", "../copy", ignore=local)
@@ -237,7 +237,7 @@ class Term:
             actions: list[Any] = [self.correct, self.choose, self.deduct]
             self.random.choice(actions)(lab)
             self.collect(lab)
-        shutil.copy(f"{copy}/grades/lab{lab}/written.jsonl", f"grades/lab{lab}")
+        shutil.copy(f"{copy}/grades/lab{lab}/deliveries.jsonl", f"grades/lab{lab}")
         if model.cells != before:
             assert "lacks" in self.run("collect", *self.export(lab), status=2)
         if self.random.random() < 0.5:

@@ -11,10 +11,10 @@ import libarchive
 import pytest
 
 from grader.common.students import Receipt
-from grader.exports import written_cells
 from grader.platforms.registry import PLATFORMS
 from grader.results.statuses import Status
 from grader.rosters import stored_roster
+from grader.scores import delivery_log
 from grader.tests.support.stored_class import (
     NAMES,
     PRIVATE,
@@ -236,7 +236,7 @@ def test_stored_state_survives_a_union_merge(class_: Class) -> None:
     class_.store(*UPLOADS)
     class_.adjust('["Ada Okoro"]\nscore = 5')
     class_.run("collect", canvas([*NAMES, 9]))
-    for name in (stored_roster.NAME, stored_roster.SEEN, written_cells.NAME):
+    for name in (stored_roster.NAME, stored_roster.SEEN, delivery_log.NAME):
         path = class_.out / "lab1" / name
         folder = write_files(class_.course.root, {"theirs": theirs[path], "base": b""})
         merge = ["git", "merge-file", "--union", str(path), "base", "theirs"]

@@ -229,6 +229,6 @@ def test_a_rerun_completes_an_interrupted_collect(class_, monkeypatch, platform,
             patch.setattr(os, "replace", failing)
             if main(command) == 0:
                 break
-        assert (out / "written.jsonl").exists() >= (out / "import.csv").exists()
+        assert (out / "deliveries.jsonl").exists() >= (out / "import.csv").exists()
         assert outcome() == expected
     assert point > 8

@@ -182,7 +182,7 @@ def test_two_copies_may_grade_the_same_attempt(run, fall):
     grade(run, {MIA: GOOD})
     grade(run, {MIA: GOOD}, "--course=../copy")
     cells(run, ROSTER, "--course=../copy")
-    shutil.copy("../copy" / OUT / "written.jsonl", OUT)
+    shutil.copy("../copy" / OUT / "deliveries.jsonl", OUT)
     decide("[marden]\nbonus = -50")
     assert cells(run, imported())[0] == "10"
 

@@ -66,7 +66,7 @@ def test_a_refusal_does_not_replace_a_grade(
     assert newer and newer.note
     for page in (
         overview.overview_page(course_results),
-        student_page(*class_results.rows(course_results)),
+        student_page(class_results.rows(course_results)[0]),
     ):
         assert newer.note in page
     # Restore the submission that was graded.

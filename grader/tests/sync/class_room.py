@@ -36,6 +36,11 @@ def kind_of(record):
     return page and ("provisional" if "Provisional report" in page else "full")
 
 
+def holds(output):
+    """Returns the titles of the holds in a run's output, except for absent students."""
+    return set(re.findall(r"Held by sync: ([^:]*):", output)) - {"no submission"}
+
+
 class Lab:
     def __init__(self, room, lab_id, settings):
         self.room, self.site, self.id = room, room.site, lab_id
@@ -47,7 +52,7 @@ class Lab:
         labs = course_file.load(Path(course_file.NAME)).chosen_labs()
         self.lab = next(each for each in labs if each.id == lab_id)
         self.public, self.hidden = self.lab.of("public")[0], self.lab.of("hidden")[0]
-        self.out = Path("grades", lab_id)
+        self.out, self.authors = Path("grades", lab_id), set()
 
     def __getattr__(self, action):
         """Performs one of the site's actions on this assignment."""
@@ -65,10 +70,15 @@ class Lab:
 
     def hand_in(self, login, *failed, note=""):
         self.submit(login, self.files(*failed, note=note or login))
+        self.authors.add(login)
 
-    def end(self):
-        """Lets the due date pass."""
-        self.configure({"duedate": self.site.now()})
+    def end(self, days_ago=0):
+        """Lets the due date pass. With `days_ago`, the current submissions stay on
+        time, and the next upload is that many full days late."""
+        due = self.site.now() - days_ago * DAY
+        for login in self.authors if days_ago else ():
+            self.backdate(login, due)
+        self.configure({"duedate": due})
         self.site.tick()
 
     def decide(self, text):
@@ -77,9 +87,19 @@ class Lab:
     def sync(self, *words, status=0):
         return self.room.run("sync", f"--lab={self.id}", *words, status=status)
 
-    def start(self):
+    def mail(self, *words, status=0):
+        """Runs sync, and returns only what cron would send."""
+        assert self.room.main("sync", f"--lab={self.id}", *words) == status
+        return self.room.capsys.readouterr().err
+
+    def at_terminal(self, status=0):
+        with mock.patch("sys.stdout.isatty", return_value=True):
+            return self.sync(status=status)
+
+    def start(self, publish=True):
+        """By default, each grade is then released at the student's deadline."""
         self.sync()
-        return self.sync("--start")
+        return self.sync("--start", *["--publish"] * publish)
 
     def state(self):
         """Returns the gradebook's grade and the kind of report, for each student who
@@ -95,15 +115,19 @@ class Lab:
 
     def follow(self, output, student):
         """Runs the command that a message gives for a held student."""
-        (command,) = set(re.findall(r"run: python3 -m grader (sync .*)", output))
+        pattern = r"run: python3 -m grader (sync .*(?:--accept|--start).*)"
+        (command,) = set(re.findall(pattern, output))
         return self.room.run(*command.replace("STUDENT", student).split())
 
     def check_quiet(self):
-        """Checks that another run prints nothing and changes nothing."""
+        """Checks that another run prints nothing, and records only its time."""
 
         def contents():
+            skipped = {".git", "overview.html", "sync.json"}
             files = (
-                p for p in Path().rglob("*") if p.is_file() and ".git" not in p.parts
+                p
+                for p in Path().rglob("*")
+                if p.is_file() and skipped.isdisjoint(p.parts)
             )
             return self.dump(), {path: path.stat().st_mtime_ns for path in files}
 
@@ -132,7 +156,7 @@ class ClassRoom:
     def log_in(self):
         with mock.patch("builtins.input", return_value=USERNAME):
             with mock.patch.object(tokens, "getpass", return_value=PASSWORD):
-                tokens.log_in(self.site.url)
+                tokens.log_in(self.site.url, "sync --login")
         self.capsys.readouterr()
 
     def during(self, request, action, after=False, skip=0):

@@ -35,12 +35,22 @@ def room(site, fall, course, capsys):
 
 @pytest.fixture
 def lab(room):
-    """Lab 1, which is due tomorrow and has been started. Ada passes all tests, and Bo
-    fails a hidden test."""
+    """Lab 1, which is due tomorrow, and has been started and published. Ada passes all
+    tests, and Bo fails a hidden test."""
     found = room.lab()
     found.hand_in("ada")
     found.hand_in("bo", found.hidden)
     found.start()
+    return found
+
+
+@pytest.fixture
+def unpublished(room):
+    """Like `lab`, but not published."""
+    found = room.lab()
+    found.hand_in("ada")
+    found.hand_in("bo", found.hidden)
+    found.start(publish=False)
     return found
 
 

@@ -212,6 +212,19 @@ class site {
         set_user_preference('assign_filter', $status, $this->user('teacher'));
     }
 
+    function get_filter() {
+        return get_user_preferences('assign_filter', '', $this->user('teacher'));
+    }
+
+    function backdate($id, $login, $time) {
+        global $DB;
+        $assignment = $this->assignment($id);
+        $user = $this->user($login)->id;
+        $row = $assignment->get_instance()->teamsubmission
+            ? $assignment->get_group_submission($user, 0, false) : $assignment->get_user_submission($user, false);
+        $DB->set_field('assign_submission', 'timemodified', $time, ['id' => $row->id]);
+    }
+
     function expire_token() {
         global $DB;
         $DB->set_field('external_tokens', 'validuntil', 1, ['userid' => $this->user('teacher')->id]);

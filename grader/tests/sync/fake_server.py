@@ -145,6 +145,14 @@ class FakeSite(FakeState):
     def core_webservice_get_site_info(self):
         return {"username": USERNAME}
 
+    def core_user_get_user_preferences(self, name):
+        return {"preferences": [{"name": name, "value": self.filter}]}
+
+    def core_user_set_user_preferences(self, **fields):
+        assert fields["preferences[0][name]"] == "assign_filter"
+        self.filter = fields["preferences[0][value]"]
+        return {"saved": [], "warnings": []}
+
     def core_course_get_course_module(self, cmid):
         if cmid not in self.assignments:
             return error("invalidrecordunknown")

@@ -14,6 +14,7 @@ from typing import Any
 USERNAME, PASSWORD = "dynamo-teacher", "Scratch-7-site!"
 SETTINGS = {
     "duedate": 0,
+    "cutoffdate": 0,
     "grade": 100,
     "maxattempts": 1,
     "attemptreopenmethod": "untilpass",
@@ -143,6 +144,14 @@ class FakeState:
     def set_filter(self, status):
         """Sets the teacher's filter for the table of submissions."""
         self.filter = status
+
+    def get_filter(self):
+        return self.filter
+
+    def backdate(self, module, login, time):
+        """Changes the time at which a student's current submission was saved."""
+        assignment = self.assignments[module]
+        assignment.submissions[self.row_key(assignment, login)].modified = time
 
     def expire_token(self):
         self.token = secrets.token_hex(16)

@@ -1,16 +1,21 @@
 """Tests runs that race with users, are killed, or meet a failing site."""
 
+import io
 import json
 import time
+from unittest import mock
 
 import pytest
+import requests
 
 from grader.platforms.moodle.sync import site as client
-from grader.tests.sync.class_room import DAY, WRITE
+from grader.tests.sync.class_room import DAY, WRITE, holds
+from tests.thorough import sampled
 
 UPLOAD, DOWNLOAD = "upload.php", "pluginfile.php"
 STATUS = "mod_assign_get_submission_status"
 LOGIN_PAGE = 200, {"Content-Type": "text/html"}, b"<html>Log in</html>"
+EMPTY = 200, {}, b"{}"
 
 
 def final(lab):
@@ -22,23 +27,25 @@ def test_a_grade_entered_during_the_upload_is_kept(lab, room):
     with room.during(UPLOAD, lambda: lab.mark("ada", 70, files={"notes.txt": "A"})):
         assert "changed in Moodle during the run: Ada" in lab.sync()
     assert "graded by somebody else: Ada" in lab.sync()
-    assert lab.state() == final(lab) | {"ada": (70, "provisional")}
+    assert lab.state() == final(lab) | {"ada": (70, "full")}
     assert lab.dump()["ada"]["files"]["notes.txt"] == "A"
 
 
 def test_an_override_entered_during_the_write_is_kept(lab, room):
     lab.end()
     with room.during(WRITE, lambda: lab.override_grade("ada", 70)):
-        assert "overridden or locked in the gradebook: Ada" in lab.sync()
-    assert lab.state()["ada"][0] == 70
+        assert "changed in Moodle during the run: Ada" in lab.sync()
+    assert "overridden or locked in the gradebook: Ada" in lab.sync()
+    assert lab.state()["ada"][0] == 70 and "is 70 of 100" in lab.report("ada")
 
 
-def test_a_resubmission_during_the_write_is_corrected(lab, room):
+def test_a_resubmission_during_the_write_is_noticed(lab, room):
     lab.end()
     with room.during(WRITE, lambda: lab.hand_in("ada", lab.public)):
         assert "changed in Moodle during the run: Ada" in lab.sync()
-    lab.sync()
-    assert lab.state()["ada"] == (lab.score(lab.public), "full")
+    assert holds(lab.sync()) == {"late work that no late_credit covers"}
+    lab.sync("--accept=ada")
+    assert lab.state()["ada"] == (100, "full") and "on-time upload" in lab.report("ada")
 
 
 @pytest.mark.parametrize("grant", ["extend", "override"])
@@ -48,8 +55,19 @@ def test_an_extension_granted_during_the_run_counts(lab, room, site, grant):
         "get_grades", lambda: getattr(lab, grant)("ada", site.now() + DAY)
     ):
         assert "changed in Moodle during the run: Ada" in lab.sync()
-    assert lab.sync() == ""
+    assert not holds(lab.sync())
     assert lab.state() == final(lab) | {"ada": (None, "provisional")}
+
+
+@pytest.mark.parametrize("grant", ["extend", "override"])
+def test_a_teammate_s_new_deadline_delays_the_full_report(teams, room, site, grant):
+    teams.end()
+    with room.during(
+        "get_grades", lambda: getattr(teams, grant)("bo", site.now() + DAY)
+    ):
+        teams.sync()
+    teams.sync()
+    assert teams.state()["ada"] == (100, "provisional")
 
 
 @pytest.mark.parametrize(
@@ -71,7 +89,7 @@ def test_a_grade_from_a_killed_run_is_still_ours(graded, room):
     graded.decide('["bo"]\nbonus = 0.5\n')
     assert room.kill_at(WRITE, after=True)
     graded.decide('["bo"]\nbonus = 1\n')
-    assert "Held" not in graded.sync()
+    assert not holds(graded.sync())
     assert graded.state()["bo"][0] == graded.score(graded.hidden) + 1
 
 
@@ -93,13 +111,15 @@ def stall(*_):
 @pytest.mark.parametrize(
     "fault, advice",
     [
-        (lambda *_: LOGIN_PAGE, "sent a web page instead of data"),
+        (lambda *_: LOGIN_PAGE, 'sent "<html>Log in</html>" instead'),
         (lambda *_: (503, {}, b""), "HTTP status 503"),
         (lambda *_: (307, {"Location": "/elsewhere"}, b""), "HTTP status 307"),
         (stall, "cannot reach"),
     ],
 )
-@pytest.mark.parametrize("start", ["get_course_module", DOWNLOAD, WRITE])
+@pytest.mark.parametrize(
+    "start", sampled(["get_course_module", DOWNLOAD, WRITE], WRITE)
+)
 def test_a_failing_site_loses_nothing(
     fake_only, lab, room, site, monkeypatch, start, fault, advice
 ):
@@ -119,7 +139,7 @@ def test_a_failing_site_loses_nothing(
     assert lab.state() == final(lab)
 
 
-@pytest.mark.parametrize("reply", [LOGIN_PAGE, (500, {}, b""), (200, {}, b"{}")])
+@pytest.mark.parametrize("reply", sampled([LOGIN_PAGE, (500, {}, b""), EMPTY], EMPTY))
 @pytest.mark.parametrize("failing", [DOWNLOAD, STATUS, WRITE])
 def test_one_student_s_failure_stops_nobody_else(fake_only, lab, site, failing, reply):
     def fault(path, fields):
@@ -170,11 +190,27 @@ def test_the_site_s_clock_decides(fake_only, lab, site):
     assert lab.state()["ada"] == (None, "provisional")
 
 
-def test_a_quiet_run_makes_no_request_for_a_graded_student(fake_only, lab, site):
-    for login in ("cy", "di", "sam1", "sam2"):
-        lab.hand_in(login)
-    for step in (lab.sync, lab.end):
-        step()
+def test_a_download_follows_a_redirect_without_the_token(fake_only, lab, site):
+    def redirect(path, fields):
+        if DOWNLOAD in path and "/submission/" in path:
+            return 303, {"Location": f"https://storage.example{path}"}, b""
+
+    def storage(self, method, url, **options):
+        if not url.startswith("https:"):
+            return request(self, method, url, **options)
+        assert (method, options.get("data"), options["allow_redirects"]) == (
+            "GET",
+            None,
+            False,
+        )
+        response = requests.Response()
+        response.status_code = 200
+        response.raw = io.BytesIO(site.file(url.partition("example")[2]))
+        return response
+
+    lab.hand_in("bo")
+    lab.end()
+    site.fault, request = redirect, requests.Session.request
+    with mock.patch.object(requests.Session, "request", storage):
         lab.sync()
-        site.requests.clear()
-        assert lab.sync() == "" and len(site.requests) == len(set(site.requests)) == 8
+    assert lab.state()["bo"] == (100, "full")

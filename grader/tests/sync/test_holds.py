@@ -5,7 +5,11 @@ import re
 
 import pytest
 
-from grader.tests.sync.class_room import DAY, REPORT
+from grader.platforms.moodle.sync import rules
+from grader.tests.sync.class_room import DAY, REPORT, WRITE, holds
+from grader.tests.sync.fake_server import error
+
+FOREIGN, FROZEN = "graded by somebody else", "overridden or locked in the gradebook"
 
 
 def check_held(lab, title, name="Bo Lund"):
@@ -13,7 +17,10 @@ def check_held(lab, title, name="Bo Lund"):
     overview. Returns the line that names them."""
     before, output = lab.state().get("bo"), lab.sync()
     (line,) = (each for each in output.splitlines() if f"sync: {title}: " in each)
-    assert name in line and (name != "Bo Lund" or lab.state().get("bo") == before)
+    assert name in line
+    if name == "Bo Lund":
+        is_released = title in (FOREIGN, FROZEN) and before and before[1]
+        assert lab.state().get("bo") == ((before[0], "full") if is_released else before)
     lab.check_quiet()
     lab.room.run("report", f"--lab={lab.id}")
     assert f"Held by sync: {title}" in lab.overview()
@@ -72,6 +79,7 @@ def test_a_correction_in_the_gradebook(graded, action):
     graded.decide('["bo"]\nbonus = 1\n')
     check_held(graded, "overridden or locked in the gradebook")
     before = graded.state()
+    assert f"Your grade in Moodle is {before['bo'][0]:g} of" in graded.report("bo")
     assert "remove the override or lock" in graded.sync("--accept=bo")
     assert graded.state() == before
 
@@ -88,7 +96,13 @@ def test_a_draft(lab):
 def test_a_removed_submission(lab):
     lab.remove("bo")
     lab.end()
+    lab.sync("--preview")
+    (page,) = (
+        lab.out / "students" / path.name for path in lab.out.glob("withheld/*.html")
+    )
+    assert "tests passed" not in page.read_text()
     release(lab, "submission removed", lab.score(lab.hidden))
+    assert "tests passed" in page.read_text()
 
 
 def test_a_refused_resubmission(lab):
@@ -107,7 +121,7 @@ def test_a_refused_first_submission(graded):
 
 def test_no_submission_and_an_exemption(lab):
     lab.end()
-    assert "set a score" in check_held(lab, "no submission", "Cy O'Brien")
+    assert "set a total" in check_held(lab, "no submission", "Cy O'Brien")
     assert "Resolve" not in lab.overview()
     lab.decide('["cy"]\nscore = 0\n["bo"]\nexcused = true\n')
     check_held(lab, "excused")
@@ -134,22 +148,75 @@ def test_only_the_change_that_was_shown_is_accepted(graded):
     assert graded.state()["bo"][0] == 100
 
 
-def test_a_lower_grade_for_unchanged_code(graded):
-    graded.decide('["bo"]\nbonus = 1\n')
-    graded.sync()
-    graded.decide("")
-    release(graded, "lower grade for unchanged code", graded.score(graded.hidden))
-    graded.decide('["bo"]\nscore = 0\n')
-    graded.sync("--accept=bo")
-    assert graded.state()["bo"] == (0, "full")
+@pytest.fixture
+def waived(graded):
+    """Both students fail a test that was waived when they got their grades."""
+    graded.hand_in("ada", graded.hidden)
+    graded.backdate("ada", graded.site.now() - DAY)
+    graded.sync(f"--pass-test={graded.hidden.name}")
+    graded.sync("--accept=ada")
+    assert graded.state() == dict.fromkeys(("ada", "bo"), (100, "full"))
+    graded.room.run("report", "--lab=lab1", f"--restore-test={graded.hidden.name}")
+    return graded
 
 
-def test_accepting_everybody_only_lowers_grades(graded):
-    graded.mark("ada", 70)
-    graded.decide('["bo"]\nscore = 1\n')
-    graded.sync()
-    graded.sync("--accept=all")
-    assert graded.state() == {"ada": (70, "full"), "bo": (1, "full")}
+def test_marks_and_adjustments_lower_a_grade_at_once(graded):
+    for decision, grade in (
+        ('[written.1]\npoints = 2\n"ada" = 1\n"bo" = 2\n', 99.02),
+        ('["ada"]\nbonus = -20\n', 80),
+        ('["ada"]\nscore = 50\n', 50),
+        ('["ada"]\ntotal = 0\n[written.1]\npoints = 2\n"ada" = 2\n"bo" = 2\n', 0),
+    ):
+        graded.decide(decision)
+        assert not holds(graded.sync()) and graded.state()["ada"] == (grade, "full")
+
+
+def test_a_fall_that_an_adjustment_explains_only_in_part(waived):
+    waived.decide('["bo"]\nbonus = -1\n')
+    assert "restored" in check_held(waived, "lower grade")
+    waived.decide('["bo"]\nbonus = -2\n')
+    waived.sync("--accept=bo")  # a fall can be accepted before it is shown
+    assert waived.state() == {
+        "ada": (100, "full"),
+        "bo": (waived.score(waived.hidden) - 2, "full"),
+    }
+
+
+def test_an_emailed_fix_that_scores_less(graded, room, tmp_path):
+    (tmp_path / "ring.c").write_text(
+        graded.files(graded.public, graded.hidden)["ring.c"]
+    )
+    room.run("grade", tmp_path / "ring.c", "--only=bo", "--lab=lab1")
+    release(graded, "lower grade", graded.score(graded.public, graded.hidden))
+
+
+def test_accepting_everybody_only_lowers_grades(waived):
+    waived.mark("ada", 70)
+    waived.sync()
+    waived.sync("--accept=all")
+    assert [grade for _, (grade, _) in sorted(waived.state().items())] == [
+        70,
+        waived.score(waived.hidden),
+    ]
+
+
+@pytest.mark.parametrize(
+    "request_name, is_shown", [(WRITE, False), ("get_grades", True)]
+)
+def test_a_killed_acceptance_is_resumed(waived, room, request_name, is_shown):
+    if is_shown:
+        waived.sync()
+    assert room.kill_at(request_name, "--lab=lab1", "--accept=all")
+    assert not holds(waived.sync())
+    assert set(waived.state().values()) == {(waived.score(waived.hidden), "full")}
+
+
+def test_rewording_a_hold_keeps_its_acceptance(lab, monkeypatch):
+    lab.remove("bo")
+    lab.end()
+    release(lab, "submission removed", lab.score(lab.hidden))
+    monkeypatch.setattr(rules, "REMOVED", rules.REMOVED._replace(title="deleted"))
+    lab.check_quiet()
 
 
 def test_a_lost_penalty(lab):
@@ -162,13 +229,12 @@ def test_a_lost_penalty(lab):
 
 
 def test_a_lost_ledger_replaces_no_grade(graded):
-    for name in (".moodle-sync.json", "written.jsonl"):
-        (graded.out / name).unlink()
+    (graded.out / "deliveries.jsonl").unlink()
     graded.decide('["bo"]\nbonus = 1\n')
     before = graded.dump()
     assert "graded by somebody else: Bo Lund" in graded.sync()
-    graded.sync("--start")
-    assert graded.dump() == before
+    graded.sync("--start", "--publish")
+    assert graded.dump()["bo"]["grade"] == before["bo"]["grade"]
 
 
 def test_somebody_else_s_file_with_the_report_s_name(lab):
@@ -184,7 +250,34 @@ def test_an_override_without_a_due_date(lab):
     check_held(lab, "override without a due date")
 
 
-def test_the_teacher_s_filter_hides_due_dates(lab, site):
+@pytest.fixture
+def restricted(fake_only, site, monkeypatch):
+    """A token that lacks the functions for preferences."""
+    for verb in ("get", "set"):
+        name = f"core_user_{verb}_user_preferences"
+        monkeypatch.setattr(site, name, lambda **_: error("accessexception"))
+
+
+def test_a_filter_is_cleared_and_restored(lab, room, site):
+    site.set_filter("notsubmitted")
+    lab.end()
+    assert room.kill_at(WRITE) and site.get_filter() == ""
+    assert not holds(lab.sync()) and lab.state()["bo"][1] == "full"
+    assert site.get_filter() == "notsubmitted"
+    lab.decide('["bo"]\nbonus = 1\n')
+    assert "Bo Lund: grade" in lab.sync() and site.get_filter() == "notsubmitted"
+
+
+def test_a_hold_can_be_accepted_after_an_interrupted_check(graded, room):
+    graded.mark("bo", 70)
+    graded.sync()
+    graded.decide('["bo"]\ncomment = "A new report."\n')
+    with room.during("upload.php", lambda: graded.mark("bo", comment="Seen.")):
+        assert holds(graded.sync()) == {"changed in Moodle during the run"}
+    assert not holds(graded.sync("--accept=bo"))
+
+
+def test_a_filter_that_cannot_be_cleared(lab, site, restricted):
     site.set_filter("notsubmitted")
     lab.end()
     assert "Clear all filters" in check_held(lab, "hidden by your filter in Moodle")
@@ -197,7 +290,7 @@ def test_teams_may_change_before_the_deadline(teams, site):
     site.set_groups("bo", ["R&B"])
     site.set_groups("sam1", ["Red"])
     site.set_groups("cy", ["New"])
-    assert "Held" not in teams.sync()
+    assert not holds(teams.sync())
     assert "cy" not in teams.state()
     teams.end()
     teams.sync()
@@ -235,7 +328,7 @@ def test_a_renamed_team_is_the_same_team(teams, site):
     teams.sync()
     site.rename_group("Red", "Crimson")
     teams.decide('["bo"]\ncomment = "Still delivered."\n')
-    assert "Held" not in teams.sync() and "Still delivered." in teams.report("bo")
+    assert not holds(teams.sync()) and "Still delivered." in teams.report("bo")
     teams.check_quiet()
 
 
@@ -296,6 +389,7 @@ def test_another_version_holds_only_the_students_whom_it_graded(graded, room):
         result["provenance"]["support"] = result["grader"] = "an earlier version"
         path.write_text(json.dumps(result))
     graded.hand_in("cy")
+    graded.backdate("cy", room.site.now() - DAY)
     graded.decide('["bo"]\nscore = 99\n')
     line = check_held(graded, "graded with another version of the kit", "Cy")
     assert graded.state()["bo"][0] == 99 and graded.state()["cy"][0] is None
@@ -304,7 +398,7 @@ def test_another_version_holds_only_the_students_whom_it_graded(graded, room):
     assert graded.state()["cy"] == (100, "full")
 
 
-def test_withhold_applies_although_the_due_date_is_hidden(lab, site):
+def test_withhold_applies_although_the_due_date_is_hidden(lab, site, restricted):
     site.set_filter("notsubmitted")
     lab.end()
     lab.decide('["bo"]\nwithhold = true\n')

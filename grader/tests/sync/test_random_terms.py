@@ -11,6 +11,7 @@ import re
 
 import pytest
 
+from grader.results.score import scaled
 from grader.tests.sync.class_room import DAY, REPORT, STUDENTS, WRITE, kind_of
 
 TEAMS = "Red", "Blue", "Green"
@@ -32,7 +33,11 @@ class Term:
         self.typed, self.notes = {}, {}  # what TAs have entered
         self.unusual = set()  # the students who may be held
         self.log = []
-        self.lab.start()
+        self.is_published, self.credit = False, 0.9 if seed % 4 < 2 else None
+        self.due, self.uploads = site.now() + DAY, {}  # each team's times and scores
+        if self.credit:
+            self.lab.set("late_credit = [90]\n")
+        self.lab.start(publish=False)
 
     def mates(self, login):
         return {s for s in STUDENTS if self.team[s] == self.team[login]} - self.absent
@@ -40,10 +45,30 @@ class Term:
     def is_due(self, login):
         return self.is_over and login not in self.extended
 
+    def earned(self, login):
+        """Returns the scores that a team's uploads may earn. An interrupted run may
+        or may not have downloaded an on-time upload."""
+        score, uploads = self.scores[self.team[login]], self.uploads[self.team[login]]
+        if uploads[-1][0] <= self.due or not all(map(self.is_due, self.mates(login))):
+            return {score}
+        late = scaled(score, 1, self.credit or 1)
+        timely = [
+            (each, is_seen) for time, each, is_seen in uploads if time <= self.due
+        ]
+        last_seen = max((i for i, each in enumerate(timely) if each[1]), default=-1)
+        floors = [0, *(each for each, _ in timely)][last_seen + 1 :]
+        return {max(late, floor) for floor in floors}
+
     # ---- Actions ----
+
+    def publish(self, _):
+        self.is_published = True
+        self.sync("--publish")
 
     def submit(self, login):
         failed = self.random.choice([(), (self.lab.public,), (self.lab.hidden,)])
+        upload = [self.site.now(), self.lab.score(*failed), False]
+        self.uploads.setdefault(self.team[login], []).append(upload)
         self.lab.hand_in(login, *failed, note=str(self.random.random()))
         self.scores[self.team[login]] = self.lab.score(*failed)
         self.unusual |= self.mates(login) if self.is_over else set()
@@ -77,8 +102,7 @@ class Term:
         )
 
     def adjust(self, login):
-        old, self.bonus[login] = self.bonus.get(login, 0), self.random.randrange(-3, 2)
-        self.unusual |= {login} if self.bonus[login] < old else set()
+        self.bonus[login] = self.random.randrange(-3, 2)
         self.withheld ^= {login} if self.random.random() < 0.4 else set()
         self.lab.decide(
             "".join(
@@ -99,7 +123,7 @@ class Term:
             self.unusual.add(login)
 
     def accept(self, login):
-        if self.scores.get(self.team[login]) is not None:
+        if self.is_published and self.scores.get(self.team[login]) is not None:
             self.sync()
             for _ in range(2):  # a change of teams hides any other reason
                 self.sync(f"--accept={login}@example.com", is_checked=False)
@@ -126,6 +150,9 @@ class Term:
 
     def sync(self, *words, is_checked=True):
         self.lab.sync(*words)
+        for team in {self.team[login] for login in STUDENTS.keys() - self.absent}:
+            if self.scores.get(team) is not None:
+                self.uploads[team][-1][2] = True
         rows = re.findall(r"(?s)<th[^>]*>Held by sync: (.*?)</tr>", self.lab.overview())
         held = html.unescape("".join(rows))
         for login, stored in self.lab.dump().items() if is_checked else ():
@@ -146,6 +173,7 @@ class Term:
         assert not kind or STUDENTS[login] in html.unescape(stored["files"][REPORT])
         assert not (kind and login in self.withheld)
         assert kind != "full" or is_team_due or is_held and login in self.unusual
+        assert kind != "full" or self.is_published
         if login in self.typed:
             assert stored["grade"] == self.typed[login] and is_held == self.is_due(
                 login
@@ -154,22 +182,28 @@ class Term:
             assert stored["grade"] is None and not is_held
         elif is_held:
             assert score is None or login in self.unusual
+        elif not self.is_published:
+            assert stored["grade"] is None
         else:
-            assert stored["gradebook"] == min(
-                100, round(score + self.bonus.get(login, 0), 2)
-            )
+            bonus = self.bonus.get(login, 0)
+            grades = {min(100, round(each + bonus, 2)) for each in self.earned(login)}
+            assert stored["gradebook"] in grades
         if score is not None and not (is_held or login in self.withheld):
-            assert kind == ("full" if is_team_due else "provisional")
+            assert kind == (
+                "full" if is_team_due and self.is_published else "provisional"
+            )
 
     def run(self):
         actions = [self.submit] * 4 + [self.adjust, self.accept, self.race] * 2
         actions += [self.spoil, self.move, self.extend, self.extend, self.mark]
-        actions += [self.comment, self.leave_and_return, self.kill]
+        actions += [self.comment, self.leave_and_return, self.kill, self.publish]
         for step in range(STEPS):
             if step == STEPS // 3:
                 self.sync()
+                self.due, self.is_over = self.site.now(), True
                 self.lab.end()
-                self.is_over = True
+            if step == 2 * STEPS // 3:
+                self.publish(None)
             action, login = (
                 self.random.choice(actions),
                 self.random.choice(list(STUDENTS)),

@@ -77,12 +77,14 @@ def test_a_lab_from_the_login_to_an_appeal(site, folder, monkeypatch):
 
     site.configure(module, {"duedate": site.now()})
     site.tick()
-    assert "Ada Okoro: grade 50" in shell("dynamo-labs sync --preview")
-    shell("dynamo-labs sync")
+    (publish,) = re.findall(r"run: (.* --publish)", shell("dynamo-labs sync"))
+    assert "Ada Okoro: grade 50" in shell(f"{publish} --preview")
+    assert state() == [(None, "provisional")] * 2
+    shell(publish)
     assert state() == [(50, "full"), (0, "full")]
     Path("grades/lab1/adjustments.toml").write_text(
-        '["bo"]\nbonus = 10\n["ada"]\nscore = 0\n'
+        '["bo"]\nbonus = 10\n["ada"]\ntotal = 0\n'
     )
-    shell("dynamo-labs sync --lab lab1 --accept ada")
+    shell("dynamo-labs sync")
     assert state() == [(0, "full"), (5, "full")]
     assert shell("dynamo-labs sync") == ""

@@ -1,8 +1,9 @@
 """Tests what students receive before and after their deadlines."""
 
+import re
 from datetime import UTC, datetime
 
-from grader.tests.sync.class_room import DAY, REPORT
+from grader.tests.sync.class_room import DAY, REPORT, holds
 
 PROVISIONAL = None, "provisional"
 
@@ -38,7 +39,7 @@ def test_a_provisional_report_describes_the_current_submission(lab):
     lab.submit("cy", {"ring.c": "no build <script>"})
     lab.configure({"submissiondrafts": 1})
     lab.hand_in("di")
-    assert "Held" not in lab.sync()
+    assert not holds(lab.sync())
     assert "Your submission was refused" in lab.report("ada")
     assert "my notes.txt" in lab.report("ada") and "passed" not in lab.report("ada")
     assert "You have no submission" in lab.report("bo") and "passed" not in lab.report(
@@ -58,7 +59,8 @@ def test_the_full_report_is_the_course_folders(graded):
         "bo": (graded.score(graded.hidden), "full"),
     }
     pages = {path.read_text() for path in graded.out.glob("students/*.html")}
-    assert pages == {graded.report("ada"), graded.report("bo")}
+    grade = re.compile(r"<p>Your grade in Moodle is .*\n")
+    assert pages == {grade.sub("", graded.report(each)) for each in ("ada", "bo")}
     assert graded.dump()["ada"]["is_notified"]
     assert not (graded.out / "feedback.zip").exists()
     graded.check_quiet()
@@ -94,22 +96,10 @@ def test_every_kind_of_extension_delays_the_grade(lab, site):
     assert lab.state() == {"ada": (100, "full"), "bo": (100, "full"), "cy": PROVISIONAL}
 
 
-def test_a_later_due_date_in_the_course_file_counts(lab):
-    lab.set("due = 2099-01-01\n")
-    lab.end()
-    assert "Held" not in lab.sync() and lab.state()["ada"] == PROVISIONAL
-
-
 def test_an_extension_withdraws_a_delivered_grade(graded, site):
     graded.extend("bo", site.now() + DAY)
     assert "Bo Lund: grade withdrawn, provisional report" in graded.sync()
     assert graded.state() == {"ada": (100, "full"), "bo": PROVISIONAL}
-
-
-def test_a_late_first_submission_is_graded_and_listed(graded):
-    graded.hand_in("cy")
-    assert "Cy O'Brien: grade 100, full report (submitted late)" in graded.sync()
-    assert "Submitted late (1)" in graded.overview()
 
 
 def test_a_teams_full_report_waits_for_its_last_member(teams, site):
@@ -159,10 +149,11 @@ def test_grades_follow_the_maximum(graded):
     flawed = graded.score(graded.hidden)
     graded.decide('["ada"]\nbonus = 5\n')
     graded.configure({"grade": 20, "rescale": True})
-    assert "Held" not in graded.sync()
+    assert not holds(graded.sync())
     graded.configure({"grade": 200})
-    assert "Held" not in graded.sync()
+    assert not holds(graded.sync())
     assert graded.state() == {"ada": (200, "full"), "bo": (2 * flawed, "full")}
+    assert f"Your grade in Moodle is {2 * flawed:.2f} of 200." in graded.report("bo")
 
 
 def test_an_unfair_test_is_waived_in_one_command(graded):
@@ -175,7 +166,7 @@ def test_an_emailed_fix_counts_until_the_next_upload(graded, room, tmp_path):
     (tmp_path / "ring.c").write_text("// fixed")
     for login in ("bo", "cy@example.com"):
         room.run("grade", tmp_path / "ring.c", f"--only={login}", "--lab=lab1")
-    assert "Held" not in graded.sync()
+    assert not holds(graded.sync())
     assert graded.state()["bo"] == graded.state()["cy"] == (100, "full")
     graded.check_quiet()
     graded.hand_in("cy", graded.public)

@@ -8,7 +8,7 @@ from functools import cache
 from pathlib import Path
 
 from grader.tests.support.course_folder import edit
-from grader.tests.sync.class_room import REPORT, STUDENTS
+from grader.tests.sync.class_room import REPORT, STUDENTS, holds
 
 WORKSHEET, DOWNLOAD = Path("../worksheet.csv"), Path("../download.zip")
 
@@ -114,8 +114,9 @@ def test_from_downloads_to_sync_and_back(room):
 def test_from_sync_to_downloads_and_back(graded):
     lab, flawed = graded, graded.score(graded.hidden)
     lab.hand_in("sam1", lab.public)
-    lab.sync()
+    lab.follow(lab.sync(), "sam1")
     unlink(lab)
+    lab.extend("ada", lab.site.now())
     lab.hand_in("ada", lab.hidden)
     download = own(lab, "ada", lab.files(lab.hidden, note="ada"))
     download |= own(lab, "bo", lab.files(lab.hidden, note="bo"))
@@ -130,7 +131,7 @@ def test_from_sync_to_downloads_and_back(graded):
 
     lab.set(lab.line)
     lab.decide('["ada"]\nbonus = 1\n')
-    assert "Held" not in lab.sync() and results(lab) == 3
+    assert not holds(lab.sync()) and results(lab) == 3
     assert lab.state()["ada"] == (flawed + 1, "full")
     lab.check_quiet()
 
@@ -149,12 +150,12 @@ def test_teams_change_routes(teams, site):
     listed = csv.DictReader(
         (lab.out / "gradebook.csv").read_text("utf-8-sig").splitlines()
     )
-    (user,) = (row["ID"] for row in listed if row["Student"] == STUDENTS["cy"])
+    (user,) = (row["User ID"] for row in listed if row["Name"] == STUDENTS["cy"])
     lab.decide(f'["{user}"]\nbonus = 0.5\n')  # prefilled marks files use this ID
     assert "kept" not in collect(lab, members)
     assert lab.state()["cy"][0] == flawed + 0.5
 
     lab.set(lab.line)
     lab.decide('["cy"]\nbonus = 1\n')
-    assert "Held" not in lab.sync() and results(lab) == 2
+    assert not holds(lab.sync()) and results(lab) == 2
     assert lab.state()["cy"][0] == flawed + 1 and lab.state()["di"][0] == flawed

@@ -3,6 +3,7 @@
 import base64
 import hashlib
 import re
+from contextlib import chdir
 from pathlib import Path
 
 import pytest
@@ -49,7 +50,7 @@ def link(root, token):
 def test_the_token_is_private_and_never_shown(room, site, monkeypatch):
     lab, path = room.lab(), tokens.path_of(site.url)
     path.unlink()
-    assert "run: python3 -m grader sync --login" in lab.sync(status=2)
+    assert "run: python3 -m grader sync --lab lab1 --login" in lab.sync(status=2)
     lab.hand_in("ada")
     answer(monkeypatch, USERNAME, PASSWORD)
     output = lab.sync("--login") + lab.sync("--start")
@@ -89,7 +90,13 @@ def test_a_failed_login_keeps_the_token(room, site, monkeypatch, name, secret, m
 def test_an_expired_token_can_be_renewed(lab, site, monkeypatch):
     site.expire_token()
     lab.end()
-    assert "to renew it, run: python3 -m grader sync --login" in lab.sync(status=2)
+    course = Path.cwd()
+    with chdir("/"):
+        output = lab.sync(f"--course={course}", status=2)
+    assert (
+        f"renew it, run: python3 -m grader sync --lab lab1 --course {course} --login"
+        in output
+    )
     answer(monkeypatch, USERNAME, PASSWORD)
     lab.sync("--login")
     assert lab.state()["ada"] == (100, "full")
@@ -141,7 +148,8 @@ def test_mistakes_in_the_course_file_are_named(room):
     edit(COURSE, f"id={lab.module}", "id=999999")
     output = room.run("sync", status=2)
     assert "lab1: none of your courses on" in output and "lab2 is graded in" in output
-    assert "select one with --lab" in room.run("sync", "--accept=ada", status=2)
+    for option in ("--accept=ada", "--publish"):
+        assert "select one with --lab" in room.run("sync", option, status=2)
 
 
 @pytest.mark.parametrize("settings, advice", REFUSALS, ids=str)
@@ -161,9 +169,9 @@ def test_the_first_run_writes_nothing(room):
     lab = room.lab()
     lab.hand_in("ada")
     lab.end()
-    output = lab.sync("--start")
+    output = lab.sync("--start", "--publish")
     assert "Ada Okoro: grade 100, full report" in output and lab.state() == {}
-    assert "Ada Okoro: grade 100" in lab.sync() and lab.state() == {}
+    assert "Ada Okoro: provisional report" in lab.sync() and lab.state() == {}
     lab.follow(output, "")
     assert lab.state() == {"ada": (100, "full")}
 
@@ -171,7 +179,8 @@ def test_the_first_run_writes_nothing(room):
     before, output = lab.dump(), lab.sync("--preview")
     assert "Ada Okoro: full report" in output and "Cy O'Brien: grade 5" in output
     assert lab.dump() == before
-    lab.follow(output, "")
+    assert "run: python3 -m grader sync --lab lab1\n" in output
+    lab.sync()
     assert lab.state()["cy"] == (5, "full")
 
 
@@ -226,7 +235,7 @@ def test_cron_mails_once_that_a_lab_has_not_been_started(room):
     room.lab().end()
     errors = [room.main("sync") or room.capsys.readouterr().err for _ in range(2)]
     assert "sync --lab lab1 --start" in errors[0] and "no submission" in errors[0]
-    assert errors[1] == ""
+    assert '"R&D lab1" in "Storage"' in errors[0] and errors[1] == ""
 
 
 def test_a_mistaken_address_leaves_no_results(room):

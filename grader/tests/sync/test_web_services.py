@@ -11,7 +11,7 @@ from grader.tests.sync.class_room import DAY
 
 def connect(lab):
     """Returns the lab's assignment, and its members by login."""
-    assignment = Assignment(tokens.open_site(lab.site.url), lab.module)
+    assignment = Assignment(tokens.open_site(lab.site.url, "sync --login"), lab.module)
     return assignment, {m.student.email.split("@")[0]: m for m in assignment.members()}
 
 
@@ -38,10 +38,12 @@ def test_some_grades_are_ignored_without_an_error(room):
     for login, grade in dict(ada="50", bo="50", cy="101").items():
         assignment.write(members[login].id, grade, None)
     assert lab.state() == {"ada": (10, None), "bo": (20, None)}
-    cells = assignment.gradebook()
-    assert cells[members["ada"].id] == GradebookCell("10", is_frozen=True)
-    assert cells[members["bo"].id] == GradebookCell("20", is_frozen=True)
-    assert cells[members["cy"].id] == GradebookCell("", is_frozen=False)
+    cells = [assignment.gradebook(members[each].id) for each in ("ada", "bo", "cy")]
+    assert cells == [
+        GradebookCell("10", True),
+        GradebookCell("20", True),
+        GradebookCell(),
+    ]
 
 
 def test_the_list_of_grades_omits_a_student_who_joined_a_team(room, site):
@@ -66,7 +68,7 @@ def test_a_returning_student_has_a_grade_only_on_the_grading_page(room, site):
     assert "ada" not in connect(lab)[1]
     site.enrol("ada")
     assignment, members = connect(lab)
-    assert assignment.gradebook()[members["ada"].id].grade == ""
+    assert assignment.gradebook(members["ada"].id).grade == ""
     assert assignment.status(members["ada"])[1].grade == "20"
 
 
@@ -88,5 +90,5 @@ def test_a_download_with_an_expired_token_is_not_a_file(room, site):
     assert file.path == "/sub folder/a #%+?ü.c"
     assert assignment.site.download(file.url, file.size) == b"int a;"
     site.expire_token()
-    with pytest.raises(SiteError, match="to renew it, run: .* sync --login"):
+    with pytest.raises(SiteError, match="to renew it, run: sync --login"):
         assignment.site.download(file.url, file.size)

@@ -82,9 +82,9 @@ def test_documented_program_options_exist() -> None:
     assert count > 0
 
 
-def test_the_instructors_manual_has_at_most_1500_words() -> None:
+def test_the_instructors_manual_has_at_most_1200_words() -> None:
     words = len((ROOT / "grader/README.md").read_text("utf-8").split())
-    assert words <= 1500, "move details to a reference page"
+    assert words <= 1200, "move details to a reference page"
 
 
 def test_the_readme_shows_a_real_failure() -> None:

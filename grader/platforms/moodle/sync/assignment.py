@@ -7,12 +7,11 @@ from typing import Any, NamedTuple
 from urllib.parse import urlencode
 
 from grader.common.errors import GraderError
-from grader.common.students import Student
+from grader.common.students import Student, composed
 from grader.common.text import number, one_line, parse_number
-from grader.platforms.moodle.known_names import USER_PREFIX
 from grader.platforms.moodle.rows import DEFAULT_GROUP
 from grader.platforms.moodle.sync import refusals
-from grader.platforms.moodle.sync.site import Site, SiteError
+from grader.platforms.moodle.sync.site import Site, SiteError, parsing
 
 DRAFT = "draft"
 
@@ -87,8 +86,10 @@ def _work(submission: dict[str, Any] | None) -> Work | None:
 class Assignment:
     """Raises GraderError if the assignment's settings are unsuitable."""
 
+    @parsing()
     def __init__(self, site: Site, module_id: int) -> None:
-        self.site = site
+        self.site, self.module = site, module_id
+        self._listed: dict[int, Feedback] | None = None  # the last result of grades()
         try:
             module = site.call("core_course_get_course_module", cmid=module_id)["cm"]
         except SiteError as error:
@@ -120,6 +121,7 @@ class Assignment:
             )
         self.id, self.course = settings["id"], course["id"]
         self.due, self.maximum = settings["duedate"], settings["grade"]
+        self.cutoff = settings["cutoffdate"]
         self.has_teams = bool(settings["teamsubmission"])
         self.notifies = bool(settings["sendstudentnotifications"])
 
@@ -133,6 +135,7 @@ class Assignment:
                 raise SiteError(f"{function} failed: {one_line(warning['message'])}")
         return [row for each in reply["assignments"] for row in each[key]]
 
+    @parsing()
     def members(self) -> list[Member]:
         """Returns the participants, each with the due date of the whole class."""
         works = {
@@ -146,19 +149,19 @@ class Assignment:
         everybody: dict[str, Any] = {"groupid": 0, "filter": "", "includeenrolments": 0}
         found = []
         for each in self.site.call(
-            "mod_assign_list_participants", assignid=self.id, **everybody
+            "mod_assign_list_participants", list, assignid=self.id, **everybody
         ):
             user, group, team = each["id"], None, ""
             if self.has_teams:
                 group = each.get("groupid", 0)
                 team = html.unescape(each.get("groupname", DEFAULT_GROUP))
             student = Student(
-                each["fullname"],
+                composed(each["fullname"]),
                 file="",
                 id=each.get("idnumber", ""),
                 login=each.get("username", ""),
                 email=each.get("email", ""),
-                canvas=f"{USER_PREFIX}{user}",
+                moodle=str(user),
                 group=team,
             )
             work = works.get(user if group is None else group)
@@ -166,50 +169,49 @@ class Assignment:
             found.append(Member(user, student, group, work, extension, self.due))
         return sorted(found, key=lambda member: member.id)
 
+    @parsing()
     def participant_numbers(self) -> dict[str, int]:
         """Maps the numbers in the assignment's downloads to user IDs."""
         rows = self._rows("mod_assign_get_user_mappings", "mappings")
         return {str(each["id"]): each["userid"] for each in rows}
 
+    @parsing()
     def grades(self) -> dict[int, Feedback]:
         """Returns the grades without their files. Moodle omits the grade of a student
         who has no submission row, such as one who has joined a team."""
-        return {
+        self._listed = {
             each["userid"]: Feedback(_grade(each["grade"]), each["timemodified"])
             for each in self._rows("mod_assign_get_grades", "grades")
         }
-
-    def gradebook(self, user: int = 0) -> dict[int, GradebookCell]:
-        """Returns the cell of one user, or by default those of all users."""
-        function = "gradereport_user_get_grade_items"
-        reply = self.site.call(function, courseid=self.course, userid=user)
-        items = {
-            each["userid"]: item
-            for each in reply["usergrades"]
-            for item in each["gradeitems"]
-            if (item["itemmodule"], item["iteminstance"]) == ("assign", self.id)
-            and not item["itemnumber"]  # the other items are outcomes
-        }
-        if any("graderaw" not in item for item in items.values()):
-            raise GraderError(
-                f"cannot sync {self.title} until you enable Show grades for the user "
-                "report, in the course's grade settings"
-            )
-        return {
-            user: GradebookCell(
-                _grade(item["graderaw"]),
-                bool(item["gradeislocked"] or item["gradeisoverridden"]),
-            )
-            for user, item in items.items()
-        }
+        return self._listed
 
     # ---- Reading and writing one student ----
 
+    @parsing()
+    def gradebook(self, user: int) -> GradebookCell:
+        """Moodle can also list all users' cells, but that can take over a minute."""
+        function = "gradereport_user_get_grade_items"
+        reply = self.site.call(function, courseid=self.course, userid=user)
+        for item in (i for each in reply["usergrades"] for i in each["gradeitems"]):
+            is_ours = (item["itemmodule"], item["iteminstance"]) == ("assign", self.id)
+            if not is_ours or item["itemnumber"]:  # the other numbers are outcomes
+                continue
+            if "graderaw" not in item:
+                raise GraderError(
+                    f"cannot sync {self.title} until you enable Show grades for the "
+                    "user report, in the course's grade settings"
+                )
+            is_frozen = bool(item["gradeislocked"] or item["gradeisoverridden"])
+            return GradebookCell(_grade(item["graderaw"]), is_frozen)
+        return GradebookCell()
+
+    @parsing()
     def due_date(self, user: int) -> int:
         """Returns a user's due date after overrides. It excludes extensions."""
         function = "mod_assign_get_participant"
         return int(self.site.call(function, assignid=self.id, userid=user)["duedate"])
 
+    @parsing()
     def status(self, member: Member) -> tuple[Member, Feedback]:
         """Returns the member with their current team, submission and extension."""
         function = "mod_assign_get_submission_status"
@@ -225,7 +227,10 @@ class Assignment:
         )
         # This function omits a grade that is missing from the gradebook.
         if not (row := reply.get("feedback", {}).get("grade")):
-            return member, self.grades().get(member.id, Feedback())
+            is_listed = self._listed is None or member.id in self._listed
+            return member, (self.grades() if is_listed else {}).get(
+                member.id, Feedback()
+            )
         files = _files(reply["feedback"]["plugins"])
         return member, Feedback(_grade(row["grade"]), row["timemodified"], files)
 
@@ -246,6 +251,7 @@ class Assignment:
         form = urlencode({k: value for k, value in fields.items() if value is not None})
         self.site.call(
             "mod_assign_submit_grading_form",
+            list,
             assignmentid=self.id,
             userid=user,
             jsonformdata=json.dumps(form),

@@ -4,43 +4,41 @@ The roster has the columns of a grading worksheet, but user IDs take the place o
 participant numbers, which Moodle does not always assign.
 """
 
-import csv
-import io
 from collections.abc import Callable, Sequence
 from dataclasses import replace
-from pathlib import Path
 
 from grader.common.text import Reason, cell
 from grader.platforms.moodle.rows import GRADE, MAXIMUM
-from grader.platforms.moodle.sync.assignment import Member
 from grader.platforms.moodle.sync.rules import team_change
 from grader.platforms.moodle.sync.snapshot import Snapshot
 from grader.rosters import roster as titles
-from grader.rosters import roster_file, stored_roster, teams
-from grader.rosters.roster import Formats, Roster
+from grader.rosters import stored_roster, teams
+from grader.rosters.roster import Formats, GradebookFormat, Roster
 from grader.scores.entries import Entry, LabResults
 
-_HEADER = (
+_COLUMNS = (
     *(titles.PARTICIPANT, titles.USER, titles.NAME, titles.SIS, titles.LOGIN),
-    *(titles.EMAIL, titles.GROUP, titles.STATUS, titles.SUBMITTED, GRADE, MAXIMUM),
+    *(titles.EMAIL, titles.GROUP),
 )
 
 
-def _row(member: Member, snapshot: Snapshot) -> list[object]:
-    s, status, time = member.student, "", ""
-    due = member.due and max(member.due, member.extension)
-    if member.work and 0 < due < member.work.modified:
-        status, time = "late", f"{snapshot.local(member.work.modified):%d %B %Y %H:%M}"
-    known = map(cell, (s.name, s.id, s.login, s.email, s.group))
-    return ["", s.canvas, *known, status, time, "", snapshot.assignment.maximum]
-
-
-def roster_of(snapshot: Snapshot, formats: Formats) -> Roster:
+def roster_of(snapshot: Snapshot, worksheet: GradebookFormat) -> Roster:
     """Returns a roster whose rows are in the order of the snapshot's members."""
-    text = io.StringIO()
-    rows = (_row(member, snapshot) for member in snapshot.members)
-    csv.writer(text).writerows([_HEADER, *rows])
-    return roster_file.parse(text.getvalue().encode(), Path("participants"), formats)
+    students = dict(enumerate(member.student for member in snapshot.members))
+    grade = ["", str(snapshot.assignment.maximum)]
+    rows = [
+        ["", *map(cell, (s.user, s.name, s.id, s.login, s.email, s.group)), *grade]
+        for s in students.values()
+    ]
+    return Roster(
+        [*_COLUMNS, GRADE, MAXIMUM],
+        rows,
+        students,
+        points=None,
+        format=worksheet,
+        columns={title: index for index, title in enumerate(_COLUMNS)},
+        aliases={line: [] for line in students},
+    )
 
 
 def follow_teams(

@@ -8,7 +8,7 @@ from grader.common.text import Reason, one_line
 from grader.exports import checkoff_column, written_cells
 from grader.exports.cell_basis import Basis
 from grader.platforms.moodle.sync import rules
-from grader.platforms.moodle.sync.assignment import Feedback, GradebookCell
+from grader.platforms.moodle.sync.assignment import Feedback
 from grader.platforms.moodle.ledger import NOT_OURS, UNKNOWN
 from grader.platforms.moodle.sync.planner import Planner, Update, report_hash
 from grader.platforms.moodle.sync.rules import REPORT, Recipient
@@ -23,14 +23,32 @@ def _other_files(feedback: Feedback) -> set[tuple[str, int]]:
 
 class Delivery:
     def __init__(
-        self, snapshot: Snapshot, results: LabResults, pages: Pages, is_preview: bool
+        self,
+        snapshot: Snapshot,
+        results: LabResults,
+        pages: Pages,
+        is_preview: bool,
+        publish: bool,
     ) -> None:
+        self.snapshot = snapshot
         self.assignment, self.site = snapshot.assignment, snapshot.assignment.site
         self.ledger, self.results, self.pages = snapshot.ledger, results, pages
         self.written, self.is_preview = written_cells.load(results.folder), is_preview
-        self.planner = Planner(snapshot, results, self.written, pages)
-        self.grades, self.cells = self.assignment.grades(), self.assignment.gradebook()
-        self.updates = 0
+        self.grades, self.updates = self.assignment.grades(), 0
+        self.reread = {each.id for each in snapshot.in_turn(snapshot.members)}
+        # A lab counts as published if Moodle already has a grade from the kit.
+        self.ledger.is_published |= any(
+            (grade := self.grades.get(each.id, Feedback()).grade)
+            and grade in self.written.values.get(each.student.key, ())
+            for each in snapshot.members
+        )
+        is_published = self.ledger.is_published or publish
+        self.planner = Planner(snapshot, results, self.written, pages, is_published)
+
+    def accept_fall(self, who: Recipient) -> None:
+        case = self.planner.case(who, self.grades.get(who.member.id, Feedback()).grade)
+        falls = [each.key for each in case.reasons() if each.code == rules.LOWER.code]
+        self.ledger.accept(who.member.student, falls)
 
     def save(self) -> None:
         if self.written.values:
@@ -54,10 +72,24 @@ class Delivery:
                 record.has_seen_full_report |= not (after_write and has_changed)
         return feedback, has_changed
 
+    def _read_cell(self, who: Recipient) -> None:
+        who.record.cell, who.record.is_frozen = self.assignment.gradebook(who.member.id)
+
+    def _has_new_deadline(self, who: Recipient, update: Update) -> bool:
+        """A grade needs the student's deadline, and a full report the whole team's."""
+        members = [who.member] if update.grade else []
+        if update.report and update.attempt:
+            members = [each.member for each in who.team]
+        return any(
+            self.snapshot.read_due_date(each) != each.due
+            or each is not who.member
+            and self.assignment.status(each)[0].extension != each.extension
+            for each in members
+        )
+
     def _plan_again(self, who: Recipient, feedback: Feedback) -> Update:
-        user = who.member.id
-        cell = self.assignment.gradebook(user).get(user, GradebookCell())
-        return self.planner.plan(who, feedback.grade, cell)
+        self._read_cell(who)
+        return self.planner.plan(who, feedback.grade)
 
     def _claim(self, who: Recipient, basis: Basis, is_confirmed: bool) -> None:
         """Records a grade as the grader's own. Until it has been read back, Moodle may
@@ -71,8 +103,7 @@ class Delivery:
     def _write(self, who: Recipient, update: Update, feedback: Feedback) -> bool:
         """Returns False instead if anything has changed since `feedback` was read."""
         member, draft = who.member, None
-        is_final = update.grade or update.report and update.is_full
-        if is_final and self.assignment.due_date(member.id) != member.due:
+        if self._has_new_deadline(who, update):
             return False
         if update.report is not None:
             # The draft area replaces all feedback files, including those of TAs.
@@ -93,10 +124,11 @@ class Delivery:
         return True
 
     def _finish(self, who: Recipient, update: Update) -> list[Reason]:
-        if update.claim and not (self.is_preview or update.changes):
-            self._claim(who, update.claim, is_confirmed=True)
-            if update.is_full and who.record.has_seen_full_report:
-                who.record.released = rules.attempt_of(update.claim)
+        if not (self.is_preview or update.changes):
+            if update.claim:
+                self._claim(who, update.claim, is_confirmed=True)
+            if update.attempt and who.record.has_seen_full_report:
+                who.record.released = update.attempt
         return update.reasons
 
     def _announce(self, who: Recipient, update: Update) -> None:
@@ -111,9 +143,9 @@ class Delivery:
         feedback = self.grades.get(user, Feedback())
         if feedback.modified != who.record.modified:
             feedback, _ = self._read(who)
-        update = self.planner.plan(
-            who, feedback.grade, self.cells.get(user, GradebookCell())
-        )
+        if user in self.reread or who.is_named:
+            self._read_cell(who)
+        update = self.planner.plan(who, feedback.grade)
         if not update.changes:
             return self._finish(who, update)
         feedback, has_changed = self._read(who)
@@ -127,7 +159,10 @@ class Delivery:
         if not self._write(who, update, feedback):
             return [rules.CHANGED]
         stored, has_changed = self._read(who, after_write=True)
+        was_frozen = who.record.is_frozen
         remaining = self._plan_again(who, stored)
+        if who.record.is_frozen != was_frozen:
+            return [rules.CHANGED]
         if remaining.changes or _other_files(feedback) - _other_files(stored):
             return [rules.IGNORED]
         self._announce(who, update)

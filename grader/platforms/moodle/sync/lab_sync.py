@@ -1,6 +1,7 @@
 """Runs the steps of sync for one lab. See RemoteLab for the order of the methods."""
 
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import replace
 from pathlib import Path
 
@@ -10,45 +11,95 @@ from grader.decisions import adjustments
 from grader.decisions.adjustments import Adjustments
 from grader.exports import written_cells
 from grader.platforms.moodle import held, ledger
-from grader.platforms.moodle.ledger import summary
-from grader.platforms.moodle.sync import class_list, rules, submissions, tokens
+from grader.platforms.moodle.sync import (
+    class_list,
+    dates,
+    ownership,
+    rules,
+    submissions,
+    tokens,
+)
 from grader.platforms.moodle.sync.assignment import Assignment, Member
 from grader.platforms.moodle.sync.delivery import Delivery
 from grader.platforms.moodle.sync.rules import Recipient
 from grader.platforms.moodle.sync.site import SiteError, parse_address
-from grader.platforms.moodle.sync.snapshot import FAILED, Snapshot, with_progress
-from grader.platforms.remote import EVERYBODY, Outcome, Pages
+from grader.platforms.moodle.sync.snapshot import (
+    FAILED,
+    FILTERED,
+    Snapshot,
+    with_progress,
+)
+from grader.platforms.moodle.sync.status_filter import StatusFilter
+from grader.platforms.remote import EVERYBODY, Outcome, Pages, Request
 from grader.rosters import stored_roster
-from grader.rosters.roster import Formats
+from grader.rosters.roster import Formats, GradebookFormat
 from grader.scores import class_results
 from grader.scores.entries import Entries, Entry, LabResults, Row
 from labs.course.course_file import Course
 from labs.course.lab import Lab
+
+_ERRORS = {FAILED.code, rules.IGNORED.code}
+# These holds interrupt the check of a student, so their other holds are unknown.
+_INTERRUPTIONS = {*_ERRORS, FILTERED.code, rules.CHANGED.code}
 
 
 def _entries(results: LabResults) -> Entries:
     return [(row, row.entries[0]) for row in class_results.everybody([results])]
 
 
+@contextmanager
+def connect(
+    course: Course,
+    lab: Lab,
+    worksheet: GradebookFormat,
+    formats: Formats,
+    request: Request,
+) -> Iterator["LabSync"]:
+    root, module = parse_address(course.assignments[lab.id])
+    site = tokens.open_site(root, request.login_command)
+    status_filter = StatusFilter(site, request.state, course.results(lab.id))
+    try:
+        assignment = Assignment(site, module)
+        yield LabSync(
+            course, lab, worksheet, formats, request, assignment, status_filter
+        )
+    finally:
+        status_filter.restore()
+
+
 class LabSync:
-    def __init__(self, course: Course, lab: Lab, formats: Formats) -> None:
-        self.course, self.lab, self.formats = course, lab, formats
-        self.out = course.results(lab.id)
-        root, module = parse_address(course.assignments[lab.id])
-        assignment = Assignment(tokens.open_site(root), module)
+    def __init__(
+        self,
+        course: Course,
+        lab: Lab,
+        worksheet: GradebookFormat,
+        formats: Formats,
+        request: Request,
+        assignment: Assignment,
+        status_filter: StatusFilter,
+    ) -> None:
+        self.course, self.lab, self.formats, self.request = (
+            course,
+            lab,
+            formats,
+            request,
+        )
+        self.out, root = course.results(lab.id), assignment.site.root
         self.title, self.token_file = assignment.title, tokens.path_of(root)
         self.ledger = ledger.load(self.out)
-        self.is_new = self.ledger.assignment != f"{root} {module}"
+        self.is_new = self.ledger.assignment != f"{root} {assignment.module}"
         if self.is_new:
             submissions.discard_previewed(self.ledger, self.out)
-            self.ledger = ledger.Ledger(f"{root} {module}")
-        self.is_started = self.ledger.is_started
-        self.snapshot = Snapshot(
-            assignment, self.ledger, adjustments.load(course, self.out)
-        )
-        self.roster = class_list.roster_of(self.snapshot, formats)
-        self.accepted: set[int] = set()  # user IDs
-        self.accepts_lower = False
+            self.ledger = ledger.Ledger(f"{root} {assignment.module}")
+        self.is_started = bool(self.ledger.owner)
+        self.is_owner = ownership.is_owner(self.ledger, request.state, self.out)
+        may_write = self.is_owner or request.start and not self.is_new
+        self.is_preview = request.preview or not may_write
+        typed = adjustments.load(course, self.out)
+        self.snapshot = Snapshot(assignment, self.ledger, typed, status_filter, request)
+        self.roster = class_list.roster_of(self.snapshot, worksheet)
+        self.accept = () if self.is_preview else request.accept
+        self.named: set[int] = set()  # the user IDs that --accept names
         self.submitted: list[submissions.Submitted] = []
 
     def _listed(self, entries: Entries) -> Iterator[tuple[Member, Row, Entry]]:
@@ -66,12 +117,11 @@ class LabSync:
         member = self.snapshot.members[entry.lines[0]]
         team = submissions.author_of(member).file
         is_renamed = entry.result is not None and entry.result.student.file == team
-        was_shown = change in self.ledger.record(member.student).held
-        is_accepted = was_shown and member.id in self.accepted
+        is_accepted = change.key in self.ledger.accepted.get(member.student.user, ())
         is_due = self.snapshot.is_due(member, entry.adjustment)
         return is_renamed or is_accepted or not is_due
 
-    def save_roster(self, accepted: Sequence[str]) -> None:
+    def save_roster(self) -> None:
         (self.out / "results").mkdir(exist_ok=True)
         if not stored_roster.is_stored(self.roster, self.out):
             written_cells.follow_roster(self.out, self.roster, self.formats)
@@ -79,15 +129,24 @@ class LabSync:
         results = self._stored()
         entries = _entries(results)
         listed = list(self._listed(entries))
-        names = [name for name in accepted if name != EVERYBODY]
+        names = [name for name in self.accept if name != EVERYBODY]
         rows = class_results.named([row for row, _ in entries], names)
         files = {row.student.file for row in rows}
-        self.accepted = {m.id for m, row, _ in listed if row.student.file in files}
-        self.accepts_lower = EVERYBODY in accepted
+        self.named = {m.id for m, row, _ in listed if row.student.file in files}
+        for member, _, _ in listed:
+            shown = self.ledger.record(member.student).shown
+            if member.id in self.named:
+                self.ledger.accept(member.student, shown)
+            elif EVERYBODY in self.accept:
+                falls = [key for key in shown if key.split()[0] == rules.LOWER.code]
+                self.ledger.accept(member.student, falls)
+        if self.accept or self.request.publish and not self.is_preview:
+            self.ledger.is_published |= self.request.publish
+            self.ledger.save(self.out)
         own = [entry for _, _, entry in listed]
         class_list.follow_teams(self.roster, results, own, self.formats, self._may_move)
 
-    def download(self, archive: Path) -> list[Source]:
+    def download(self, folder: Path) -> list[Source]:
         # A submission line must not store one student's files under another's name.
         entries = _entries(replace(self._stored(), adjustments=Adjustments()))
         known = {
@@ -99,13 +158,13 @@ class LabSync:
             users = self.snapshot.assignment.participant_numbers()
             known |= {users[n]: numbered[n] for n in numbered.keys() & users.keys()}
         self.submitted = submissions.changed(self.snapshot, known, self.out)
-        return submissions.download(self.submitted, self.snapshot, self.lab, archive)
+        return submissions.download(self.submitted, self.snapshot, self.lab, folder)
 
     def record_graded(self, sources: Sequence[Source]) -> None:
         files = {source.student.file for source in sources}
         for each in self.submitted:
-            if each.author.file in files and (key := each.fingerprint(self.out)):
-                self.ledger.graded[each.author.file] = key
+            if each.author.file in files:
+                each.record(self.ledger, self.out)
         self.ledger.save(self.out)
 
     def _recipients(
@@ -114,19 +173,11 @@ class LabSync:
         found = []
         for member, row, entry in self._listed(entries):
             record = self.ledger.record(member.student)
-            if is_accepted := member.id in self.accepted:
-                # --accept applies only to changes that an earlier run has reported.
-                shown = (each for each in record.held if held.ACCEPT in each.advice)
-                record.accepted += map(summary, shown)
-                record.reported = []
             is_due = self.snapshot.is_due(member, entry.adjustment)
-            may_lower = is_accepted or self.accepts_lower
-            failure = self.snapshot.failures.get(member.id)
-            regrade = outdated.get(entry.key[1])
+            facts = self.snapshot.failures.get(member.id), outdated.get(entry.key[1])
+            is_named = member.id in self.named
             found.append(
-                Recipient(
-                    member, row, entry, record, is_due, may_lower, failure, regrade
-                )
+                Recipient(member, row, entry, record, is_due, is_named, *facts)
             )
         for each in found:
             each.team = list(filter(each.works_with, found))
@@ -138,34 +189,34 @@ class LabSync:
         entries: Entries,
         pages: Pages,
         outdated: Mapping[str, Reason],
-        is_preview: bool,
     ) -> Outcome:
-        self.ledger.is_started |= not is_preview
-        delivery = Delivery(self.snapshot, lab_results, pages, is_preview)
+        if not (self.is_preview or self.is_owner):
+            ownership.take(self.ledger, self.request.state, self.out)
+        snapshot, publish = self.snapshot, self.request.publish
+        delivery = Delivery(snapshot, lab_results, pages, self.is_preview, publish)
         recipients = self._recipients(entries, outdated)
+        # A lower grade can be accepted before any run has shown it.
+        for each in recipients:
+            if each.is_due and (each.is_named or EVERYBODY in self.accept):
+                delivery.accept_fall(each)
+        if self.accept:
+            delivery.save()
         for each in with_progress(recipients, "Checking student"):
             try:
-                each.record.held = delivery.deliver(each)
+                reasons = delivery.deliver(each)
             except SiteError as error:
-                each.record.held = [self.snapshot.fail(each.member, error)]
-            if rules.CHANGED in each.record.held:
-                each.record.due_key = ""
+                reasons = [snapshot.fail(each.member, error)]
+            each.record.held = reasons
+            if _INTERRUPTIONS.isdisjoint(reason.code for reason in reasons):
+                each.record.is_report_held = rules.holds_report(reasons)
+                each.record.shown = [reason.key for reason in reasons if reason.facts]
         delivery.save()
-        news: list[tuple[Row, Reason]] = []
-        reported: list[tuple[Row, Reason]] = []
-        for each in recipients:
-            for reason in each.record.held:
-                is_known = summary(reason) in each.record.reported
-                (reported if is_known else news).append((each.row, reason))
-        titles = {reason.title for _, reason in (*news, *reported)}
+        holds = [(each.row, r) for each in recipients for r in each.record.held]
         return Outcome(
             delivery.updates,
-            held.findings(lab_results, news),
-            held.findings(lab_results, reported),
-            has_failures=bool(titles & {FAILED.title, rules.IGNORED.title}),
+            held.findings(lab_results, holds),
+            list(dates.notices(snapshot, bool(lab_results.scheme.late_credit))),
+            snapshot.time > snapshot.class_deadline,
+            self.ledger.is_published,
+            has_failures=any(reason.code in _ERRORS for _, reason in holds),
         )
-
-    def record_reported(self) -> None:
-        for record in self.ledger.students.values():
-            record.reported = list(map(summary, record.held))
-        self.ledger.save(self.out)

@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from grader.common.text import Reason, format_names
 from grader.exports import holds
 from grader.exports.accounting import without_score
-from grader.exports.cell_basis import Basis
+from grader.exports.cell_basis import Basis, explain
 from grader.platforms.moodle.held import ACCEPT
 from grader.platforms.moodle.ledger import Record
-from grader.platforms.moodle.sync.assignment import DRAFT, GradebookCell, Member
+from grader.platforms.moodle.sync.assignment import DRAFT, Member
 from grader.results import attempt_log
 from grader.results.statuses import Status
 from grader.rosters.roster import Roster
@@ -20,29 +20,50 @@ from grader.scores.entries import Entry, LabResults, Row
 
 # feedback.zip uses this name too, so sync and a manual upload replace the same file.
 REPORT = "/feedback.html"
-TEAM = Reason("in another team", f"To grade them with their new team, run: {ACCEPT}")
-DEFAULT_GROUP = Reason(
+
+
+def _acceptable(code: str, title: str, purpose: str) -> Reason:
+    return Reason(title, f"{purpose}, run: {ACCEPT}", code=code)
+
+
+# The ledger stores the codes, so they must not change. --accept lifts a hold only if it
+# has facts, and only for as long as they stay the same.
+TEAM = _acceptable("team", "in another team", "To grade them with their new team")
+DEFAULT_GROUP = _acceptable(
+    "default-group",
     "in the default group",
-    "They are in no group, or in several, and share one upload. To grade them on it, "
-    f"run: {ACCEPT}",
+    "They are in no group, or in several, and share one upload. To grade them on it",
 )
-ONLY_DRAFT = Reason("only a draft", f"To grade the draft, run: {ACCEPT}")
-REMOVED = Reason("submission removed", f"To grade the removed files, run: {ACCEPT}")
-REFUSED = Reason(
-    "latest submission refused", f"To grade their previous submission, run: {ACCEPT}"
+ONLY_DRAFT = _acceptable("draft", "only a draft", "To grade the draft")
+REMOVED = _acceptable("removed", "submission removed", "To grade the removed files")
+REFUSED = _acceptable(
+    "refused-latest", "latest submission refused", "To grade their previous submission"
 )
-RESUBMITTED = Reason(
-    "resubmitted after the full report", f"To grade the new files, run: {ACCEPT}"
+RESUBMITTED = _acceptable(
+    "resubmitted", "resubmitted after the full report", "To grade the new files"
 )
-LOWER = Reason("lower grade for unchanged code", f"To lower the grade, run: {ACCEPT}")
-MISSING = Reason(
+LATE = _acceptable(
+    "late",
+    "late work that no late_credit covers",
+    "Grant an extension, or set a score in adjustments.toml. To give the credit shown",
+)
+UNCERTAIN = _acceptable(
+    "uncertain",
+    "late, and an earlier upload may be worth more",
+    "That upload has other answers, or was not graded with the current tests. Set a "
+    "total in adjustments.toml. To give the grade in the overview instead",
+)
+LOWER = _acceptable("lower", "lower grade", "To lower the grade")
+MISSING = _acceptable(
+    "missing-files",
     "graded with files that this copy of the course lacks",
-    f"If you removed those files on purpose, run: {ACCEPT}",
+    "If you removed those files on purpose",
 )
-FOREIGN = Reason("graded by somebody else", f"To replace that grade, run: {ACCEPT}")
-FROZEN = Reason(
+FOREIGN = _acceptable("foreign", "graded by somebody else", "To replace that grade")
+FROZEN = _acceptable(
+    "frozen",
     "overridden or locked in the gradebook",
-    "To use the course folder's grade instead, remove the override or lock.",
+    "To use the course folder's grade instead, remove the override or lock. Then",
 )
 TEAM_OPEN = Reason(
     "team resubmitted during a member's extension",
@@ -51,15 +72,24 @@ TEAM_OPEN = Reason(
 NAME_TAKEN = Reason(
     f"somebody else uploaded a {REPORT[1:]}", "Rename that file on their grading page."
 )
-NO_DUE_DATE = Reason("override without a due date", "Add a due date to the override.")
-CHANGED = Reason("changed in Moodle during the run", "The next run updates them.")
+CHANGED = Reason(
+    "changed in Moodle during the run", "The next run updates them.", code="changed"
+)
 IGNORED = Reason(
     "Moodle did not store the update",
     "To see the reason, open their grading page, and save it.",
+    code="ignored",
 )
-# Replacements for the collect command's advice, keyed by the reason's title.
+
+
+def holds_report(reasons: list[Reason]) -> bool:
+    """A grade that somebody else has set does not hold the full report."""
+    return any(each.code not in (FOREIGN.code, FROZEN.code) for each in reasons)
+
+
+# Replacements for the collect command's advice, keyed by the reason's code.
 _ADVICE = {
-    "no submission": "To give them a grade, set a score in adjustments.toml.",
+    "absent": "To give them a grade, set a total in adjustments.toml.",
     "excused": "Exclude their grades in Moodle's gradebook.",
     "unfinished": "The next run grades them again.",
 }
@@ -74,7 +104,7 @@ class Recipient:
     entry: Entry
     record: Record
     is_due: bool  # whether their deadline has passed
-    may_be_lowered: bool
+    is_named: bool  # whether --accept names them
     failure: Reason | None  # why their files or their due date could not be read
     outdated: Reason | None  # why their result needs a regrade
     team: list[Recipient] = field(default_factory=list)  # includes this participant
@@ -93,7 +123,7 @@ class Recipient:
 
 def team_change(roster: Roster, line: int) -> Reason:
     old, new = roster.students[line].group, roster.new_teams[line]
-    return TEAM._replace(detail=f"{old or 'no team'}, now {new}")
+    return TEAM.about(f"{old} {new}", f"{old or 'no team'}, now {new}")
 
 
 def _is_chosen_attempt(entry: Entry) -> bool:
@@ -110,8 +140,14 @@ def attempt_of(basis: Basis) -> str:
     return f"{basis.grade.author} {basis.since}"
 
 
-def _share(basis: Basis) -> float:
-    return round((basis.grade.total or 0) / (basis.grade.total_max or 1), 6)
+def _share(points: float | None, maximum: float) -> float:
+    return round((points or 0) / (maximum or 1), 6)
+
+
+def _is_same_work(old: Basis, new: Basis) -> bool:
+    # --with-reference changes a submission's hash without adding an attempt.
+    is_same_attempt = attempt_of(old) == attempt_of(new)
+    return is_same_attempt or old.grade.submission == new.grade.submission
 
 
 @dataclass(frozen=True)
@@ -122,7 +158,6 @@ class Case:
     who: Recipient
     grade: str  # on the grading page
     is_ours: bool  # whether the grader wrote `grade`
-    cell: GradebookCell
     new: Basis  # the course folder's grade, whose value is "" if there is none
     old: Basis | None  # the grade that the grader wrote before
     missing: list[str]  # the files that `old` came from, and that no longer exist
@@ -130,7 +165,7 @@ class Case:
     def team_change(self) -> Reason | None:
         roster, line = self.lab_results.roster, self.who.entry.lines[0]
         own = self.who.entry.adjustment
-        if own.score is not None or own.submission or own.excused:
+        if own.is_scored or own.submission or own.excused:
             return None
         if roster is None or line not in roster.new_teams:
             return None
@@ -144,82 +179,120 @@ class Case:
             details.append(DEFAULT_GROUP.title)
         if self.grade:
             details.append(f"Moodle has {self.grade}")
-        advice = _ADVICE.get(reason.title, reason.advice)
+        advice = _ADVICE.get(reason.code, reason.advice)
         return Reason(reason.title, advice, "; ".join(filter(None, details)))
+
+    def _lateness(self) -> Iterator[Reason]:
+        entry, old, new = self.who.entry, self.old, self.new
+        if not (entry.result and (late := entry.lateness)):
+            return
+        is_delivered = (
+            old and attempt_of(old) == attempt_of(new) and not old.grade.is_typed
+        )
+        if late.days > len(entry.scheme.late_credit) and not is_delivered:
+            yield LATE.about(f"{new.grade.submission} {late.days}", late.text)
+        if late.is_uncertain and not (
+            is_delivered and late.credit.timely_tests is None
+        ):
+            facts = f"{new.grade.submission} {entry.result.lab_version[:12]}"
+            yield UNCERTAIN.about(facts, late.text)
 
     def _submission_problems(self) -> Iterator[Reason]:
         entry, work = self.who.entry, self.who.member.work
-        if entry.adjustment.score is not None:
+        if entry.adjustment.is_scored:
             return
         latest = entry.newer or entry.result
-        files = f"submission {latest.submission[:12]}" if latest else ""
+        hashed = latest.submission[:12] if latest else ""
+        files = hashed or "none", f"submission {hashed}"
         if entry.newer and entry.newer.status == Status.REFUSED:
-            yield REFUSED._replace(detail=files)
+            yield REFUSED.about(*files)
         elif entry.newer:
             yield Reason("unfinished", _ADVICE["unfinished"])
+        yield from self._lateness()
         if is_chosen_by_staff(entry):
             return
         if self.who.member.group == 0:
-            yield DEFAULT_GROUP._replace(detail=files)
+            yield DEFAULT_GROUP.about(*files)
         if work is None:
-            yield REMOVED._replace(detail=files)
+            yield REMOVED.about(*files)
         elif work.status == DRAFT:
-            yield ONLY_DRAFT._replace(detail=files)
+            yield ONLY_DRAFT.about(*files)
+
+    def _is_unexplained_fall(self, old: Basis) -> bool:
+        """Returns whether the grade falls for any reason but marks and adjustments."""
+        before, now, own = old.grade, self.new.grade, self.who.entry.adjustment
+        falls = _share(now.total, now.total_max) < _share(
+            before.total, before.total_max
+        )
+        if not falls or old.value == self.new.value or own.total is not None:
+            return False
+        # A typed score has no late credit, so it explains the loss of one.
+        has_new_credit = now.late != before.late and (now.late or not own.is_scored)
+        if has_new_credit or now.code_max != before.code_max:
+            return True
+        if own.is_scored or own.submission and before.author != now.author:
+            return False
+        return _share(now.tests, now.code_max) < _share(before.tests, before.code_max)
 
     def _changes(self, old: Basis) -> Iterator[Reason]:
         """Compares the grade with the one that was written before."""
-        before, now, entry = old.grade, self.new.grade, self.who.entry
+        now, entry = self.new.grade, self.who.entry
         change = f"from {old.value} to {self.new.value}"
-        # --with-reference changes a submission's hash without adding an attempt.
-        is_same_attempt = (before.author, old.since) == (now.author, self.new.since)
-        if is_same_attempt or before.submission == now.submission:
-            is_lower = old.value != self.new.value and _share(self.new) < _share(old)
-            if is_lower and not self.who.may_be_lowered:
-                yield LOWER._replace(detail=change)
-        elif before.author == now.author and not _is_chosen_attempt(entry):
-            is_informed = any(t.record.has_seen_full_report for t in self.who.team)
-            if not self.who.is_team_due:
-                # Each new grade would tell the team its score on the hidden tests.
-                yield TEAM_OPEN
-            elif is_informed and entry.adjustment.score is None:
-                yield RESUBMITTED._replace(
-                    detail=f"{change}, submission {now.submission}"
-                )
+        is_upload = old.grade.author == now.author and not _is_chosen_attempt(entry)
+        is_resubmitted = is_upload and not _is_same_work(old, self.new)
+        is_informed = any(t.record.has_seen_full_report for t in self.who.team)
+        if is_resubmitted and not self.who.is_team_due:
+            # Each new grade would tell the team its score on the hidden tests.
+            yield TEAM_OPEN
+        elif is_resubmitted and is_informed and not entry.adjustment.is_scored:
+            yield RESUBMITTED.about(
+                now.submission, f"{change}, submission {now.submission}"
+            )
+        elif self._is_unexplained_fall(old):
+            yield LOWER.about(self.new.value, f"{change}; {explain(old, self.new)}")
         if self.missing and old.value != self.new.value:
-            yield MISSING._replace(detail=f"{change}, {format_names(self.missing)}")
+            yield MISSING.about(
+                self.new.value, f"{change}, {format_names(self.missing)}"
+            )
 
     def _follows_a_teammates_report(self) -> bool:
         """Returns whether a teammate has the full report of an earlier attempt."""
         entry, author = self.who.entry, self.new.grade.author
-        if _is_chosen_attempt(entry) or entry.adjustment.score is not None:
+        if _is_chosen_attempt(entry) or entry.adjustment.is_scored:
             return False
         released = {each.record.released for each in self.who.team}
         return any(
             each.startswith(f"{author} ") for each in released - {attempt_of(self.new)}
         )
 
+    def obstacle(self) -> Reason | None:
+        """Returns the reason, if any, why there is no grade to compare."""
+        if found := self.team_change() or self.who.outdated:
+            return found
+        if self.who.entry.is_cut_short:
+            return holds.out_of_time(self.lab_results)
+        return None if self.new.value else self._without_score()
+
+    @property
+    def shown(self) -> str:
+        """The grade that the student sees in Moodle."""
+        return self.who.record.cell if self.who.record.is_frozen else self.grade
+
     def reasons(self) -> Iterator[Reason]:
         """Yields every reason to hold the student."""
-        if moved := self.team_change():
-            yield moved
-            return
-        if self.who.outdated:
-            yield self.who.outdated
-            return
-        if self.who.entry.is_cut_short:
-            yield holds.out_of_time(self.lab_results)
-            return
-        if not self.new.value:
-            yield self._without_score()
+        if obstacle := self.obstacle():
+            yield obstacle
+            if self.who.entry.unmarked and not self.team_change():
+                yield from self._submission_problems()
             return
         yield from self._submission_problems()
+        new, submission = self.new.value, self.new.grade.submission
         if self.old:
             yield from self._changes(self.old)
         elif self._follows_a_teammates_report():
-            yield RESUBMITTED._replace(detail=f"submission {self.new.grade.submission}")
-        shown = self.cell.grade if self.cell.is_frozen else self.grade
-        both = f"Moodle has {shown or 'no grade'}, the course folder {self.new.value}"
-        if shown != self.new.value and self.cell.is_frozen:
+            yield RESUBMITTED.about(submission, f"submission {submission}")
+        both = f"Moodle has {self.shown or 'no grade'}, the course folder {new}"
+        if self.shown != new and self.who.record.is_frozen:
             yield FROZEN._replace(detail=both)
-        elif shown not in ("", self.new.value) and not self.is_ours:
-            yield FOREIGN._replace(detail=both)
+        elif self.shown not in ("", new) and not self.is_ours:
+            yield FOREIGN.about(f"{self.shown} {new}", both)

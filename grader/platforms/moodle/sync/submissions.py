@@ -1,7 +1,6 @@
 """Downloads the submissions that differ from the stored results."""
 
 import time
-import zipfile
 from dataclasses import dataclass, replace
 from pathlib import Path
 
@@ -10,12 +9,14 @@ from grader.intake.downloads import TEXT_ONLY
 from grader.platforms.moodle.download import NAME
 from grader.platforms.moodle.ledger import Ledger
 from grader.platforms.moodle.progress import digest
-from grader.platforms.moodle.sync.assignment import Member, Work
+from grader.platforms.moodle.sync.assignment import DRAFT, Member, Work
 from grader.platforms.moodle.sync.site import SiteError
 from grader.platforms.moodle.sync.snapshot import Snapshot, with_progress
 from grader.results import attempt_log, attempts
 from grader.results.reader import load_lazily, results_in
-from grader.results.result import next_path
+from grader.results.result import Result, next_path, write_atomically
+from grader.results.statuses import Status
+from grader.scores.lateness import GradedUpload
 from labs.course.lab import Lab
 
 
@@ -25,14 +26,33 @@ class Submitted:
     work: Work
     members: list[Member]
 
-    def fingerprint(self, out: Path) -> str:
-        """Returns a hash of the submission and the latest stored attempt, or "" if that
-        attempt has not been graded."""
+    def _latest(self, out: Path) -> Result | None:
+        """Returns the latest stored attempt, unless it has not been graded."""
         path = out / "results" / f"{self.author.file}.json"
         result = load_lazily(next_path(path)) or load_lazily(path)
-        if result is None or not result.complete:
-            return ""
+        return result if result and result.complete else None
+
+    def _hash(self, result: Result) -> str:
         return digest((self.author, self.work, attempts.seen(result)[-1]))
+
+    def is_graded(self, ledger: Ledger, out: Path) -> bool:
+        result = self._latest(out)
+        return bool(
+            result and ledger.graded.get(self.author.file) == self._hash(result)
+        )
+
+    def record(self, ledger: Ledger, out: Path) -> None:
+        """Records that this upload has been graded, and when it was saved."""
+        if (result := self._latest(out)) is None:
+            return
+        ledger.graded[self.author.file] = self._hash(result)
+        attempt = attempt_log.current(result)
+        if result.status == Status.GRADED and not (attempt.by_hand or attempt.chosen):
+            work = attempts.seen(result)[-1], result.submission
+            is_draft = self.work.status == DRAFT
+            upload = GradedUpload(self.work.modified, *work, is_draft, result.stored)
+            uploads = ledger.times.uploads.setdefault(self.author.file, [])
+            uploads += [upload] * (upload not in uploads)
 
 
 def author_of(member: Member, known: Student | None = None) -> Student:
@@ -47,7 +67,7 @@ def author_of(member: Member, known: Student | None = None) -> Student:
         )
     if known:
         return replace(student, file=known.file, participant=known.participant)
-    return replace(student, file=student.canvas)
+    return replace(student, file=student.user)
 
 
 def changed(
@@ -60,14 +80,13 @@ def changed(
             author = author_of(member, known.get(member.id))
             each = found.setdefault(author.file, Submitted(author, member.work, []))
             each.members.append(member)
-    graded = snapshot.ledger.graded
-    return [s for file, s in found.items() if s.fingerprint(out) != graded.get(file)]
+    return [each for each in found.values() if not each.is_graded(snapshot.ledger, out)]
 
 
 def discard_previewed(ledger: Ledger, out: Path) -> None:
     """Deletes the results that came only from an assignment that was never started,
     because its address was probably a mistake."""
-    for result in () if ledger.is_started else list(results_in(out)):
+    for result in () if ledger.owner else list(results_in(out)):
         log, path = (
             attempt_log.of(result),
             out / "results" / f"{result.student.file}.json",
@@ -78,29 +97,29 @@ def discard_previewed(ledger: Ledger, out: Path) -> None:
             path.unlink()
 
 
-def _source(each: Submitted, snapshot: Snapshot, lab: Lab, path: Path) -> Source:
-    """Adds a submission's files to the zip file at `path`."""
-    files, folder = each.work.files, each.author.file
+def _source(each: Submitted, snapshot: Snapshot, lab: Lab, folder: Path) -> Source:
+    files = each.work.files
     saved = snapshot.local(each.work.modified).replace(tzinfo=None).isoformat()
     receipt = Receipt(NAME, text_only=not files, file_time=saved, zipped=True)
-    source = Source(each.author, path, receipt=receipt)
+    source = Source(each.author, folder, receipt=receipt)
     if not files:
         return replace(source, problem=TEXT_ONLY)
     if sum(file.size for file in files) > 1024 * lab.limits.archive_kb:
         problem = "The files are too large. Submit only the archive from make handin."
         return replace(source, problem=problem)
     site = snapshot.assignment.site
-    contents = [site.download(file.url, file.size) for file in files]
-    with zipfile.ZipFile(path, "a") as archive:
-        for file, data in zip(files, contents):
-            archive.writestr(folder + file.path, data)
-    return replace(source, uploads=(Upload(folder, path, folder, is_folder=True),))
+    uploads = []
+    for index, file in enumerate(files):
+        path = folder / f"{each.author.file}.{index}"  # the file's name is untrusted
+        write_atomically(path, site.download(file.url, file.size), wait=False)
+        uploads.append(Upload(file.path[1:], path))
+    return replace(source, uploads=tuple(uploads))
 
 
 def download(
-    submitted: list[Submitted], snapshot: Snapshot, lab: Lab, path: Path
+    submitted: list[Submitted], snapshot: Snapshot, lab: Lab, folder: Path
 ) -> list[Source]:
-    """Writes the submissions to a zip file, and omits those that fail to download."""
+    """Omits the submissions that fail to download."""
     # Times have a resolution of one second, so a second upload within the current
     # second could go unnoticed.
     if any(each.work.modified >= snapshot.time for each in submitted):
@@ -108,7 +127,7 @@ def download(
     sources = []
     for each in with_progress(submitted, "Downloading submission"):
         try:
-            sources.append(_source(each, snapshot, lab, path))
+            sources.append(_source(each, snapshot, lab, folder))
         except SiteError as error:
             for member in each.members:
                 snapshot.fail(member, error)

@@ -1,4 +1,7 @@
-"""Obtains the instructor's token for a site, and stores it in their home folder."""
+"""Obtains the instructor's token for a site, and stores it in their home folder.
+
+In each function, `command` is the command line that logs in.
+"""
 
 import base64
 import hashlib
@@ -10,7 +13,7 @@ from urllib.parse import quote
 from grader.common import privacy
 from grader.common.errors import GraderError
 from grader.common.paths import enclosing_course
-from grader.platforms.moodle.sync.site import LOGIN_COMMAND, Site
+from grader.platforms.moodle.sync.site import Site, parsing
 from grader.results.result import write_shared
 
 _SERVICE = "moodle_mobile_app"
@@ -28,15 +31,15 @@ def path_of(root: str) -> Path:
     return path
 
 
-def open_site(root: str) -> Site:
+def open_site(root: str, command: str) -> Site:
     path = path_of(root)
     if not path.is_file():
-        raise GraderError(f"you are not logged in to {root}; run: {LOGIN_COMMAND}")
+        raise GraderError(f"you are not logged in to {root}; run: {command}")
     privacy.close(path)
-    return Site(root, path.read_text("ascii", "replace").strip())
+    return Site(root, path.read_text("ascii", "replace").strip(), command)
 
 
-def _from_link(root: str, text: str) -> str:
+def _from_link(root: str, text: str, command: str) -> str:
     """Returns the token in a single sign-on link, or a token that was pasted as is."""
     if re.fullmatch(r"[0-9a-f]{32}", text):
         return text
@@ -49,15 +52,16 @@ def _from_link(root: str, text: str) -> str:
     if site != hashlib.md5((root + _PASSPORT).encode()).hexdigest():
         raise GraderError(
             f"that is not a link from {root}; copy the address of the link that "
-            f"launches the app, and run: {LOGIN_COMMAND}"
+            f"launches the app, and run: {command}"
         )
     return token
 
 
-def _prompt(root: str) -> str:
+@parsing()
+def _prompt(root: str, command: str) -> str:
     if name := input(f"Username on {root} (leave empty for single sign-on): ").strip():
         fields = {"username": name, "password": getpass(), "service": _SERVICE}
-        return str(Site(root).post("login/token.php", **fields)["token"])
+        return str(Site(root).post("login/token.php", None, dict, **fields)["token"])
     print(
         "Open this page in a private browser window, and log in from there, even if it "
         "shows an error. Then copy the address of the link that launches the app.\n"
@@ -65,17 +69,17 @@ def _prompt(root: str) -> str:
         f"service={_SERVICE}&passport={_PASSPORT}&confirmed=1"
     )
     return _from_link(
-        root, getpass("Link, or a token from your administrator: ").strip()
+        root, getpass("Link, or a token from your administrator: ").strip(), command
     )
 
 
-def log_in(root: str) -> None:
+def log_in(root: str, command: str) -> None:
     """Prompts for credentials. Replaces the stored token only if the new one works."""
     path = path_of(root)
     try:
-        token = _prompt(root)
+        token = _prompt(root, command)
     except EOFError:
-        raise GraderError(f"run {LOGIN_COMMAND} in a terminal") from None
-    Site(root, token).check()
+        raise GraderError(f"run {command} in a terminal") from None
+    Site(root, token, command).check()
     write_shared(path, token.encode(), mode=0o600)
     print(f"Stored your token for {root} in {path}.")
