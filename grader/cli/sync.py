@@ -73,8 +73,8 @@ def _command(args: argparse.Namespace, lab: Lab, *options: str) -> str:
 
 
 def _run(lab: Lab, args: argparse.Namespace) -> int:
-    """Syncs one lab, and reports its open items or its error. From cron, that is
-    without a terminal or any option, it reports them only if they have changed."""
+    """Syncs one lab, and reports any open items or error. When run from cron (no
+    terminal and no options), reports them only if they have changed."""
     out, relative = args.course.results(lab.id), WorkingFolder.of(args.course).relative
     state, login = sync_state.load(out), _command(args, lab, "--login")
     request = Request(state, login, args.preview, args.start, args.publish, args.accept)
@@ -249,6 +249,6 @@ def _update_pages(
     if is_news(out, "the overview", listed):
         (out / OVERVIEW).unlink(missing_ok=True)  # in case this run is killed
     if not ((out / OVERVIEW).exists() and fresh.is_current(out / REPORTS)):
-        with redirect_stderr(io.StringIO()):  # the open items repeat its warnings
+        with redirect_stderr(io.StringIO()):  # its warnings are among the open items
             output.refresh(fresh, out, [], create=True)
     return notes.getvalue().splitlines()

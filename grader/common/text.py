@@ -107,7 +107,7 @@ class Reason(NamedTuple):
     title: str
     advice: str = ""
     detail: str = ""  # applies to one student only
-    # A code and the facts of one case identify a reason, whatever its wording.
+    # A reason is identified by its code and its case-specific facts, not by its text.
     code: str = ""
     facts: str = ""
 

@@ -73,7 +73,7 @@ class Adjustment:
     submission: str = ""
     due: datetime | None = None  # an extension
     withhold: bool = False  # omit the student's report from feedback.zip
-    # Not part of repr(), whose hash is stored in the progress of existing labs.
+    # Omitted from repr(), because existing labs have stored a hash of that string.
     total: float | None = field(default=None, repr=False)
 
     @property
@@ -147,8 +147,9 @@ class Adjustments:
         return replace(self, tables=tuple(tables), separate_checkoff=not included)
 
     def deadline(self, own: Adjustment, platform: float) -> float:
-        """Returns the latest of a student's deadlines as a Unix time, given the one on
-        the platform. A typed deadline includes its last minute."""
+        """Returns a student's latest deadline as a Unix time, given their deadline on
+        the platform. A due date in the course folder lasts until the end of its
+        minute."""
         typed = (
             in_zone(each, self.zone or UTC) for each in (own.due, self.due) if each
         )

@@ -1,4 +1,4 @@
-"""Remembers the runs of sync in one copy of a lab's folder. git ignores the file."""
+"""Stores the state of sync for this copy of a lab's folder, in an untracked file."""
 
 import json
 from dataclasses import asdict, dataclass, field
@@ -16,7 +16,7 @@ class SyncState:
     runs: int = 0
     filter: str = ""  # the instructor's filter on the site, until it has been restored
     succeeded: float = 0  # the Unix time of the last successful run
-    failed: float = 0  # that of the last failed run
+    failed: float = 0  # the Unix time of the last failed run
     error: str = ""
     items: list[str] = field(default_factory=list)  # what is left to decide
     printed: list[str] = field(default_factory=list)  # the last items or error shown

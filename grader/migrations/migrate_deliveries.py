@@ -71,7 +71,7 @@ def _reports(lines: list[str]) -> Records:
 
 
 def _progress(path: Path) -> Records:
-    with suppress(GraderError):  # after a merge conflict, its steps are repeated
+    with suppress(GraderError):  # a damaged file only resets the progress
         yield from (("progress", *item) for item in (read_json(path) or {}).items())
 
 
@@ -87,7 +87,7 @@ _FILES: dict[str, Callable[[Path], Records]] = {
 
 
 def earlier_deliveries(out: Path) -> list[tuple[str, str, float, Any]]:
-    """The rows' times are lower than those of any row that this release writes."""
+    """Returns rows whose timestamps precede those of any row in the log."""
     rows: list[tuple[str, str, float, Any]] = []
     if not (out / "deliveries.jsonl").exists():  # 2.7.0 stored its reports here
         with suppress(GraderError):

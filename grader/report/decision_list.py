@@ -31,7 +31,7 @@ def _failed_by_most(results: LabResults) -> list[str]:
 
 def _after_deadline(course_results: CourseResults, outcome: Outcome) -> Iterator[str]:
     (results,) = course_results
-    # The findings about a student without a score would only repeat their hold.
+    # Skip the findings for students without a score, because they duplicate the hold.
     held = {
         row.student.file
         for each in outcome.held
@@ -70,7 +70,8 @@ def _after_deadline(course_results: CourseResults, outcome: Outcome) -> Iterator
 
 
 def items(course_results: CourseResults, outcome: Outcome) -> Iterator[str]:
-    """The lab's pages must be current, because they detect the similar submissions."""
+    """Requires current pages, because the similarity check runs when they are
+    written."""
     (results,) = course_results
     yield from (finding.listing() for finding in outcome.held)
     if outcome.is_over:

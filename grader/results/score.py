@@ -101,8 +101,8 @@ class Alternative:
 
 
 class LateCredit(NamedTuple):
-    """The fraction of its points that an upload keeps, and the alternative of counting
-    the last on-time upload."""
+    """The multiplier for a late upload's points, and the points of the last on-time
+    upload, which count instead if they are higher."""
 
     share: float = 1
     timely_tests: float | None = None  # the on-time upload's points after step 3
@@ -169,8 +169,8 @@ class Breakdown:
     score: float | None  # after step 5
     max: float
     charges: Charges | None
-    # The points that lateness costs in steps 4 and 5. The first value is negative if an
-    # on-time upload counts that passed more tests.
+    # The late penalties in steps 4 and 5. The first is negative if an on-time upload
+    # passed more tests and counts instead.
     late: tuple[float, float] = (0, 0)
 
     @property
@@ -219,7 +219,7 @@ def breakdown(
 
 
 def _late_costs(base: float, decisions: Decisions) -> tuple[float, float]:
-    """Returns Breakdown.late for the upload that is better for the student."""
+    """Returns the late penalties of whichever upload gives the higher score."""
     late, written = decisions.late, decisions.written
     if late == LateCredit():
         return 0, 0

@@ -1,4 +1,4 @@
-"""Stores everything that the grader remembers about a lab's exports and deliveries.
+"""Stores the records of a lab's exports and deliveries.
 
 Each line of the log is [kind, key, time, value]. git merges two copies by keeping the
 lines of both, so a key may have several records, which their times put in order.
@@ -27,7 +27,8 @@ def _rows(out: Path) -> list[Row]:
 
 
 def load(out: Path, parse: Callable[[Records], T]) -> T:
-    """Calls `parse` with a function that returns one kind of records, oldest first."""
+    """Calls `parse` with a function that returns all records of a given kind, oldest
+    first."""
     try:
         rows = _rows(out)
         return parse(lambda kind: [(r[1], r[3]) for r in rows if r[0] == kind])
@@ -43,7 +44,7 @@ def save(out: Path, **kinds: Mapping[str, object]) -> None:
     that it does not override a colleague's change in a merge."""
     rows = _rows(out)
     latest = {row[:2]: row for row in rows}
-    now = max([time.time(), *(row[2] + 0.001 for row in rows)])  # despite clock skew
+    now = max([time.time(), *(row[2] + 0.001 for row in rows)])  # tolerates clock skew
     rows = [row for row in rows if row[0] not in kinds]
     for kind, values in json.loads(json.dumps(kinds)).items():
         for key, value in values.items():

@@ -37,8 +37,8 @@ class Times(NamedTuple):
 class Lateness(NamedTuple):
     days: int
     credit: LateCredit
-    # Whether an on-time upload may have earned more than `credit` allows. Its answers
-    # differ from the marked ones, or a regrade has not included it.
+    # Whether an on-time upload might deserve more than `credit` gives it, because its
+    # answers differ from the marked ones or it was omitted from a regrade.
     is_uncertain: bool
     timely: GradedUpload | None = None  # the last on-time upload
 

@@ -76,7 +76,8 @@ def _own_files(lab: Lab, out: Path, result: Result) -> dict[str, bytes]:
 
 
 def _counted(entry: Entry) -> Result | None:
-    """Returns the result, but with the files of the on-time upload if that counts."""
+    """Returns the result, substituting the on-time upload's files if that upload
+    determines the score."""
     result, late = entry.result, entry.lateness
     if result and late and late.timely:
         share, timely_tests, _ = late.credit

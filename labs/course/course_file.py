@@ -161,9 +161,9 @@ def late_text(credit: Sequence[float]) -> str:
     """Returns the late policy as students read it."""
     days = (f"{each:g}% on day {day}" for day, each in enumerate(credit, 1))
     return (
-        "After the deadline, an upload keeps this share of its points: "
-        f"{', '.join(days)}. The course staff decide on later work. A late upload "
-        "never lowers the points of an on-time submission that got a report."
+        f"Late uploads earn partial credit: {', '.join(days)}. Anything later is "
+        "graded at the course staff's discretion. If you have a report for an on-time "
+        "submission, a late upload will not lower your score."
     )
 
 

@@ -29,7 +29,7 @@ class Record:
     has_seen_full_report: bool = False
     released: str = ""  # identifies the attempt that their latest full report describes
     held: list[Reason] = field(default_factory=list)  # as of the latest run
-    is_report_held: bool = False  # whether any of those also holds the full report
+    is_report_held: bool = False  # whether a hold also blocks the full report
     shown: list[str] = field(default_factory=list)  # the holds that --accept would lift
 
 
@@ -56,7 +56,7 @@ class Ledger:
         )
 
     def save(self, out: Path) -> None:
-        # Unset values are omitted, so that they cannot override others in a merge.
+        # Omit unset values, so that they cannot override a colleague's after a merge.
         names = "assignment", "created", "owner", "is_published"
         delivery_log.save(
             out,

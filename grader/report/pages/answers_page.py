@@ -75,7 +75,8 @@ class Author:
         return "; ".join(row.name for row in self.rows)
 
     def pictures(self, answer: str) -> dict[str, str]:
-        """Returns the links of the pictures that `answer` names, or no answer names."""
+        """Returns links to the pictures that `answer` references, and to those that no
+        answer references."""
         everything = unquote("\n".join(self.answers.by_question.values()))
         return {
             name: link

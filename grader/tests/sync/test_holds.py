@@ -252,7 +252,7 @@ def test_an_override_without_a_due_date(lab):
 
 @pytest.fixture
 def restricted(fake_only, site, monkeypatch):
-    """A token that lacks the functions for preferences."""
+    """Denies the token access to the functions for user preferences."""
     for verb in ("get", "set"):
         name = f"core_user_{verb}_user_preferences"
         monkeypatch.setattr(site, name, lambda **_: error("accessexception"))

@@ -1,4 +1,5 @@
-"""Tests what runs from cron report and cost, and which copy of a course may write."""
+"""Tests the output and cost of cron runs, and which copy of a course may write to the
+site."""
 
 import re
 import shutil

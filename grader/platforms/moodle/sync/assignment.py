@@ -189,7 +189,7 @@ class Assignment:
 
     @parsing()
     def gradebook(self, user: int) -> GradebookCell:
-        """Moodle can also list all users' cells, but that can take over a minute."""
+        """Reads one user's cell. Listing the whole gradebook can take over a minute."""
         function = "gradereport_user_get_grade_items"
         reply = self.site.call(function, courseid=self.course, userid=user)
         for item in (i for each in reply["usergrades"] for i in each["gradeitems"]):

@@ -76,7 +76,8 @@ class Delivery:
         who.record.cell, who.record.is_frozen = self.assignment.gradebook(who.member.id)
 
     def _has_new_deadline(self, who: Recipient, update: Update) -> bool:
-        """A grade needs the student's deadline, and a full report the whole team's."""
+        """Rereads the student's deadline before a grade is written, and every team
+        member's deadline before a full report is written."""
         members = [who.member] if update.grade else []
         if update.report and update.attempt:
             members = [each.member for each in who.team]

@@ -39,7 +39,7 @@ from labs.course.course_file import Course
 from labs.course.lab import Lab
 
 _ERRORS = {FAILED.code, rules.IGNORED.code}
-# These holds interrupt the check of a student, so their other holds are unknown.
+# These holds end a student's checks early, so any other holds go undetected.
 _INTERRUPTIONS = {*_ERRORS, FILTERED.code, rules.CHANGED.code}
 
 

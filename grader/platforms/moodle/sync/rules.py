@@ -83,7 +83,8 @@ IGNORED = Reason(
 
 
 def holds_report(reasons: list[Reason]) -> bool:
-    """A grade that somebody else has set does not hold the full report."""
+    """Returns whether these holds also block the full report. A grade that somebody
+    else has set does not."""
     return any(each.code not in (FOREIGN.code, FROZEN.code) for each in reasons)
 
 
@@ -219,14 +220,15 @@ class Case:
             yield ONLY_DRAFT.about(*files)
 
     def _is_unexplained_fall(self, old: Basis) -> bool:
-        """Returns whether the grade falls for any reason but marks and adjustments."""
+        """Returns whether the grade drops for a reason other than marks or
+        adjustments."""
         before, now, own = old.grade, self.new.grade, self.who.entry.adjustment
         falls = _share(now.total, now.total_max) < _share(
             before.total, before.total_max
         )
         if not falls or old.value == self.new.value or own.total is not None:
             return False
-        # A typed score has no late credit, so it explains the loss of one.
+        # Late credit does not apply to the instructor's score, so it may disappear.
         has_new_credit = now.late != before.late and (now.late or not own.is_scored)
         if has_new_credit or now.code_max != before.code_max:
             return True
@@ -266,7 +268,7 @@ class Case:
         )
 
     def obstacle(self) -> Reason | None:
-        """Returns the reason, if any, why there is no grade to compare."""
+        """Returns the reason, if any, why the student has no usable grade."""
         if found := self.team_change() or self.who.outdated:
             return found
         if self.who.entry.is_cut_short:

@@ -37,7 +37,8 @@ class SiteError(GraderError):
 
 @contextmanager
 def parsing() -> Iterator[None]:
-    """Decorates a function that reads the fields of a reply."""
+    """Converts errors from a malformed reply to SiteError. Also works as a
+    decorator."""
     try:
         yield
     except (AttributeError, LookupError, TypeError, ValueError) as error:

@@ -69,7 +69,8 @@ class Snapshot:
             ledger.times.deadlines[each.student.user] = on_site
 
     def in_turn(self, members: list[Member]) -> list[Member]:
-        """Returns the members whose cached state this run rereads."""
+        """Returns the next few members in round-robin order, whose cache this run
+        refreshes."""
         start = self.runs * REREAD % max(1, len(members))
         return [*members[start:], *members[:start]][:REREAD]
 
@@ -117,7 +118,7 @@ class Snapshot:
         return replace(member, due=record.due)
 
     def deadline(self, member: Member, own: Adjustment) -> float:
-        """Returns the latest of a student's deadlines, including the typed ones."""
+        """Returns a student's latest deadline, on the site or in the course folder."""
         return self.typed.deadline(own, self.ledger.times.deadline(member.student.user))
 
     def is_due(self, member: Member, own: Adjustment) -> bool:

@@ -27,7 +27,8 @@ class Submitted:
     members: list[Member]
 
     def _latest(self, out: Path) -> Result | None:
-        """Returns the latest stored attempt, unless it has not been graded."""
+        """Returns the latest stored attempt, or None if its grading has not
+        finished."""
         path = out / "results" / f"{self.author.file}.json"
         result = load_lazily(next_path(path)) or load_lazily(path)
         return result if result and result.complete else None
