@@ -223,7 +223,7 @@ class Entry:
     def adjustment_notes(self) -> list[str]:
         notes = self.adjustment.notes(self.breakdown)
         if self.lateness and any(self.breakdown.late):
-            notes.insert(0, f"Your upload was {self.lateness.text}.")
+            notes.insert(0, f"Late upload: {self.lateness.text}.")
         return notes
 
 

@@ -63,6 +63,7 @@ def test_a_rebuilt_handout_shows_the_course_and_its_frozen_lab(tmp_path: Path) -
     (tmp_path / "course.toml").write_text(
         'name = "CS <244b>"\npolicy = "Work alone."\n'
         '[lab1]\ntrack = "full"\ndue = 2030-09-30\ncheckoff = 40\n'
+        'assignment = "https://example.edu"\nlate_credit = [90, 7.5]\n'
     )
     kit = lab_of("lab1")
     record, kept = frozen.freeze(kit, parse("full", "")), kit.of("public", "A")[0].name
@@ -78,6 +79,7 @@ def test_a_rebuilt_handout_shows_the_course_and_its_frozen_lab(tmp_path: Path) -
     page = " ".join((tmp_path / "lab1.html").read_text("utf-8").split())
     for text in ("CS &lt;244b&gt;", "Work alone.", "30 September 2030", "(9 points)"):
         assert text in page
+    assert "partial credit: 90% on day 1, 7.5% on day 2." in page
     assert "check-off</a> is worth 40 points" in page
     lab, _ = build.of_course(kit, tmp_path)
     assert "Question 1: Marmalade" in questions.blank_file(lab)

@@ -38,7 +38,7 @@ def test_each_started_day_counts(room, site):
         lab.backdate(login, due + delay)
     output = lab.start()
     assert grades(lab) == dict(ada=100, bo=90, cy=90, di=75, sam1=50, sam2=None)
-    assert "Your upload was 2 days late, 75% credit." in lab.report("di")
+    assert "Late upload: 2 days late, 75% credit." in lab.report("di")
     for login in ("ada", "sam2"):
         assert "90% on day 1, 75% on day 2, 50% on day 3" in lab.report(login)
     assert "(4 days late, 50% credit)" in output
@@ -128,7 +128,7 @@ def test_a_late_resubmission_counts_if_it_is_better(unpublished):
     lab.sync()
     lab.hand_in("ada")  # returns to the on-time files
     assert "late: Bo Lund (1 day" in lab.sync("--publish")
-    assert grades(lab) == {"ada": 100, "bo": 90} and "was 1 day" not in lab.report(
+    assert grades(lab) == {"ada": 100, "bo": 90} and "1 day late" not in lab.report(
         "ada"
     )
 
