@@ -15,7 +15,7 @@ from tests.thorough import sampled
 UPLOAD, DOWNLOAD = "upload.php", "pluginfile.php"
 STATUS = "mod_assign_get_submission_status"
 LOGIN_PAGE = 200, {"Content-Type": "text/html"}, b"<html>Log in</html>"
-EMPTY = 200, {}, b"{}"
+EMPTY = 200, {"Content-Type": "application/json"}, b"{}"
 
 
 def final(lab):
