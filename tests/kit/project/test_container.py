@@ -126,6 +126,8 @@ def test_make_expires_products_from_the_future(tmp_path):
     start = time.time()
     for name in (*products, "grades/a"):
         os.utime(tmp_path / name, (start + 600, start + 600))
+    # This is how a file looks if another make writes it during the check.
+    os.utime(tmp_path / "kit/stamp", (start + 4, start + 4))
     make(ROOT, f"B={tmp_path}", "version")
     old = [p for p in tmp_path.rglob("*") if p.stat().st_mtime < start - 600]
     assert set(old) == {tmp_path / name for name in products}
