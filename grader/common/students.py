@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 PSEUDONYM = "Participant"  # precedes a student's number during blind marking
-# Precedes a Moodle user ID, which could otherwise be mistaken for a participant number.
-MOODLE_USER = "moodle-user-"
+# Precedes Student.remote, which could otherwise be mistaken for a participant number.
+REMOTE_PREFIX = "moodle-user-"
 
 
 @dataclass(frozen=True)
@@ -27,28 +27,29 @@ class Student:
     # assignment.
     participant: str = ""
     group: str = ""  # the team with which the student submitted
-    moodle: str = ""  # the user ID from Moodle's web services
+    remote: str = ""  # the user ID from the web services that sync uses
 
     @classmethod
     def parse(cls, stored: Mapping[str, str]) -> Student:
         """The inverse of json()."""
-        other, _, moodle = stored.get("canvas", "").partition(MOODLE_USER)
-        return cls(**{**stored, "canvas": other, "moodle": moodle})
+        other, _, remote = stored.get("canvas", "").partition(REMOTE_PREFIX)
+        return cls(**{**stored, "canvas": other, "remote": remote})
 
     def json(self) -> dict[str, str]:
         """Stored records have a single field for the user ID of any platform."""
         stored = vars(self) | {"canvas": self.user}
-        return {key: value for key, value in stored.items() if key != "moodle"}
+        return {key: value for key, value in stored.items() if key != "remote"}
 
     @property
     def user(self) -> str:
         """The user ID on the student's platform, as the staff see and type it."""
-        return MOODLE_USER + self.moodle if self.moodle else self.canvas
+        return REMOTE_PREFIX + self.remote if self.remote else self.canvas
 
     @property
     def keys(self) -> list[str]:
         """Each identifier with its kind, starting with the most reliable one."""
-        stored, kinds = self.json(), "canvas participant id login email name".split()
+        kinds = "canvas", "participant", "id", "login", "email", "name"
+        stored = self.json()
         return [f"{kind} {stored[kind]}" for kind in kinds if stored[kind]]
 
     @property

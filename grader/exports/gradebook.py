@@ -21,7 +21,7 @@ from grader.scores import class_results
 from grader.scores.entries import Entry, LabResults, Row
 from labs.course.lab import total
 
-# Canvas refuses to import a file with these titles, so it cannot overwrite any grades.
+# These titles differ from a platform's, so that importing the file by mistake fails.
 COLUMNS = ("Name", "User ID", "Student ID", "Login", "Section")
 OLD_COLUMNS = ("Student", "ID", "SIS User ID", "SIS Login ID", "Section")  # until 3.0.0
 TOTAL_COLUMN = "Final Points"

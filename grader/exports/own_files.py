@@ -11,8 +11,9 @@ from labs.course.lab_loader import all_labs
 
 
 def _is_gradebook(roster: Roster, labs: Sequence[Lab]) -> bool:
-    """Recognizes gradebook.csv even after it was renamed or resaved. Its old header is
-    also Canvas's, but there assignments have an ID and students have a section."""
+    """Recognizes gradebook.csv even after it was renamed or resaved. A platform's
+    export may have the old header too, but its assignments have an ID in their title,
+    and its students have a section."""
     columns = tuple(roster.header[: len(gradebook.COLUMNS)])
     return roster.points is not None and (
         columns == gradebook.COLUMNS

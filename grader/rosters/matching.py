@@ -69,7 +69,15 @@ class Person:
         best = [s for s in named if not s.file or " " in s.name] or named
         values = {
             kind: next((value for s in self.records if (value := getattr(s, kind))), "")
-            for kind in "canvas moodle id login email file participant".split()
+            for kind in (
+                "canvas",
+                "remote",
+                "id",
+                "login",
+                "email",
+                "file",
+                "participant",
+            )
         }
         fallback = values["login"] or values["email"] or values["id"]
         return Student(best[0].name if best else fallback, **values)

@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from grader.common.errors import GraderError
-from grader.common.students import MOODLE_USER, Source, Student
+from grader.common.students import REMOTE_PREFIX, Source, Student
 from grader.common.text import format_names
 from grader.results.reader import results_in
 from grader.rosters import matching
@@ -23,10 +23,10 @@ def _records(students: Sequence[Student], roster: Roster) -> dict[int, int]:
 
 
 def applied(sources: list[Source], out: Path, roster: Roster | None) -> list[Source]:
-    if roster is None or not any(out.glob(f"results/{MOODLE_USER}*")):
+    if roster is None or not any(out.glob(f"results/{REMOTE_PREFIX}*")):
         return sources
     synced = [
-        r.student for r in results_in(out) if r.student.file.startswith(MOODLE_USER)
+        r.student for r in results_in(out) if r.student.file.startswith(REMOTE_PREFIX)
     ]
     owners = {line: synced[i] for i, line in _records(synced, roster).items()}
     lines, found = _records([each.student for each in sources], roster), list(sources)

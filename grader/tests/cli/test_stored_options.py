@@ -29,7 +29,7 @@ OTHER_OPTIONS = {
     "stored in another file or field": """track parts update roster same-class new-teams
         confirm-marks drop-test pass-test restore-test earlier
         no-earlier add overwrite adopt forget confirm-score left start accept
-        login""",
+        login publish""",
     "selects what the command works on": """lab course out submissions only share
         resume-shards again keep-scores folder""",
     "overrides a check": "force mixed-versions confirm-rules",

@@ -3,6 +3,7 @@ writes, which exports it refuses, and which scores it holds back."""
 
 import errno
 import itertools
+import json
 import os
 import shutil
 import time
@@ -210,9 +211,9 @@ def test_a_rerun_completes_an_interrupted_collect(class_, monkeypatch, platform,
 
     def outcome():
         assert main(command) == 0
-        return {
-            p: data for p, data in class_.files().items() if "exports" not in p.name
-        }
+        files = class_.files()
+        rows = map(json.loads, files.pop(out / "deliveries.jsonl").splitlines())
+        return files, [(k, key, value) for k, key, _, value in rows if k != "export"]
 
     expected, rename = outcome(), os.replace
     for point in itertools.count():

@@ -161,7 +161,7 @@ class Assignment:
                 id=each.get("idnumber", ""),
                 login=each.get("username", ""),
                 email=each.get("email", ""),
-                moodle=str(user),
+                remote=str(user),
                 group=team,
             )
             work = works.get(user if group is None else group)
