@@ -80,8 +80,9 @@ class Machine:
     work: Path
 
     def install(self, tool: str, script: str) -> None:
-        (self.tools / tool).write_text(f"#!/bin/sh\n{script}\n")
-        (self.tools / tool).chmod(0o755)
+        for name in ("ld", "ld.gold") if tool == "ld" else (tool,):
+            (self.tools / name).write_text(f"#!/bin/sh\n{script}\n")
+            (self.tools / name).chmod(0o755)
 
     def submit(self, student: str, files: dict[str, bytes]) -> None:
         write_files(self.work / "in" / student, files)
