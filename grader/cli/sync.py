@@ -73,8 +73,8 @@ def _command(args: argparse.Namespace, lab: Lab, *options: str) -> str:
 
 
 def _run(lab: Lab, args: argparse.Namespace) -> int:
-    """Syncs one lab, and reports any open items or error. When run from cron (no
-    terminal and no options), reports them only if they have changed."""
+    """Syncs one lab, and reports any error or open items. When run from cron (no
+    terminal and no options), reports the items only if they have changed."""
     out, relative = args.course.results(lab.id), WorkingFolder.of(args.course).relative
     state, login = sync_state.load(out), _command(args, lab, "--login")
     request = Request(state, login, args.preview, args.start, args.publish, args.accept)
@@ -86,7 +86,8 @@ def _run(lab: Lab, args: argparse.Namespace) -> int:
         state.failed, state.error = time.time(), relative(str(error))
         status, shown, lines = EXIT_ERROR, [state.error], [f"grader: {lab.id}: {error}"]
     has_options = any(vars(args)[name] for name in (*STORED, *ACTIONS))
-    if shown != state.printed or shown and (sys.stdout.isatty() or has_options):
+    repeats = status == EXIT_ERROR or sys.stdout.isatty() or has_options
+    if shown != state.printed or shown and repeats:
         print(*lines, sep="\n", file=sys.stderr, flush=True)
     if not args.preview:
         state.printed = shown

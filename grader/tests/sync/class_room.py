@@ -92,9 +92,9 @@ class Lab:
         assert self.room.main("sync", f"--lab={self.id}", *words) == status
         return self.room.capsys.readouterr().err
 
-    def at_terminal(self, status=0):
+    def at_terminal(self):
         with mock.patch("sys.stdout.isatty", return_value=True):
-            return self.sync(status=status)
+            return self.sync()
 
     def start(self, publish=True):
         """By default, each grade is then released at the student's deadline."""

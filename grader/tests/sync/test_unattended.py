@@ -24,11 +24,11 @@ def test_cron_gets_the_whole_list_whenever_it_changes(graded):
         assert graded.mail(f"--course={course}") == ""
 
 
-def test_an_error_is_mailed_once_and_stays_on_the_overview(lab, room, site):
+def test_an_error_is_always_printed_and_stays_on_the_overview(lab, room, site):
     assert "Last successful sync: 20" in lab.overview()
     site.expire_token()
-    assert "rejected your token" in lab.mail(status=2)
-    assert lab.mail(status=2) == "" and "rejected" in lab.at_terminal(status=2)
+    for _ in range(2):
+        assert "rejected your token" in lab.mail(status=2)
     assert re.search(r'class="bad"[^<]*latest error[^<]*rejected', lab.overview())
     room.log_in()
     assert lab.mail() == "lab1: nothing is open.\n"
