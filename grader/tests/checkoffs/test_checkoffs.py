@@ -213,8 +213,7 @@ OTHER_LABS = [
 ]
 
 
-# Sheets for labs 3 and 4 are drawn in the same way as those for lab 2.
-@pytest.mark.parametrize("name, track", OTHER_LABS if is_thorough() else OTHER_LABS[:2])
+@pytest.mark.parametrize("name, track", OTHER_LABS if is_thorough() else OTHER_LABS[:1])
 def test_keys_of_the_other_labs(name: str, track: str, tmp_path: Path) -> None:
     lab = chosen(lab_of(name), Syllabus(track))
     paths = {file: ALTERNATIVES / name / file for file in lab.files}

@@ -5,10 +5,11 @@ rules are not a security boundary, so attacks that a rule rejects are graded a s
 time with the rules disabled. That second run uses the reduced sandbox, except for
 attacks whose only violation is inline assembly, which use the full sandbox.
 
-`make test-all` runs all attacks that are rejected before execution and half of the
-remaining ones, skipping those in LONG. `make test-more` runs every attack and grades
-the reference after each attack on lab 1. It also includes all attacks on labs 1 and 2
-in the run with the rules disabled. Lab 2 is included to cover attacks that run nodes.
+For labs 1 and 2, `make test-all` runs all attacks that are rejected before execution
+and half of the remaining ones, skipping those in LONG. `make test-more` runs every
+attack on every lab, and grades the reference after each attack on lab 1. It also
+includes all attacks on labs 1 and 2 in the run with the rules disabled. Lab 2 is
+included to cover attacks that run nodes.
 
 Attacks named real-* target clusters of real processes. They are graded at both sandbox
 levels with the rules disabled, using only the lab's Real* tests. `make test-more` also
@@ -95,6 +96,7 @@ def select_attacks(attacks: list[Attack]) -> list[Attack]:
     reach execution are skipped, because neighbouring attacks are similar."""
     if is_thorough():
         return attacks
+    attacks = [each for each in attacks if each.lab in FIRST_TWO_LABS]
     attacks = [each for each in attacks if not each.name.startswith("real-")]
     running = [attack for attack in attacks if attack.expect in RUN]
     others = [attack for attack in attacks if attack.expect not in RUN]

@@ -90,7 +90,12 @@ def replace_disk(cluster, name, node, command):
 
 @pytest.mark.parametrize(
     "authors, fallback",
-    [("reference opaque deep", "on"), ("opaque opaque opaque", "off")],
+    [
+        pytest.param(
+            "reference opaque deep", "on", marks=pytest.mark.thorough(only=True)
+        ),
+        ("opaque opaque opaque", "off"),
+    ],
 )
 def test_no_key_is_lost_when_each_disk_is_replaced(cluster, nodes, authors, fallback):
     commands = {name: nodes[each] for name, each in zip("abc", authors.split())}

@@ -3,6 +3,7 @@
 import pytest
 
 from labs.course.lab_loader import lab_of
+from tests.thorough import sampled
 from tests.verdicts.mutants.mutant import (
     LABS,
     NAMES,
@@ -16,6 +17,13 @@ from tests.verdicts.mutants.mutant import (
 pytestmark = pytest.mark.thorough
 
 SELECTED = [name for lab in LABS for name in selected_mutants(lab)]
+# `make test-all` checks the harmful mutants in that list, and a quarter of the others.
+QUICK = [
+    name
+    for lab in LABS
+    for index, name in enumerate(selected_mutants(lab))
+    if load(name).harm or index % 4 == 0
+]
 
 MAX_SHORT_EVENTS = 20  # a student can easily read a failure of this length
 MIN_SHORT_FAILURES = {"lab2": 25}  # minimum number of mutants with a short failure
@@ -26,7 +34,7 @@ def test_every_mutant_still_fits() -> None:
         assert edited(load(name)), f"{name} has no edits."
 
 
-@pytest.mark.parametrize("name", SELECTED)
+@pytest.mark.parametrize("name", sampled(SELECTED, *QUICK))
 def test_mutant_is_caught(name: str) -> None:
     mutant = load(name)
     found = evaluate(name)
@@ -54,7 +62,7 @@ def test_mutant_is_caught(name: str) -> None:
         ), f"{name}: no public test in caught_by reports the mistake as harmful."
 
 
-@pytest.mark.parametrize("name", SELECTED)
+@pytest.mark.parametrize("name", sampled(SELECTED, *QUICK))
 def test_failure_is_reproducible(name: str) -> None:
     """The rerun command in a failure report must reproduce the failure."""
     found = evaluate(name)
@@ -67,6 +75,13 @@ def test_failure_is_reproducible(name: str) -> None:
         )
 
 
+@pytest.mark.parametrize("lab", LABS)
+def test_every_graded_test_is_listed_by_a_mutant(lab: str) -> None:
+    listed = {test for tests in selected_mutants(lab).values() for test in tests}
+    assert set(lab_of(lab).suites) <= listed
+
+
+@pytest.mark.thorough(only=True)
 @pytest.mark.parametrize("lab", LABS)
 def test_every_graded_test_is_needed(lab: str) -> None:
     """Every graded test must catch at least one mutant. A test that catches none might

@@ -208,6 +208,7 @@ def test_a_broken_shop_gets_a_clear_message(tmp_path, name, find, replace, messa
     assert done.returncode == 1 and message in done.stderr, done.stderr
 
 
+@pytest.mark.thorough(only=True)
 def test_a_failed_day_names_the_store_file_or_the_shop():
     store = {name: whole(name) for name in ("antientropy.c", "dvv.c", "sloppy.c")}
     weak = LADDER["`detector.c` never suspects a node"].files
@@ -337,6 +338,7 @@ def test_a_class_is_regraded_on_the_same_day(reference, day):
     assert (counts, card["figures"]["cost_ms"]) == GRADED_DAYS[day]
 
 
+@pytest.mark.thorough(only=True)
 def test_the_closing_picture_shows_the_harm_of_each_missing_mechanism():
     support.make(ROOT, "figures-lab5", "ONLY=bought")
     goals = json.loads((ROOT / "build/figures/lab5/bought/figures.json").read_text())
