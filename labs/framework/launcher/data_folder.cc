@@ -356,8 +356,9 @@ uint32_t DataFolder::PrepareStart(node_id node)
         throw UsageError(Format(
             "its store in {} is gone, and the program {} would lose "
             "acknowledged writes if the node rejoined without it. Put the "
-            "store back, or delete {} to start an empty cluster",
-            StoreOf(node).string(), setup_.program, setup_.data.string()));
+            "store back, or start an empty cluster in another folder (make "
+            "cluster DATA=folder)",
+            StoreOf(node).string(), setup_.program));
     disks_[node] = disk + 1;
     Save();
     return disk + 1;

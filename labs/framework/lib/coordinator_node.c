@@ -2,6 +2,7 @@
  * which pass each event to a handler in coordinator_protocol. */
 #include "lib/coordinator_node.h"
 
+#include "../base/identity.h"
 #include "../env/observer.h"
 #include "dynamo/setup.h"
 #include "forward_table.h"
@@ -45,7 +46,7 @@ static int start(struct coordinator *self, const struct config *config,
         rv = pending_table_open(&node->pending, config, env, "n");
     if (rv != DYN_OK)
         return rv;
-    pending_table_start_at(node->pending, first_operation(config));
+    pending_table_skip_to(node->pending, first_operation(config));
     self->router = router_open(&node->config, node->pending, node->store);
     if (self->router == NULL)
         return DYN_ENOMEM;
@@ -91,6 +92,11 @@ void coordinator_close(struct node *node)
     pending_table_close(node->pending);
     forward_table_clear(node->forwards);
     free(node);
+}
+
+void coordinator_skip_operations(struct node *coordinator, uint64_t first)
+{
+    pending_table_skip_to(coordinator->pending, first);
 }
 
 /* ---- Events ---- */

@@ -20,8 +20,8 @@ int pending_table_open(struct pending_table **table,
 /* Frees the table, which may be NULL, and all of its operations. */
 void pending_table_close(struct pending_table *table);
 
-/* Sets the first operation number, unless the store has a counter already. */
-void pending_table_start_at(struct pending_table *table, uint64_t first);
+/* Skips any operation numbers below `first`. */
+void pending_table_skip_to(struct pending_table *table, uint64_t first);
 
 /* Replaces the ring. `place` fills in op->replicas for each new operation, and
  * pending_open fails if it returns an error. */

@@ -3,6 +3,7 @@
 
 #include "base/programs.h"
 #include "dynamo/bytes.h"
+#include "store/errors.h"
 
 #include <openssl/crypto.h>
 #include <stdarg.h>
@@ -196,7 +197,7 @@ static bool check_disk(struct handshake *handshake, node_id node,
                        bool is_connected)
 {
     const struct node_options *const options = handshake->folder->options;
-    char fix[128] = "start all nodes with empty folders";
+    char fix[128] = "restore all nodes from the same backup";
 
     if (disk.store_id == known.store_id)
         return true;
@@ -208,21 +209,23 @@ static bool check_disk(struct handshake *handshake, node_id node,
     if (disk.number > known.number)
         return true;
     if (program_named(options->program)->protocol == PROTOCOL_DYNAMO)
-        snprintf(fix, sizeof fix, "start it with an empty folder and --disk=%u",
+        snprintf(fix, sizeof fix, "start it with a new folder and --disk=%u",
                  known.number + 1);
     return refuse(handshake,
-                  "node %s is not using the data folder that it had before, so "
-                  "it would lose writes; put that folder back, or %s",
+                  "node %s is not using the data folder that it had before; "
+                  "put that folder back, or else %s. " KEEP_FOLDERS,
                   options->file.nodes[node - 1].name, fix);
 }
 
 /* A node with the wrong folder must not go on serving clients. It would return
- * missing keys, and acknowledge writes that its peers later discard. */
+ * missing keys, and acknowledge writes that its peers later discard. With
+ * incarnations, any folder is safe to use, so only an unused one is refused. */
 static bool check_own_disk(struct handshake *handshake)
 {
-    const node_id self = handshake->folder->options->config.self;
-    const struct disk_id disk = handshake->folder->disks[self];
+    struct node_folder *const folder = handshake->folder;
+    const node_id self = folder->options->config.self;
     const struct disk_id known = decode_disk(handshake->input.peer_disk);
+    struct disk_id disk = folder->disks[self];
 
     if (check_disk(handshake, self, disk, known,
                    handshake->input.is_peer_connected))
@@ -231,7 +234,16 @@ static bool check_own_disk(struct handshake *handshake)
      * old node is gone. */
     if (disk.number > known.number)
         return false;
-    node_folder_stop(handshake->folder, handshake->why);
+    if (handshake->input.is_peer_connected ||
+        !incarnation_is_supported(folder->options) ||
+        folder->new_files->list != NULL)
+        node_folder_stop(folder, handshake->why);
+    disk.number = known.number + 1;
+    (void)node_folder_save_disk(folder, self, disk);
+    return refuse(handshake,
+                  "it knows a different disk of this node; this node keeps its "
+                  "data, and reconnects as disk %u",
+                  disk.number);
 }
 
 static bool check_disks(struct handshake *handshake)

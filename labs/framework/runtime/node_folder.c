@@ -1,9 +1,9 @@
 #define _GNU_SOURCE
 #include "runtime/node_folder.h"
 
-#include "base/programs.h"
 #include "runtime/log.h"
 #include "runtime/settings.h"
+#include "store/errors.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -115,7 +115,7 @@ static bool check_settings(struct node_folder *folder)
         return true;
     log_line(options->config.self,
              "%s was created with '%s', but %s now has '%s'; undo that change, "
-             "or move the folder away to start without its data",
+             "or start a new cluster in another folder with --data",
              options->data, difference.theirs, options->file.path,
              difference.ours);
     return false;
@@ -190,24 +190,17 @@ static void stop_if_old_copy(struct node_folder *folder, const char *peer)
     const struct node_options *const options = folder->options;
     const struct positions *const positions = &folder->positions.positions;
     struct store *const store = &folder->positions.store;
-    char fix[128] = "put this node's latest folder back, or else restore all "
-                    "nodes from the same backup";
     char why[PATH_SIZE + 512];
 
-    if (!positions_show_old_copy(positions))
+    if (!positions_show_old_copy(positions) ||
+        incarnation_is_supported(options))
         return;
     (void)store->engine->sync(store);
-    if (program_named(options->program)->protocol == PROTOCOL_DYNAMO &&
-        options->config.n > 1)
-        snprintf(
-            fix, sizeof fix,
-            "move that folder away, and start this node with --disk=%" PRIu32
-            " to refill it from its peers",
-            position_disk(&positions->of[positions->self].relayed) + 1);
     snprintf(why, sizeof why,
              "%s is out of date: %s has seen a later state of this node, so "
-             "new writes would be lost; %s",
-             options->data, peer, fix);
+             "new writes would be lost; put this node's latest folder back, or "
+             "else restore all nodes from the same backup. " KEEP_FOLDERS,
+             options->data, peer);
     node_folder_stop(folder, why);
 }
 
@@ -239,11 +232,14 @@ int node_folder_begin_run(struct node_folder *folder, struct store *store)
 
     if (rv != DYN_OK)
         return rv;
+    if (incarnation_is_supported(folder->options))
+        return incarnation_open(&folder->incarnation, folder->options,
+                                &folder->positions);
     /* Deleting `disks` is how an operator makes a node forget its peers. */
     if (folder->disks[config->self].number == 0)
         positions_forget_reports(&folder->positions.positions);
     stop_if_old_copy(folder, "a peer");
-    return position_store_begin_run(&folder->positions, config->disk);
+    return position_store_begin_run(&folder->positions, config->disk, 0);
 }
 
 /* ---- Opening ---- */
@@ -270,7 +266,10 @@ bool node_folder_open(struct node_folder *folder, struct node_options *options,
     path_of(folder, "store", folder->store);
     path_of(folder, "witness", folder->witness);
     options->store_folder = folder->store;
-    options->witness = folder->witness;
+    if (incarnation_is_supported(options))
+        (void)unlink(folder->witness); /* it would become outdated */
+    else
+        options->witness = folder->witness;
     list_new_files(folder);
     if (!check_settings(folder) || !read_disks(folder) ||
         !create_folders(folder))

@@ -142,15 +142,16 @@ int position_store_open(struct position_store *store, struct store *base,
     return rv;
 }
 
-int position_store_begin_run(struct position_store *store, uint32_t disk)
+int position_store_begin_run(struct position_store *store, uint32_t disk,
+                             uint32_t prefix)
 {
     struct positions *const positions = &store->positions;
-    uint64_t run;
+    uint32_t run;
     int rv;
 
     if (getentropy(&run, sizeof run) != 0)
         return DYN_EIO;
-    positions_begin_run(positions, disk, run);
+    positions_begin_run(positions, disk, (uint64_t)prefix << 32 | run);
     rv = store->base->engine->put(
         store->base, key_of(RUNS_KEY),
         (struct slice){(const uint8_t *)positions->ends,

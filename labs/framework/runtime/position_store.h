@@ -28,8 +28,10 @@ struct position_store {
 int position_store_open(struct position_store *store, struct store *base,
                         node_id self, size_t node_count);
 
-/* Durably starts a new run. Returns DYN_OK or the store's error. */
-int position_store_begin_run(struct position_store *store, uint32_t disk);
+/* Durably starts a new run, whose ID is `prefix` followed by 32 random bits.
+ * Returns DYN_OK or the store's error. */
+int position_store_begin_run(struct position_store *store, uint32_t disk,
+                             uint32_t prefix);
 
 /* Returns true if a sync would save changed positions. */
 bool position_store_is_dirty(const struct position_store *store);

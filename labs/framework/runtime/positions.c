@@ -14,13 +14,45 @@ uint32_t position_disk(const struct sync_position *position)
     return (uint32_t)bytes_read(position->disk, sizeof position->disk);
 }
 
+static uint64_t counter_of(const struct sync_position *position)
+{
+    return bytes_read(position->counter, sizeof position->counter);
+}
+
+/* Raises each field of *position that is lower than the given value. */
+static void raise_to(struct sync_position *position, uint32_t disk,
+                     uint64_t counter)
+{
+    if (position_disk(position) < disk)
+        bytes_write(position->disk, sizeof position->disk, disk);
+    if (counter_of(position) < counter)
+        bytes_write(position->counter, sizeof position->counter, counter);
+}
+
+const struct sync_position *positions_own(const struct positions *positions)
+{
+    return &positions->of[positions->self].direct;
+}
+
 void positions_advance(struct positions *positions)
 {
     struct sync_position *const own = &positions->of[positions->self].direct;
 
-    bytes_write(own->syncs, sizeof own->syncs,
-                bytes_read(own->syncs, sizeof own->syncs) + 1);
+    raise_to(own, 0, counter_of(own) + POSITION_STEP);
     positions->changes++;
+}
+
+void positions_skip(struct positions *positions, uint64_t minimum,
+                    uint64_t distance)
+{
+    struct known_positions *const own = &positions->of[positions->self];
+
+    raise_to(&own->direct, position_disk(&own->relayed),
+             counter_of(&own->relayed));
+    raise_to(&own->direct, 0, minimum);
+    positions->floor = counter_of(&own->direct) + distance;
+    raise_to(&own->direct, 0, positions->floor);
+    own->relayed = (struct sync_position){};
 }
 
 void positions_begin_run(struct positions *positions, uint32_t disk,
@@ -33,7 +65,7 @@ void positions_begin_run(struct positions *positions, uint32_t disk,
                 --positions->end_count * sizeof *own);
     if (position_disk(own) != 0)
         positions->ends[positions->end_count++] = *own;
-    bytes_write(own->disk, sizeof own->disk, disk);
+    raise_to(own, disk, 0);
     bytes_write(own->run, sizeof own->run, run);
     positions_advance(positions);
 }
@@ -45,14 +77,10 @@ static bool run_includes(const struct sync_position *end,
            compare(position, end) <= 0;
 }
 
-static bool is_in_history(const struct positions *positions,
-                          const struct sync_position *position)
+bool positions_include(const struct positions *positions,
+                       const struct sync_position *position)
 {
-    const struct sync_position *const own =
-        &positions->of[positions->self].direct;
-
-    if (position_disk(position) < position_disk(own) ||
-        run_includes(own, position))
+    if (run_includes(positions_own(positions), position))
         return true;
     for (size_t i = 0; i < positions->end_count; i++)
         if (run_includes(&positions->ends[i], position))
@@ -71,12 +99,28 @@ static void keep_later(struct positions *positions, struct sync_position *known,
     positions->changes++;
 }
 
+/* Returns true if this node's identifiers are known to differ from those that
+ * it used at `position`. */
+static bool is_superseded(const struct positions *positions,
+                          const struct sync_position *position)
+{
+    const uint32_t own_disk = position_disk(positions_own(positions));
+
+    if (positions->floor == 0)
+        return position_disk(position) < own_disk;
+    return position_disk(position) <= own_disk &&
+           counter_of(position) < positions->floor;
+}
+
 void positions_check_own(struct positions *positions,
                          const struct sync_position *reported)
 {
-    if (!is_in_history(positions, reported))
-        keep_later(positions, &positions->of[positions->self].relayed,
-                   reported);
+    if (is_superseded(positions, reported) ||
+        positions_include(positions, reported))
+        return;
+    raise_to(&positions->of[positions->self].relayed, position_disk(reported),
+             counter_of(reported));
+    positions->changes++;
 }
 
 bool positions_show_old_copy(const struct positions *positions)

@@ -7,8 +7,8 @@
 
 #define HOW_TO_RECOVER                                                         \
     "if the folder is a copy, stop the original and copy it again; "           \
-    "otherwise, a lab 4 node can rejoin with an empty folder and a higher "    \
-    "--disk, which make cluster sets automatically"
+    "otherwise, a lab 4 node can rejoin with a new folder and a higher "       \
+    "--disk, which make cluster sets automatically. " KEEP_FOLDERS
 
 /* The MDB_ errors mean that a page is inconsistent with the tree. */
 bool store_error_is_damage(int error)
@@ -74,7 +74,7 @@ const char *store_error_message(int error)
         return "the store's wal.log is from a later run than its data.mdb, as "
                "happens when a backup is copied over an existing folder; to "
                "restore the backup, move the whole data folder away and copy "
-               "the backup again";
+               "the backup again. " KEEP_FOLDERS;
     case STORE_FORMAT_UNKNOWN:
         return "the store was written by a newer release; upgrade this node";
     default:

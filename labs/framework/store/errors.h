@@ -13,6 +13,10 @@ enum {
     STORE_CHECKSUM_MISMATCH = -6,
 };
 
+/* Ends every message that tells the operator to replace a folder. */
+#define KEEP_FOLDERS                                                           \
+    "Keep any folder that you replace, as it may hold the last copy of a key"
+
 /* Returns a static message that describes the error and how to fix it. */
 const char *store_error_message(int error);
 

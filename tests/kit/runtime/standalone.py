@@ -40,6 +40,12 @@ def write_cluster(folder: Path, text: str, secret: bytes | None = SECRET) -> Pat
     return folder / "cluster.conf"
 
 
+def proof_file(data: Path) -> Path:
+    """Returns the file in which a node records its last sync (incarnation.h)."""
+    digest = hashlib.md5(bytes(data.resolve())).hexdigest()[:16]
+    return Path(f"/dev/shm/dynamo-node-{os.geteuid()}-{digest}")
+
+
 class Node:
     """A running node. Closing `stack` kills it and prints its log."""
 
@@ -59,6 +65,7 @@ class Node:
                 stdin=subprocess.DEVNULL,
                 stderr=log,
             )
+        stack.callback(proof_file(file.parent / "data" / name).unlink, missing_ok=True)
         stack.callback(self.kill)
         if wait:
             self.wait_for_log(f"{name} is ready")

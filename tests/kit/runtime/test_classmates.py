@@ -1,5 +1,6 @@
 """Tests clusters of exported nodes by different authors."""
 
+import re
 import shutil
 import time
 from contextlib import ExitStack
@@ -11,7 +12,9 @@ from tests.kit.real_store import NODE
 from tests.kit.runtime import standalone_cluster
 from tests.kit.runtime.faulty_cluster import FaultyCluster
 from tests.kit.runtime.random_history import history_seeds, run_history
+from tests.kit.runtime.random_restores import run_restores
 from tests.kit.runtime.refill import refill
+from tests.kit.runtime.restorable_cluster import Nodes
 from tests.support import ROOT, wait_until
 from tests.thorough import is_thorough
 
@@ -38,7 +41,14 @@ def nodes(tmp_path_factory):
     late = "size_t i = (token_at(ring, position) + 7) % ring->token_count; found"
     idle = "if (!next_peer(antientropy, env, &current->peer))"
     assert start in ring and idle in sync
+    # A copy of the library's entry points, without the hook for operation numbers.
+    own = (export / "src/coordinator.c").read_text() + re.sub(
+        r'#include "(?=forward_table|router)',
+        '#include "../lib/',
+        (export / "kit/lib/coordinator_node.c").read_text(),
+    ).replace("coordinator_skip_operations", "unused")
     variants = {
+        "own-coordinator": ("coordinator.c", own),
         "opaque": ("antientropy.c", opaque),
         "deep": (
             "antientropy.c",
@@ -52,9 +62,11 @@ def nodes(tmp_path_factory):
         "wrong-ring": ("ring.c", ring.replace(start, late)),
     }
     for name, (file, text) in variants.items():
+        original = (export / "src" / file).read_text()
         (export / "src" / file).write_text(text)
         cached_make(export)
         (export / "dynamo-node").rename(export / name)
+        (export / "src" / file).write_text(original)
     return {name: [export / name] for name in variants} | {"reference": [NODE]}
 
 
@@ -121,6 +133,18 @@ def test_the_fallback_does_not_hide_a_bug_in_identical_nodes(cluster, nodes):
     wait_until(lambda: cluster.client("c").info()["messages_received"] > 4000)
     assert held(cluster, "c") == 0 and not is_safe(cluster, "c")
     assert "c" in cluster.client("a").info()["incomplete_peers"]
+
+
+def test_an_exported_store_loses_no_write_to_a_restore(tmp_path, nodes):
+    run_restores(tmp_path, 2, range(12), nodes["opaque"][0])
+
+
+def test_a_coordinator_without_the_library_refuses_an_old_copy(tmp_path, nodes):
+    with ExitStack() as stack:
+        cluster = Nodes(stack, tmp_path, nodes["own-coordinator"])
+        cluster.roll_back_a("b")
+        log = cluster.refusal("a")
+    assert "is out of date" in log and "Keep any folder" in log
 
 
 def test_a_node_with_a_different_ring_is_refused(cluster, nodes):

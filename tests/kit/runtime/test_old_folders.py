@@ -1,21 +1,19 @@
-"""Tests standalone nodes that start from an old copy of their folder, or without it."""
+"""Tests standalone nodes that must refuse an old copy of their folder, or a new one."""
 
-import re
 import shutil
 import signal
 import socket
 import struct
 import subprocess
 import time
-from collections.abc import Iterator
-from contextlib import ExitStack
 from pathlib import Path
-from typing import Any
 
 import pytest
 
 from tests.kit.real_store import NODE
+from tests.kit.runtime import restorable_cluster
 from tests.kit.runtime.relay import Relay
+from tests.kit.runtime.restorable_cluster import Nodes
 from tests.kit.runtime.standalone import (
     NONCE_SIZE,
     PASSWORD,
@@ -26,96 +24,32 @@ from tests.kit.runtime.standalone import (
     receive,
     write_cluster,
 )
-from tests.kit.runtime.standalone_cluster import SETTINGS, Cluster
+from tests.kit.runtime.standalone_cluster import SETTINGS
 from tests.support import TIMEOUT_S, wait_until
 
 OUT_OF_DATE = "has seen a later state of this node"
-
-
-class Nodes(Cluster):
-    def __init__(self, stack: ExitStack, folder: Path) -> None:
-        super().__init__(stack, folder)
-        self.running: dict[str, Node] = {}
-        self.configure("dynamo\nsync-ms 100\ngive-up-ms 60000")
-
-    def configure(self, program: str) -> None:
-        nodes = self.text[self.text.index("node a") :]
-        self.text = f"cluster test\nprogram {program}\n{nodes}"
-
-    def start(self, name: str, *flags: str, **options: Any) -> Node:
-        self.running[name] = super().start(name, "--log-mb=1", *flags, **options)
-        return self.running[name]
-
-    def up(self, names: str) -> None:
-        for name in names:
-            self.start(name)
-        for name in names:
-            wait_until(lambda: self.client(name).info()["peers_up"] >= len(names) - 1)
-
-    def stop(self, names: str) -> None:
-        for name in names:
-            self.running[name].stop()
-
-    def kill(self, names: str) -> None:
-        for name in names:
-            self.running[name].kill()
-
-    def data(self, name: str) -> Path:
-        return self.folder / name / "data" / name
-
-    def back_up(self, name: str) -> None:
-        shutil.copytree(self.data(name), self.folder / "backup" / name)
-
-    def restore(self, name: str) -> None:
-        shutil.rmtree(self.data(name))
-        shutil.copytree(self.folder / "backup" / name, self.data(name))
-
-    def refusal(self, name: str, *flags: str) -> str:
-        log = self.start(name, *flags, wait=False).refusal()
-        assert "is ready" not in log
-        return log
-
-    def roll_back_a(self, peers: str) -> None:
-        """Restores a copy of node a that lacks a write which `peers` have."""
-        self.start("a").stop()
-        self.back_up("a")
-        self.up("a" + peers)
-        self.client("a").set("cart", "jam")
-        for name in peers:
-            self.wait_for_copy(name)
-        self.stop("a")
-        self.restore("a")
-
-    def wait_for_copy(self, name: str) -> None:
-        client = self.client(name)
-        wait_until(lambda: b"jam" in client.execute_command("DYN.HELD", "cart"))
-
-
-@pytest.fixture
-def nodes(tmp_path: Path) -> Iterator[Nodes]:
-    with ExitStack() as stack:
-        yield Nodes(stack, tmp_path)
-
+DVV = "dvv\nn 3\ngive-up-ms 60000"
+nodes = restorable_cluster.nodes  # a fixture
 
 # ---- Old copies ----
 
 
-def test_the_instruction_recovers_a_restored_node(nodes: Nodes) -> None:
-    nodes.roll_back_a("bc")
-    (line,) = [line for line in nodes.refusal("a").splitlines() if "stopping" in line]
-    assert OUT_OF_DATE in line and "move that folder away" in line
-    nodes.data("a").rename(nodes.folder / "away")
-    nodes.start("a", *re.findall(r"--disk=\d+", line))
-    nodes.client("a").execute_command("DYN.PUT", "cart", "", "tea")
-    wait_until(lambda: nodes.client("a").info()["safe_to_replace_disk"] == "yes")
-    for name in "abc":
-        _, values = nodes.client(name).execute_command("DYN.GET", "cart")
-        assert sorted(values) == [b"jam", b"tea"]
+def test_a_node_without_replicas_refuses_an_old_copy(nodes: Nodes) -> None:
+    nodes.configure("dynamo\nn 1\ngive-up-ms 60000")
+    nodes.start("a").stop()
+    nodes.back_up("a")
+    nodes.up("abc")
+    for number in range(20):
+        nodes.client("b").set(f"key{number}", "jam")
+    nodes.stop("a")
+    nodes.restore("a")
+    log = nodes.refusal("a")
+    assert OUT_OF_DATE in log and "Keep any folder" in log and "--disk" not in log
 
 
 def test_the_latest_folder_can_be_put_back(nodes: Nodes) -> None:
     """Node c accepts the old copy, but must not hold that against the latest one."""
-    nodes.configure("dvv\nn 3\ngive-up-ms 60000")
+    nodes.configure(DVV)
     nodes.start("a").stop()
     nodes.back_up("a")
     nodes.up("ab")
@@ -133,6 +67,7 @@ def test_the_latest_folder_can_be_put_back(nodes: Nodes) -> None:
 
 
 def test_a_refusal_holds_while_the_peers_are_down(nodes: Nodes) -> None:
+    nodes.configure(DVV)
     nodes.roll_back_a("b")
     nodes.kill("b")
     nodes.start("b")
@@ -142,6 +77,7 @@ def test_a_refusal_holds_while_the_peers_are_down(nodes: Nodes) -> None:
 
 
 def test_a_copy_of_a_running_node_is_refused(nodes: Nodes) -> None:
+    nodes.configure(DVV)
     nodes.up("ab")
     nodes.client("a").set("cart", "milk")
     nodes.running["a"].process.send_signal(signal.SIGSTOP)
@@ -154,6 +90,7 @@ def test_a_copy_of_a_running_node_is_refused(nodes: Nodes) -> None:
 
 
 def test_a_copy_that_has_caught_up_stops_when_a_peer_returns(nodes: Nodes) -> None:
+    nodes.configure(DVV)
     nodes.roll_back_a("b")
     nodes.kill("b")
     nodes.start("c")
@@ -172,8 +109,10 @@ def test_a_copy_that_has_caught_up_stops_when_a_peer_returns(nodes: Nodes) -> No
 
 
 def test_a_peer_that_has_the_write_second_hand_refuses(nodes: Nodes) -> None:
+    nodes.configure(DVV)
     nodes.roll_back_a("b")
-    nodes.start("c")
+    nodes.up("c")
+    wait_until(lambda: nodes.client("c").get("cart") == b"jam")  # causes a read repair
     nodes.wait_for_copy("c")
     nodes.kill("bc")
     nodes.start("c")
@@ -181,7 +120,7 @@ def test_a_peer_that_has_the_write_second_hand_refuses(nodes: Nodes) -> None:
 
 
 def test_no_write_is_acknowledged_before_a_slow_peer_responds(nodes: Nodes) -> None:
-    nodes.configure("dynamo\nw 1")
+    nodes.configure("dvv\nn 3\nw 1")
     nodes.roll_back_a("b")
     relay = Relay(nodes.stack, nodes.peer_ports["b"])
     relay.is_open.clear()
@@ -216,6 +155,7 @@ def test_a_copy_from_before_an_upgrade_is_refused(nodes: Nodes) -> None:
 
 
 def test_killed_nodes_restart_in_any_order(nodes: Nodes) -> None:
+    nodes.configure(DVV)
     for number, order in enumerate(["abc", "cba", "bca"]):
         nodes.up(order)
         for name in order:
@@ -226,6 +166,7 @@ def test_killed_nodes_restart_in_any_order(nodes: Nodes) -> None:
 
 
 def test_all_nodes_can_be_restored_from_one_backup(nodes: Nodes) -> None:
+    nodes.configure(DVV)
     nodes.up("abc")
     nodes.client("a").set("cart", "milk")
     nodes.stop("abc")
@@ -242,6 +183,7 @@ def test_all_nodes_can_be_restored_from_one_backup(nodes: Nodes) -> None:
 
 
 def test_deleting_the_lists_of_disks_accepts_mixed_copies(nodes: Nodes) -> None:
+    nodes.configure(DVV)
     nodes.roll_back_a("b")
     assert OUT_OF_DATE in nodes.refusal("a")
     nodes.stop("b")
@@ -294,7 +236,7 @@ def test_a_refused_start_leaves_no_files(
 
 
 def test_a_late_refusal_keeps_only_a_folder_with_writes(nodes: Nodes) -> None:
-    nodes.configure("dynamo\nr 1\nw 1")
+    nodes.configure("dvv\nn 3\nr 1\nw 1")
     nodes.up("ab")
     nodes.kill("ab")
     shutil.rmtree(nodes.data("a"))
@@ -303,7 +245,7 @@ def test_a_late_refusal_keeps_only_a_folder_with_writes(nodes: Nodes) -> None:
         if has_write:
             nodes.client("a").execute_command("DYN.PUT", "cart", "", "tea")
         nodes.start("b")
-        assert "--disk=2" in node.refusal()
+        assert "put that folder back" in node.refusal()
         assert nodes.data("a").exists() == has_write
         nodes.kill("b")
 

@@ -99,7 +99,7 @@ def test_a_node_that_lost_its_folder_needs_a_new_disk(cluster: Cluster) -> None:
     b.kill()
     shutil.rmtree(cluster.folder / "b")
     for node in (cluster.start("a"), b := cluster.start("b", wait=False)):
-        node.wait_for_log("an empty folder and --disk=2")
+        node.wait_for_log("a new folder and --disk=2")
         assert "connected to" not in node.log()
     assert "is ready" not in b.refusal()
     cluster.start("b", "--disk=2").stop()
