@@ -116,7 +116,8 @@ def test_a_finished_course_becomes_a_working_store(home: Path, tmp_path: Path) -
         )
     transcript = re.findall(r"(?s)## Surviving a crash.*?```text\n(.*?)```", readme)[0]
     assert "A new key can be written" in transcript and transcript in output
-    assert "--disk=2" in (export / "OPERATIONS.md").read_text()
+    operations = (export / "OPERATIONS.md").read_text()
+    assert "--disk=2" in operations and "To restore a node" in operations
     assert dead_links_in(export) == []
     own = {f"{d}/{name}" for d in ("src", "extras") for name in names(export / d)}
     rows = dict(re.findall(r"(?m)^\| \[`(.*?)`\S* \| (\d+)", readme))

@@ -45,6 +45,14 @@ def needs_libbsd(modules: Modules) -> bool:
     )
 
 
+def uses_library(modules: Modules) -> bool:
+    """Returns whether the library provides the coordinator's entry points."""
+    return not any(
+        "coordinator_open" in _symbols(path, "--defined-only")
+        for path in modules.compiled.values()
+    )
+
+
 def _renames(modules: Modules, kit: dict[str, bytes]) -> list[str]:
     """Hosts treat every helper function as private, even if it is not static (see
     object-rules.awk). Returns rules that rename the helpers whose names would clash."""

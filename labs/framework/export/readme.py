@@ -5,6 +5,7 @@ from pathlib import Path
 
 from labs.framework.export import authorship, diagram
 from labs.framework.export.authorship import File
+from labs.framework.export.build_rules import uses_library
 from labs.framework.export.modules import Modules, module_of
 from labs.framework.export.quorums import Quorums
 from labs.framework.export.stores import Choice, Store, Workspace
@@ -43,6 +44,14 @@ An anti-entropy protocol without flow control can delay clients during a large r
 has had a line such as `first 3` since the first start. That line makes the first three
 nodes the initial members, and any further nodes spares.
 
+"""
+NODE_BACKUPS = """Copy each node's folder in `data/` while that node is stopped.
+The other nodes can keep running. To restore a node, stop it and replace its folder. Its
+peers then send it any later writes that they have.
+"""
+CLUSTER_BACKUPS = """To back up or restore a cluster, stop all nodes and copy every
+node's folder in `data/`. Never restore a single node: it would reuse version numbers and
+lose writes.
 """
 
 
@@ -110,12 +119,15 @@ def demo(transcript: str) -> str:
     )
 
 
-def features(store: Store, quorums: Quorums) -> dict[str, str]:
+def features(store: Store, quorums: Quorums, modules: Modules) -> dict[str, str]:
     """Returns the passages that apply only to some stores."""
     warning = f"\n{textwrap.fill(quorums.warning, 100)}\n" if quorums.warning else ""
+    is_redundant = store.is_sloppy and quorums.n > 1
+    restores_nodes = is_redundant and uses_library(modules)
     return {
+        "BACKUPS": NODE_BACKUPS if restores_nodes else CLUSTER_BACKUPS,
         "WARNING": warning,
         "COMMANDS": CONFLICT_COMMANDS * store.shows_conflicts,
         "CONFLICTS": CONFLICTS * store.shows_conflicts,
-        "FAILURES": FAILURES * (store.is_sloppy and quorums.n > 1),
+        "FAILURES": FAILURES * is_redundant,
     }

@@ -83,7 +83,7 @@ def documents(
 ) -> dict[str, bytes]:
     store = choice.store
     credits, diagram = readme.credits(work, choice, modules, code_files)
-    values = readme.features(store, _quorums(store, card)) | {
+    values = readme.features(store, _quorums(store, card), modules) | {
         "PROGRAM": store.program,
         "REPLICAS": str(_quorums(store, None).n),
         "SUMMARY": textwrap.fill(store.summary, 100),
