@@ -13,14 +13,15 @@
  * - The process crashes. The store reopens in the state of the last sync.
  * - The folder is missing, locked by another process, or on a file system
  *   without locks or mmap. store_lmdb fails with a message that suggests a fix.
- * - The data file is truncated. store_lmdb either reports corruption or raises
- *   SIGBUS (see check_length).
+ * - The data file is truncated, or its free list is damaged. store_lmdb reports
+ *   corruption (see page_check.h).
  * - A page is damaged. The call that reaches it either reports corruption or
  *   crashes (see store_lmdb_is_running).
  * - A key or a value is damaged. LMDB has no checksums, so we append our own to
  *   each value (see wal_format.h), and the read reports a mismatch. */
 #define _GNU_SOURCE
 #include "store/errors.h"
+#include "store/page_check.h"
 #include "store/store.h"
 #include "store/wal_format.h"
 
@@ -467,40 +468,6 @@ static int sync_folder(const struct lmdb *lmdb)
     return fsync(lmdb->folder) == 0 || errno == EINVAL ? 0 : errno;
 }
 
-/* Detects a truncated data file before the node serves requests.
- *
- * A file that ends before its last allocated page may still be intact, because
- * LMDB does not write pages that are allocated and freed in the same
- * transaction. In that case we read the last byte of every value, which raises
- * SIGBUS if a live page is missing. Returns 0, an errno value or an LMDB
- * error. */
-static int check_length(const struct lmdb *lmdb)
-{
-    MDB_envinfo info;
-    MDB_stat tree;
-    MDB_cursor *cursor;
-    MDB_val key, value;
-    struct stat file;
-    int error;
-
-    if (fstatat(lmdb->folder, "data.mdb", &file, 0) != 0)
-        return errno;
-    mdb_env_info(lmdb->env, &info);
-    mdb_env_stat(lmdb->env, &tree);
-    if ((size_t)file.st_size / tree.ms_psize > info.me_last_pgno)
-        return 0;
-    if ((size_t)file.st_size % tree.ms_psize != 0)
-        return MDB_CORRUPTED;
-    error = mdb_cursor_open(lmdb->reader, lmdb->dbi, &cursor);
-    if (error != 0)
-        return error;
-    while ((error = mdb_cursor_get(cursor, &key, &value, MDB_NEXT)) == 0)
-        if (value.mv_size > 0)
-            (void)((volatile const uint8_t *)value.mv_data)[value.mv_size - 1];
-    mdb_cursor_close(cursor);
-    return error == MDB_NOTFOUND ? 0 : error;
-}
-
 /* Finds out whether the store has checksums. A store without a checkpoint is
  * new or in format 1, unless damage has hidden the checkpoint. In that case,
  * the other entries still have valid trailers, which must not be mistaken for
@@ -531,7 +498,7 @@ static int detect_checksums(struct lmdb *lmdb)
     return error == MDB_NOTFOUND ? 0 : error;
 }
 
-/* Opens the database and verifies its length. Returns 0, an errno value or an
+/* Checks the database's pages and opens it. Returns 0, an errno value or an
  * LMDB error. */
 static int open_environment(struct lmdb *lmdb, const char *folder,
                             size_t size_bytes)
@@ -546,6 +513,8 @@ static int open_environment(struct lmdb *lmdb, const char *folder,
         return error;
     error = mdb_env_set_mapsize(lmdb->env, size_bytes / page * page);
     if (error == 0)
+        error = page_check(lmdb->folder);
+    if (error == 0)
         error = mdb_env_open(lmdb->env, folder, MDB_NOTLS, FILE_MODE);
     /* A partly written new file would later be reported as damaged. */
     if (error != 0 && is_new)
@@ -557,8 +526,6 @@ static int open_environment(struct lmdb *lmdb, const char *folder,
         error = mdb_txn_begin(lmdb->env, NULL, MDB_RDONLY, &lmdb->reader);
     if (error == 0)
         error = mdb_dbi_open(lmdb->reader, NULL, 0, &lmdb->dbi);
-    if (error == 0)
-        error = check_length(lmdb);
     if (error == 0)
         error = detect_checksums(lmdb);
     if (error != 0)
