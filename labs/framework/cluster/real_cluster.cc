@@ -157,7 +157,8 @@ std::vector<std::string> RealCluster::State::CommandLine(node_id node,
     argv.push_back(Option("disk", At(node).disk));
     argv.push_back(setup.on_disk ? "--store=lmdb:" + StoreFolder(node).string()
                                  : "--store=memory");
-    argv.push_back(Option("store-mb", setup.store_mb));
+    if (setup.store_mb > 0)
+        argv.push_back(Option("store-mb", setup.store_mb));
     if (setup.log_mb > 0)
         argv.push_back(Option("log-mb", setup.log_mb));
     argv.push_back("--cluster=" +

@@ -42,10 +42,10 @@ struct RealSetup : ConfigValues {
     std::string program = "register";
     uint32_t nodes = 3; // node IDs start at 1
     ring_config ring = {RING_TOKENS, 8, 64, 0};
-    bool on_disk = true; // use LMDB; if false, a crash loses the store
-    uint32_t store_mb = 256;
-    uint32_t log_mb = 0; // size of the write-ahead log; 0 means the default
-    bool proxied = true; // required for network faults
+    bool on_disk = true;     // use LMDB; if false, a crash loses the store
+    uint32_t store_mb = 256; // size limit of a store; 0 means the default
+    uint32_t log_mb = 0;     // size of the write-ahead log; 0 means the default
+    bool proxied = true;     // required for network faults
     bool traced = false;
     uint32_t trace_mb = 0; // trace size limit per process; 0 means no limit
     // If true, the nodes' clocks advance only when AdvanceClock is called, so

@@ -11,7 +11,6 @@
 
 #include <csignal>
 #include <cstdio>
-#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -20,33 +19,7 @@ namespace judge
 namespace
 {
 
-constexpr uint32_t kStoreMbMin = 256, kStoreMbMax = 65536;
 constexpr uint32_t kSessionTraceMb = 4;
-
-// Returns the size limit for each node's store. LMDB maps the whole size at
-// once, which normally costs only address space. Large mappings fail under QEMU
-// or `ulimit -v`, so this function probes for a size that works. Each probe
-// maps twice the candidate size, to leave space for the node's other memory.
-uint32_t StoreSizeMb()
-{
-    FILE *const file = std::tmpfile();
-    uint32_t size_mb = kStoreMbMax;
-
-    if (file == nullptr)
-        return size_mb;
-    for (; size_mb > kStoreMbMin; size_mb /= 2) {
-        const size_t bytes = 2 * (size_t{size_mb} << 20);
-        void *const map =
-            mmap(nullptr, bytes, PROT_READ, MAP_SHARED, fileno(file), 0);
-
-        if (map != MAP_FAILED) {
-            munmap(map, bytes);
-            break;
-        }
-    }
-    std::fclose(file);
-    return size_mb;
-}
 
 int StartCluster(const LaunchOptions &options)
 {
@@ -59,7 +32,7 @@ int StartCluster(const LaunchOptions &options)
     setup.data = options.Text("data", "build/cluster");
     if (options.Number("simulated", 0, 0, 1) == 1)
         return RunPrompt(options, setup, nullptr);
-    setup.store_mb = StoreSizeMb();
+    setup.store_mb = 0;
     setup.trace_mb = kSessionTraceMb;
     if (!interactive && setup.node.empty()) {
         UseHostOf(options, setup.program);

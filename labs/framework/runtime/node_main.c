@@ -16,11 +16,14 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
 #include <sysexits.h>
 #include <unistd.h>
 #include <uv.h>
+
+enum { STORE_MB_DEFAULT = 64 << 10, STORE_MB_FALLBACK_MIN = 256 };
 
 /* This process's node, or NULL until it has been opened. */
 static struct runtime *runtime;
@@ -100,6 +103,33 @@ static bool prepare_standalone(struct node_options *options,
     return node_folder_open(folder, options, new_files);
 }
 
+/* Returns the default size limit of a store. LMDB maps the whole size at once,
+ * which costs only address space, but can fail under `ulimit -v`, Valgrind or
+ * QEMU. Each probe maps twice the size, to leave space for other memory. */
+static size_t default_store_bytes(node_id self)
+{
+    const int file = memfd_create("probe", MFD_CLOEXEC);
+    size_t mb = STORE_MB_DEFAULT;
+
+    for (; file >= 0 && mb > STORE_MB_FALLBACK_MIN; mb /= 2) {
+        const size_t bytes = 2 * (mb << 20);
+        void *const map = mmap(NULL, bytes, PROT_READ, MAP_SHARED, file, 0);
+
+        if (map != MAP_FAILED) {
+            munmap(map, bytes);
+            break;
+        }
+    }
+    if (file >= 0)
+        close(file);
+    if (mb < STORE_MB_DEFAULT)
+        log_line(self,
+                 "the store can grow to only %zu MB, because the address space "
+                 "is limited (ulimit -v, or an emulator)",
+                 mb);
+    return mb << 20;
+}
+
 static int refuse_start(struct new_files *new_files,
                         const struct node_options *options)
 {
@@ -135,6 +165,8 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
     else if (!prepare_standalone(&options, &folder, &new_files, lookup))
         return refuse_start(&new_files, &options);
     new_files_add_store(&new_files, &options);
+    if (options.store_folder != NULL && options.store_bytes == 0)
+        options.store_bytes = default_store_bytes(options.config.self);
     if (options.store_folder != NULL)
         report_damage_on_crash(&options);
     /* The number of clients depends on this limit (connection_limits.h). */

@@ -20,7 +20,6 @@
 #endif
 
 enum {
-    STORE_MB = 512,
     STORE_MB_MAX = 1 << 20,
     LOG_MB_MAX = 64,
     TOKENS = 8,
@@ -121,7 +120,9 @@ static const struct argp_option other_options[] = {
     {"store", KEY_STORE, "memory|lmdb:FOLDER", 0,
      "storage engine (default: memory)", CHILD},
     {"store-mb", KEY_STORE_MB, "MB", 0,
-     "maximum size of the store (default: 512)", NODE},
+     "maximum size of the store (default: 65536, or less if the address space "
+     "is limited)",
+     NODE},
     {"log-mb", KEY_LOG_MB, "MB", 0,
      "size of the write-ahead log; with a smaller log, a node starts faster "
      "but needs more checkpoints (default: 8)",
@@ -711,7 +712,6 @@ void options_read(struct node_options *options, int argc, char **argv)
 
     *options = (struct node_options){
         .config = {.ring = {RING_TOKENS, TOKENS, PARTITIONS, 0}, .disk = 1},
-        .store_bytes = (size_t)STORE_MB << 20,
         .log_bytes = WAL_SIZE,
         .control_fd = -1,
     };

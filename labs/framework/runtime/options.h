@@ -21,7 +21,7 @@ struct node_options {
     node_id members[MEMBERS_MAX];
     uint32_t weights[MEMBERS_MAX];
     const char *store_folder; /* NULL for an in-memory store */
-    size_t store_bytes;
+    size_t store_bytes;       /* 0 until node_main has chosen the default */
     uint32_t log_bytes;
     const char *cluster;        /* the cluster's name, or NULL if not given */
     const char *witness;        /* file name (disk_store.h), or NULL */

@@ -51,8 +51,8 @@ const char *store_error_message(int error)
                "shared with a virtual machine; choose a different folder (make "
                "cluster DATA=folder)";
     case ENOMEM:
-        return "no memory is available for the store; raise the process's "
-               "memory limit or reduce the store's size";
+        return "no memory is available for the store; raise the limit on "
+               "virtual memory (ulimit -v), or lower --store-mb";
     case MDB_INVALID:
     case MDB_VERSION_MISMATCH:
         return "the store's data.mdb is damaged, truncated or not an LMDB "

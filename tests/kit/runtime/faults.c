@@ -15,6 +15,7 @@
 #include <sys/file.h>
 #include <sys/mman.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 
@@ -33,7 +34,11 @@ static int fail(int error)
 
 void *mmap(void *at, size_t size, int access, int flags, int file, off_t start)
 {
-    if (file >= 0 && (flags & MAP_SHARED) != 0 && is_enabled("map")) {
+    struct stat status;
+
+    /* A file without a name, such as a memfd, is not on the faulty disk. */
+    if ((flags & MAP_SHARED) != 0 && is_enabled("map") &&
+        fstat(file, &status) == 0 && status.st_nlink > 0) {
         errno = EINVAL;
         return MAP_FAILED;
     }
