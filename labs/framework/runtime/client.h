@@ -42,7 +42,6 @@ struct client {
     bool input_ended;       /* the client has closed its side */
     bool quitting;          /* close once all output is written */
     bool waiting;           /* queued for the budget */
-    uint64_t waiting_since_ms;
     struct upload upload;
     struct client *prev, *next;
     struct client *waiting_prev, *waiting_next;

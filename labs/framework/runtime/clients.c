@@ -14,7 +14,9 @@
  *   and then an error, and the connection is closed.
  * - A client sends faster than it reads. See client.c.
  * - The node's budget is exhausted. Connections queue up, and take turns.
- * - A client disconnects. Its requests keep running, but their replies are
+ * - A client closes its sending side. Its complete commands still run, and the
+ *   connection is closed after the last response.
+ * - The connection fails. Its requests keep running, but their replies are
  *   discarded.
  * - The program never replies. Later responses on that connection stay queued,
  *   because there is no timeout at this level.
@@ -53,7 +55,6 @@ enum {
      * Each can hold one copy of its value per replica. */
     REQUESTS_MAX = 32,
     PUT_WEIGHT = 3, /* the cost of writing a byte, relative to reading it */
-    LONG_WAIT_MS = 500,
 };
 
 #define TOO_MANY_CLIENTS                                                       \
@@ -116,7 +117,6 @@ static void start_waiting(struct client *client)
     struct clients *clients = client->clients;
 
     client->waiting = true;
-    client->waiting_since_ms = now_ms(clients);
     DL_APPEND2(clients->waiting, client, waiting_prev, waiting_next);
     clients->setup.counts->clients_waiting++;
 }
@@ -436,8 +436,10 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
 {
     struct client *client = (struct client *)stream;
 
-    if (size == UV_EOF && client->writing.size > 0 && !client->quitting) {
-        /* We may have read ahead of commands that have yet to run. */
+    if (size == UV_EOF) {
+        /* The client may be reading, or may have exited. If no response is
+         * ever written, only a keepalive probe can tell the difference. */
+        keepalive_start(&client->tcp, CLIENT_TIMEOUT_MS);
         client->input_ended = client->has_input = true;
         set_reading(client);
     } else if (size < 0) {
@@ -563,8 +565,7 @@ void clients_expire(struct clients *clients)
     {
         if (!client->waiting)
             upload_expire(&clients->uploads, &client->upload, now_ms(clients));
-        else if (now_ms(clients) - client->waiting_since_ms >= LONG_WAIT_MS &&
-                 keepalive_is_closed(&client->tcp))
+        if (!client->reading && keepalive_has_failed(&client->tcp))
             drop(client);
     }
 }

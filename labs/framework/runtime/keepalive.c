@@ -24,9 +24,9 @@ void keepalive_start(uv_tcp_t *tcp, int timeout_ms)
     set_option(socket, IPPROTO_TCP, TCP_USER_TIMEOUT, timeout_ms);
 }
 
-bool keepalive_is_closed(const uv_tcp_t *tcp)
+bool keepalive_has_failed(const uv_tcp_t *tcp)
 {
-    struct pollfd socket = {.events = POLLRDHUP};
+    struct pollfd socket = {0}; /* errors are always reported */
 
     return uv_fileno((const uv_handle_t *)tcp, &socket.fd) == 0 &&
            poll(&socket, 1, 0) > 0;

@@ -11,8 +11,8 @@ enum { PEER_TIMEOUT_MS = 5000, CLIENT_TIMEOUT_MS = 120000 };
  * for `timeout_ms`, whether the connection is idle or has data in flight. */
 void keepalive_start(uv_tcp_t *tcp, int timeout_ms);
 
-/* Returns true if the connection has failed or was closed by the remote end.
- * libuv reports this only for a connection that is being read. */
-bool keepalive_is_closed(const uv_tcp_t *tcp);
+/* Returns true if the connection was reset or has timed out. libuv reports this
+ * only for a connection that is being read or written. */
+bool keepalive_has_failed(const uv_tcp_t *tcp);
 
 #endif
