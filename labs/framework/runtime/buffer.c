@@ -7,7 +7,7 @@
 #include <string.h>
 
 enum {
-    BUFFER_FIRST = 1024,
+    BUFFER_FIRST = 64,
     BUFFER_KEPT = 1 << 20, /* maximum capacity that a drained buffer keeps */
     BUFFER_REUSED = 4096,
 };
@@ -22,8 +22,9 @@ uint8_t *buffer_reserve(struct buffer *buffer, size_t more)
         buffer->failed = true;
         return NULL;
     }
-    while (capacity < buffer->size + more)
-        capacity *= 2;
+    /* Unused capacity can be resident too, so add only an eighth. */
+    if (capacity < buffer->size + more)
+        capacity = buffer->size + more + buffer->size / 8 + BUFFER_FIRST;
     if (capacity > buffer->capacity) {
         data = realloc(buffer->data, capacity);
         if (data == NULL) {
@@ -95,6 +96,18 @@ void buffer_consume(struct buffer *buffer, size_t size)
         memmove(buffer->data, buffer->data + size, buffer->size);
     else if (buffer->capacity > BUFFER_KEPT)
         buffer_free(buffer);
+}
+
+void buffer_shrink(struct buffer *buffer)
+{
+    const size_t capacity = buffer->size + BUFFER_REUSED;
+    uint8_t *const data =
+        capacity < buffer->capacity ? realloc(buffer->data, capacity) : NULL;
+
+    if (data == NULL)
+        return;
+    buffer->data = data;
+    buffer->capacity = capacity;
 }
 
 void buffer_reuse(struct buffer *buffer)

@@ -32,6 +32,9 @@ bool buffer_print(struct buffer *buffer, const char *format, ...)
  * unusually large buffer. */
 void buffer_consume(struct buffer *buffer, size_t size);
 
+/* Releases most of the unused capacity. This may move the data. */
+void buffer_shrink(struct buffer *buffer);
+
 /* Clears the buffer for reuse. Keeps the allocation only if it is small. */
 void buffer_reuse(struct buffer *buffer);
 

@@ -11,7 +11,9 @@
 
 /* The memory accounting that all connections share. */
 struct client_buffers {
-    size_t total; /* bytes of unsent output and of input that was read ahead */
+    size_t total; /* bytes of unsent output and of buffered input */
+    size_t added; /* bytes buffered since `total` was measured */
+    size_t added_since_trim;
     node_id self;
     struct counts *counts;
     void (*drop)(void *client); /* closes a connection, and unlinks it */
@@ -58,8 +60,8 @@ bool client_output_is_full(const struct client *client);
  * command, because its client may be blocked in a write. */
 bool client_needs_read_ahead(const struct client *client);
 
-/* Updates buffers->total. Returns the connection in `list` that has the most
- * unsent output if all of them together have too much, and otherwise NULL. */
+/* Updates buffers->total. Returns the connection in `list` that has the largest
+ * backlog if slow clients have overfilled the buffers, and otherwise NULL. */
 struct client *client_buffers_measure(struct client_buffers *buffers,
                                       struct client *list);
 

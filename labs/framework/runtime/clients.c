@@ -399,6 +399,7 @@ static void run(struct client *client, const struct command *command)
         pipeline_finish(response);
         break;
     }
+    client->buffers->added += response->bytes.capacity;
     buffer_free(&scratch);
     update_authentication(client);
 }
@@ -447,6 +448,7 @@ static void on_read(uv_stream_t *stream, ssize_t size, const uv_buf_t *buf)
     } else if (size > 0 && !client->quitting) {
         struct slice bytes = {(const uint8_t *)buf->base, (size_t)size};
 
+        client->buffers->added += bytes.size;
         if (is_guest(client))
             client->guest_bytes += bytes.size;
         if (command_reader_feed(client->reader, bytes) != DYN_OK) {
@@ -499,7 +501,7 @@ static void process_commands(struct client *client, size_t quantum)
                 client->quitting = true;
             else if (client->guest_bytes == GUEST_BYTES_MAX)
                 reject_malformed(client, NOAUTH_ERROR, "Send AUTH first.");
-            else if (command_reader_buffered(client->reader) >= READ_SIZE)
+            else if (command_reader_buffered(client->reader) >= READ_SIZE / 2)
                 upload_begin(&clients->uploads, &client->upload,
                              now_ms(clients));
         } else if (pipeline_blocks(&client->pipeline, command) ||
@@ -624,6 +626,7 @@ bool clients_reply(struct clients *clients, request_id id,
         *call = response->call;
         count(clients, response->kind, response->submitted_us, reply);
         pipeline_reply(response, reply);
+        clients->buffers.added += response->bytes.capacity;
     } else if (set != NULL) {
         *call = set->call;
         count(clients, set->has_context ? REQUEST_PUT : REQUEST_GET,

@@ -9,27 +9,11 @@
 
 enum { DONE_BYTES_MAX = 64 << 20 }; /* bytes queued behind earlier responses */
 
-/* Takes a response from the free list and resets it, keeping its buffers.
- * Returns NULL if the list is empty. */
-static struct pending_response *take_spare(struct pipeline *pipeline)
-{
-    struct pending_response *response = pipeline->spare;
-
-    if (response == NULL)
-        return NULL;
-    pipeline->spare = response->next;
-    *response = (struct pending_response){.bytes = response->bytes,
-                                          .key = response->key};
-    return response;
-}
-
 struct pending_response *pipeline_add(struct pipeline *pipeline,
                                       size_t command_size)
 {
-    struct pending_response *response = take_spare(pipeline);
+    struct pending_response *response = calloc(1, sizeof *response);
 
-    if (response == NULL)
-        response = calloc(1, sizeof *response);
     if (response == NULL)
         return NULL;
     assert((pipeline->responses == NULL) == (pipeline->last == NULL));
@@ -95,17 +79,9 @@ static void pop_first(struct pipeline *pipeline)
     pipeline->responses = first->next;
     if (pipeline->responses == NULL)
         pipeline->last = NULL;
-    buffer_reuse(&first->bytes);
-    buffer_reuse(&first->key);
-    first->next = pipeline->spare;
-    pipeline->spare = first;
-}
-
-static void free_response(struct pending_response *response)
-{
-    buffer_free(&response->bytes);
-    buffer_free(&response->key);
-    free(response);
+    buffer_free(&first->bytes);
+    buffer_free(&first->key);
+    free(first);
 }
 
 void pipeline_reply(struct pending_response *response,
@@ -144,15 +120,9 @@ bool pipeline_drain(struct pipeline *pipeline, struct buffer *queue, size_t max)
 
 void pipeline_close(struct pipeline *pipeline)
 {
-    struct pending_response *next;
-
     while (pipeline->responses != NULL)
         pop_first(pipeline);
     assert(pipeline->in_flight == 0 && pipeline->done_bytes == 0);
-    for (; pipeline->spare != NULL; pipeline->spare = next) {
-        next = pipeline->spare->next;
-        free_response(pipeline->spare);
-    }
 }
 
 bool pipeline_blocks(const struct pipeline *pipeline,

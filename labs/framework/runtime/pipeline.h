@@ -34,7 +34,6 @@ struct pending_response {
 /* A zero-initialized pipeline is empty. */
 struct pipeline {
     struct pending_response *responses, *last; /* in command order */
-    struct pending_response *spare;            /* free list */
     size_t in_flight;
     size_t done_count, done_bytes; /* the completed responses */
     /* The total size of the commands whose responses are incomplete. */

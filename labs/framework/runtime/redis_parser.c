@@ -73,19 +73,19 @@ void command_reader_close(struct command_reader *reader)
     free(reader);
 }
 
-/* Discards the parsed input once it is a quarter of the buffer. Doing so every
+/* Discards the parsed input once it is a sixteenth of the buffer. Doing so every
  * time would take quadratic time for a long pipeline. */
 static void compact(struct command_reader *reader)
 {
-    if (reader->consumed == 0 || reader->consumed < reader->input.size / 4)
+    if (reader->consumed == 0 || reader->consumed < reader->input.size / 16)
         return;
     buffer_consume(&reader->input, reader->consumed);
+    buffer_shrink(&reader->input);
     reader->consumed = 0;
 }
 
 int command_reader_feed(struct command_reader *reader, struct slice bytes)
 {
-    compact(reader);
     return buffer_add(&reader->input, bytes.data, bytes.size) ? DYN_OK
                                                               : DYN_ENOMEM;
 }
@@ -367,8 +367,7 @@ int command_reader_next(struct command_reader *reader, struct command **command,
         *why = "out of memory while reading the command";
         return DYN_ENOMEM;
     }
-    if (progress == PARSE_NEED_INPUT)
-        compact(reader);
+    compact(reader);
     if (progress == PARSE_DONE) {
         *command = reader->command;
         reader->command = NULL;

@@ -19,6 +19,7 @@ int write_out(struct buffer *queue, struct buffer *writing, uv_stream_t *stream,
         buffer_consume(queue, (size_t)taken);
     if (queue->size == 0)
         return 0;
+    buffer_shrink(queue);
     *writing = *queue;
     *queue = spare;
     bytes = uv_buf_init((char *)writing->data, (unsigned)writing->size);

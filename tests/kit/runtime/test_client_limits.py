@@ -2,6 +2,8 @@
 
 import re
 import socket
+import time
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 import pytest
@@ -57,6 +59,35 @@ def test_a_pipeline_that_cannot_fit_is_closed() -> None:
         assert client.info()["clients_evicted"] == 1
         assert "fewer commands per pipeline" in node.stderr.readline()
         assert peak_mb(node.pid) < 200
+
+
+@pytest.mark.parametrize(
+    "count, commands",
+    [(40, echo(LARGE)), (300, b"GET large\r\n" * 10_000)],
+    ids=["large commands", "large replies"],
+)
+def test_clients_that_never_read_share_one_limit(count: int, commands: bytes) -> None:
+    with single_node() as (node, _, client), ExitStack() as stack:
+        client.set("large", LARGE)
+        unsent: dict[socket.socket, bytes | memoryview] = {}
+        for _ in range(count):
+            connection = stack.enter_context(socket.socket())
+            # With small segments, the kernel buffers fewer of the replies.
+            connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 1400)
+            connection.connect(("127.0.0.1", client.get_connection_kwargs()["port"]))
+            connection.setblocking(False)
+            unsent[connection] = b""
+
+        # A slow machine may not fill the buffers in time, but then the test passes.
+        deadline = time.monotonic() + 1
+        while time.monotonic() < deadline:
+            for connection in unsent:
+                with suppress(BlockingIOError, ConnectionError):
+                    data = unsent[connection] or memoryview(commands)
+                    unsent[connection] = data[connection.send(data) :]
+            client.ping()
+        assert client.get("large") == LARGE
+        assert peak_mb(node.pid) < 220
 
 
 def test_commands_that_were_read_ahead_survive_the_end_of_input() -> None:
