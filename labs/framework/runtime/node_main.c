@@ -12,6 +12,7 @@
 #include "runtime/turn.h"
 #include "runtime/utf8.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -130,6 +131,15 @@ static size_t default_store_bytes(node_id self)
     return mb << 20;
 }
 
+/* Opens /dev/null in place of any closed standard stream. Otherwise another file
+ * would receive the log, and libuv would abort when it closes that descriptor. */
+static void open_standard_streams(void)
+{
+    for (int fd = 0; fd <= STDERR_FILENO; fd++)
+        if (fcntl(fd, F_GETFD) < 0)
+            (void)open("/dev/null", O_RDWR); /* returns fd, the lowest unused */
+}
+
 static int refuse_start(struct new_files *new_files,
                         const struct node_options *options)
 {
@@ -156,6 +166,7 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
     handle_version_option(argc, argv);
     signal(SIGPIPE, SIG_IGN);
     signal(SIGXFSZ, SIG_IGN); /* report EFBIG instead */
+    open_standard_streams();
     options_read(&options, argc, argv);
     options.code = code;
     /* A node with a parent exits when the parent does, even if this process is
@@ -176,7 +187,9 @@ int node_main_linked(int argc, char **argv, program_lookup *lookup,
     }
     rv = uv_loop_init(&loop);
     if (rv != 0) {
-        fprintf(stderr, "dynamo-node: cannot create the event loop: %s\n",
+        fprintf(stderr,
+                "dynamo-node: cannot create the event loop: %s; raise the "
+                "limit on open files (ulimit -n)\n",
                 uv_strerror(rv));
         return refuse_start(&new_files, &options);
     }

@@ -37,9 +37,16 @@ const char *store_error_message(int error)
         return "the store's folder is not writable; change its owner or "
                "permissions";
     case ENOSPC:
-    case EDQUOT:
         return "the disk that holds the store's folder is full; free up some "
                "space";
+    case EDQUOT:
+        return "this user's disk quota is used up; free up some space, or "
+               "raise the quota";
+    case EMFILE:
+        return "the limit on open files is too low; raise it (ulimit -n)";
+    case ENFILE:
+        return "this machine has too many open files; stop other programs, or "
+               "raise the limit (sysctl fs.file-max)";
     case EFBIG:
         return "a file of the store has reached the file size limit; raise the "
                "limit (ulimit -f)";
@@ -81,7 +88,7 @@ const char *store_error_message(int error)
         return store_error_is_damage(error)
                    ? "the store's data.mdb is damaged"
                    : "the store's files could not be read or written; check "
-                     "the disk that holds them";
+                     "the disk that holds them, and any quota on it";
     }
 }
 

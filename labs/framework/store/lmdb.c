@@ -33,6 +33,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
@@ -61,12 +62,18 @@ static volatile sig_atomic_t running;
 
 /* ---- Errors ---- */
 
-/* LMDB reports a partial write as EIO, even if the cause is a full disk.
- * Returns ENOSPC in that case, and otherwise `error`. */
+/* LMDB reports a partial write as EIO, even if the cause is the file size limit
+ * or a full disk. Returns EFBIG or ENOSPC in those cases, and otherwise `error`. */
 static int root_cause(const struct lmdb *lmdb, int error)
 {
     struct statvfs disk;
+    struct rlimit limit;
+    struct stat file;
 
+    if (error == EIO && getrlimit(RLIMIT_FSIZE, &limit) == 0 &&
+        fstatat(lmdb->folder, "data.mdb", &file, 0) == 0 &&
+        (rlim_t)file.st_size >= limit.rlim_cur)
+        return EFBIG;
     if (error == EIO && fstatvfs(lmdb->folder, &disk) == 0 &&
         disk.f_bavail * disk.f_frsize < NEARLY_FULL_BYTES)
         return ENOSPC;

@@ -1,18 +1,22 @@
-"""Tests a node's start under resource limits, and the default size of its store."""
+"""Tests a node under resource limits, and the default size of its store."""
 
 import mmap
 import re
 import resource
 import subprocess
+from contextlib import suppress
 from pathlib import Path
 
 import pytest
+import redis
 
 from tests.kit.real_store import NODE
+from tests.kit.runtime import standalone_cluster
 from tests.kit.runtime.redis_clients import single_node
-from tests.support import TIMEOUT_S
+from tests.support import TIMEOUT_S, wait_until
 
 MB = 1 << 20
+cluster = standalone_cluster.cluster  # a fixture
 
 
 def limit(kind: int, value: int):
@@ -66,3 +70,35 @@ def test_the_default_size_fits_the_address_space(tmp_path):
 def test_an_explicit_size_is_never_lowered(tmp_path):
     message = refusal(tmp_path, resource.RLIMIT_AS, 3000 * MB, "--store-mb=4096")
     assert "(ulimit -v), or lower --store-mb" in message
+
+
+# ---- Other limits ----
+
+
+@pytest.mark.parametrize("files", [7, 12, 16])
+def test_the_limit_on_open_files_is_named(files, tmp_path):
+    assert "(ulimit -n)" in refusal(tmp_path, resource.RLIMIT_NOFILE, files)
+
+
+def test_the_file_size_limit_is_named(tmp_path):
+    """LMDB reports a write that crosses the limit as EIO."""
+    limited = limit(resource.RLIMIT_FSIZE, 2 * MB + 1000)
+    with single_node(*store_flags(tmp_path), preexec_fn=limited) as (node, _, client):
+        with pytest.raises(redis.ConnectionError):
+            for number in range(100):
+                client.set(number, b"v" * 300_000)
+        assert node.wait(TIMEOUT_S) == 70
+        assert "(ulimit -f)" in node.stderr.read()
+
+
+def test_a_node_without_standard_streams_shuts_down_cleanly(cluster):
+    command = ["sh", "-c", 'exec "$0" "$@" <&- >&- 2>&-', NODE]
+    node = cluster.start("a", command=command, wait=False)
+
+    def is_ready() -> bool:
+        with suppress(redis.ConnectionError):
+            return cluster.client("a").ping()
+        return False
+
+    wait_until(is_ready)
+    node.stop()
