@@ -50,8 +50,8 @@ The other nodes can keep running. To restore a node, stop it and replace its fol
 peers then send it any later writes that they have.
 """
 CLUSTER_BACKUPS = """To back up or restore a cluster, stop all nodes and copy every
-node's folder in `data/`. Never restore a single node: it would reuse version numbers and
-lose writes.
+node's folder in `data/`. Never restore a single node: it would reuse version numbers
+and lose writes.
 """
 
 

@@ -131,8 +131,8 @@ static size_t default_store_bytes(node_id self)
     return mb << 20;
 }
 
-/* Opens /dev/null in place of any closed standard stream. Otherwise another file
- * would receive the log, and libuv would abort when it closes that descriptor. */
+/* Opens /dev/null in place of any closed standard stream. Otherwise another
+ * file would receive the log, and libuv would abort when it closes it. */
 static void open_standard_streams(void)
 {
     for (int fd = 0; fd <= STDERR_FILENO; fd++)

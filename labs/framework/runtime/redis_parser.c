@@ -73,8 +73,8 @@ void command_reader_close(struct command_reader *reader)
     free(reader);
 }
 
-/* Discards the parsed input once it is a sixteenth of the buffer. Doing so every
- * time would take quadratic time for a long pipeline. */
+/* Discards the parsed input once it is a sixteenth of the buffer. Doing so
+ * every time would take quadratic time for a long pipeline. */
 static void compact(struct command_reader *reader)
 {
     if (reader->consumed == 0 || reader->consumed < reader->input.size / 16)

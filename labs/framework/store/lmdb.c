@@ -63,7 +63,7 @@ static volatile sig_atomic_t running;
 /* ---- Errors ---- */
 
 /* LMDB reports a partial write as EIO, even if the cause is the file size limit
- * or a full disk. Returns EFBIG or ENOSPC in those cases, and otherwise `error`. */
+ * or a full disk. Returns EFBIG or ENOSPC in those cases, or else `error`. */
 static int root_cause(const struct lmdb *lmdb, int error)
 {
     struct statvfs disk;

@@ -1,4 +1,4 @@
-"""Tests standalone "dynamo" nodes, which keep running on an old copy of their folder."""
+"""Tests standalone "dynamo" nodes, which keep running on an old copy of their data."""
 
 import os
 import shutil
@@ -64,6 +64,7 @@ def test_copies_from_different_times_keep_all_their_keys(nodes: Nodes) -> None:
         nodes.stop(name)
         nodes.back_up(name)
         nodes.up(name)
+    nodes.client("c").set("later", "rolled back")
     nodes.stop("abc")
     for name in "abc":
         nodes.restore(name)
