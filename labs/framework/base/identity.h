@@ -15,8 +15,8 @@ struct identity {
     bool is_new; /* false if the store has the actor ID's latest generation */
 };
 
-/* Switches an open node to `identity`. Call this like a handler. After an
- * error, the node can only be closed. */
+/* Switches an open node to `identity`. Like a handler, this records its effects
+ * in `env`. After an error, the node can only be closed. */
 [[gnu::weak]] int lab4_set_identity(struct node *node, struct env *env,
                                     const struct identity *identity);
 

@@ -99,8 +99,8 @@ void client_evict(struct client *client)
     client->buffers->drop(client);
 }
 
-/* Returns the memory that is held because the client is slow. Other input is
- * waiting for the node, which is no reason to evict its client. */
+/* Returns the memory that is held because the client is slow. This excludes
+ * input that is merely waiting for the node to process it. */
 static size_t backlog_bytes(const struct client *client)
 {
     return client->writing.size > 0 || client->upload.state == UPLOAD_EXPIRED

@@ -217,9 +217,10 @@ static bool check_disk(struct handshake *handshake, node_id node,
                   options->file.nodes[node - 1].name, fix);
 }
 
-/* A node with the wrong folder must not go on serving clients. It would return
- * missing keys, and acknowledge writes that its peers later discard. With
- * incarnations, any folder is safe to use, so only an unused one is refused. */
+/* A node with the wrong folder must not go on serving clients. It would report
+ * existing keys as missing, and acknowledge writes that its peers later
+ * discard. With incarnations, any copy is safe, so only a new, empty folder is
+ * refused. */
 static bool check_own_disk(struct handshake *handshake)
 {
     struct node_folder *const folder = handshake->folder;
@@ -241,8 +242,8 @@ static bool check_own_disk(struct handshake *handshake)
     disk.number = known.number + 1;
     (void)node_folder_save_disk(folder, self, disk);
     return refuse(handshake,
-                  "it knows a different disk of this node; this node keeps its "
-                  "data, and reconnects as disk %u",
+                  "it has a different disk on record for this node, which "
+                  "keeps its data and reconnects as disk %u",
                   disk.number);
 }
 

@@ -1,11 +1,13 @@
 /* incarnation.h: makes an old copy of a "dynamo" node's folder harmless.
  *
- * An old copy does damage only by reusing identifiers. Peers discard a version
- * whose dot they know, and acknowledge a forwarded put whose operation number
- * they know without executing it. An *incarnation* is one history of the store,
- * with its own actor IDs and operation numbers. A node continues an incarnation
- * only if it can prove that its store has every write of that history.
- * Otherwise it begins a new one, and is merely a stale replica.
+ * An old copy does damage only by reusing identifiers. If a peer has seen a
+ * version's dot, it discards the version. If it has seen a forwarded put's
+ * operation number, it acknowledges the put without executing it.
+ *
+ * An *incarnation* is one history of the store, with its own actor IDs and
+ * operation numbers. A node continues an incarnation only if it can prove that
+ * its store has every write of that history. Otherwise it begins a new one, and
+ * is merely a stale replica.
  *
  * The proof is a file in /dev/shm with the position (positions.h) of the last
  * sync. It survives a kill, but no backup or disk snapshot includes it. Losing
@@ -18,8 +20,8 @@
  * They start at the incarnation's first position, and grow more slowly than its
  * positions. A peer therefore knows a position that exceeds all numbers that it
  * has received from this node, and reports it in the handshake. If that
- * position is from another history and has not been skipped, the node begins
- * another incarnation above it.
+ * position is from another history, and the node has not skipped past it yet,
+ * the node begins another incarnation at a higher position.
  *
  * A restored node has also forgotten which forwarded puts it has executed. If
  * their senders are still retrying, such puts may create a second sibling. */

@@ -24,8 +24,8 @@
 
 enum {
     RUNS_MAX = 1024, /* earlier runs that a node remembers */
-    /* Each sync adds this to the counter. It is far more than the operations
-     * that a node starts between two syncs (incarnation.h). */
+    /* Each sync adds this to the counter. It far exceeds the number of
+     * operations that a node starts between two syncs (incarnation.h). */
     POSITION_STEP = 1 << 20,
 };
 

@@ -5,8 +5,8 @@
 #define STORE_PAGE_CHECK_H
 
 /* Checks data.mdb in the open directory `folder`, while no process writes to
- * it. Returns 0, an errno value, or MDB_CORRUPTED, also for a truncated file.
- * Skips a file that is missing or not in the format of LMDB 0.9. */
+ * it. Returns 0, an errno value, or MDB_CORRUPTED if the file is damaged or
+ * truncated. Skips a file that is missing or not in the format of LMDB 0.9. */
 int page_check(int folder);
 
 #endif

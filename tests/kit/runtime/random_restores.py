@@ -42,7 +42,7 @@ class Restores:
         self.cluster.write(node, KEYS)
 
     def merge_siblings(self, seed: float, is_done: threading.Event) -> None:
-        """Runs beside the faults, so that they also hit puts that are in flight."""
+        """Runs in its own thread, so that faults also hit puts that are in flight."""
         choose = random.Random(seed)
         while not is_done.wait(0.02):
             node, key = choose.choice(self.cluster.ids), choose.choice(KEYS)

@@ -56,7 +56,7 @@ def test_all_replies_arrive(commands, expected, cluster):
 
 
 def test_a_command_that_waits_for_the_budget_is_not_dropped(cluster):
-    """Node a has no quorum, so each group of 32 gets holds the budget for 250 ms."""
+    """Without a quorum, each batch of 32 requests ties up the budget for 250 ms."""
     start(cluster, "a")
     gets = b"GET key\r\n" * 32
     connections = [send_and_close(cluster.ports["a"], gets) for _ in range(16)]

@@ -1,4 +1,4 @@
-"""Tests standalone nodes that must refuse an old copy of their folder, or a new one."""
+"""Tests standalone nodes that must refuse an outdated or empty data folder."""
 
 import shutil
 import signal

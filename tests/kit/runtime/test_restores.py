@@ -167,7 +167,7 @@ def test_a_copy_of_a_replaced_disk_keeps_its_data(
 
 
 def test_the_folders_of_version_3_are_upgraded_and_restored(nodes: Nodes) -> None:
-    """In the archive, version 3.0.0 has stopped after one put through each node."""
+    """The archive is from a 3.0.0 cluster in which each node had handled one put."""
     with tarfile.open(Path(__file__).parent / "released/folders.tar.gz") as archive:
         archive.extractall(nodes.folder / "backup")
     for name in "abc":

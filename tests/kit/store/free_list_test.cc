@@ -79,7 +79,8 @@ class FreeList : public testing::Test
         ASSERT_EQ(mdb_txn_commit(txn), 0);
     }
 
-    // Converts an address in LMDB's map, using the number that starts its page.
+    // Converts an address in LMDB's map to a file offset, using the page number
+    // in the page's header.
     static size_t OffsetOf(const void *address, size_t page_size)
     {
         const size_t in_page = reinterpret_cast<uintptr_t>(address) % page_size;
@@ -126,7 +127,7 @@ class FreeList : public testing::Test
 TEST_F(FreeList, RefusesFlippedKeysCountsAndPageNumbers)
 {
     EXPECT_EQ(OpenWithFlip(0, 0), DYN_OK);
-    // A lower first key changes nothing, so the first record is skipped.
+    // Skip the first record, because lowering its key keeps the keys in order.
     for (size_t i = 1; i < records_.size(); i++) {
         const auto [key, value, count] = records_[i];
         const size_t mask = size_t{1} << (i % 13 == 12 ? 40 : i % 13);
