@@ -356,8 +356,11 @@ def test_clients_that_never_read_are_evicted():
     with single_node() as (_, _, client):
         client.set("key", "v" * 2**20)
         address = ("127.0.0.1", client.connection_pool.connection_kwargs["port"])
-        slow = [socket.create_connection(address) for _ in range(50)]
+        slow = [socket.socket() for _ in range(200)]
         for connection in slow:
+            # With large segments, the kernel would buffer megabytes per connection.
+            connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_MAXSEG, 1400)
+            connection.connect(address)
             connection.sendall(b"GET key\r\n" * 100)
         wait_until(lambda: client.info()["clients_evicted"] > 0)
         assert len(client.get("key")) == 2**20
