@@ -100,7 +100,7 @@ void ExpectOutvoted(Trial &t, const Copy &lie, const Copy &missed,
     Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
     setup.nodes++;
     SingleNode node(t, NonReplicaOf(setup));
-    ScriptedReplicas replicas;
+    Replicas replicas;
     std::map<node_id, size_t> order;
 
     for (const bool is_put : {false, true}) {

@@ -194,7 +194,7 @@ void ExpectGetSeesAgreement(Trial &t, uint64_t counter, bool liar_is_silent)
     const uint64_t agreed_ms = 2 * setup.retry_ms;
     SingleNode node(t, NonReplicaOf(setup));
     ScriptedOperation get(&node, /*is_put=*/false);
-    ScriptedReplicas replicas;
+    Replicas replicas;
     std::optional<OwnedMessage> query; // the latest that the liar received
 
     for (size_t i = 1; i < owners.size(); i++)
@@ -239,7 +239,7 @@ void ExpectPutsIgnoreForgeries(Trial &t, Setup setup)
     constexpr uint64_t kForged = UINT64_MAX - 9;
     setup.nodes++;
     SingleNode node(t, NonReplicaOf(setup));
-    ScriptedReplicas replicas;
+    Replicas replicas;
     std::set<node_id> liars;
 
     for (const node_id id : IdsOf(ReplicasOf(setup, "x")))

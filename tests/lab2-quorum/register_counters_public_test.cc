@@ -42,8 +42,8 @@ GRADED_TEST(Replica, OrdersLargeCounters,
 // Gives `copy` to the replica `holder`, and runs a get that reaches only that
 // replica and `other`. The get must return the copy, and write it back.
 void ExpectGetWritesBack(Trial &t, SingleNode *node, const Setup &setup,
-                         ScriptedReplicas *replicas, node_id holder,
-                         node_id other, const Copy &copy)
+                         Replicas *replicas, node_id holder, node_id other,
+                         const Copy &copy)
 {
     const std::string versions =
         Format("{} had version {}, and {} had version {}", NodeName(holder),
@@ -80,7 +80,7 @@ GRADED_TEST(Register, GetWritesBackLargeCounters,
     for (const auto &[low, high] : BoundaryVersions(first, second))
         for (const size_t holder : {0, 1}) {
             SingleNode node(t, NonReplicaOf(setup));
-            ScriptedReplicas replicas;
+            Replicas replicas;
 
             for (const Copy &copy : {Copy{low, "old"}, Copy{high, "new"}})
                 ExpectGetWritesBack(t, &node, setup, &replicas, ids[holder],
@@ -95,7 +95,7 @@ GRADED_TEST(Register, NeverReusesVersionsWithLargeCounters,
             "however large their counters are.")
 {
     Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
-    setup.give_up_ms = setup.retry_ms;
+    setup.give_up_ms = static_cast<uint32_t>(BudgetMs(setup)) + 10;
     const std::vector<node_id> ids = IdsOf(ReplicasOf(setup, "x"));
     const auto [first, second] = std::minmax(ids[0], ids[1]);
 

@@ -84,8 +84,8 @@ GRADED_TEST(Replica, KeepsManyKeysApart,
 // Runs an operation on node 1 of three replicas, while only node 2 is
 // reachable. Checks that node 2 then holds `value`.
 void ExpectStoredOnPeer(Trial &t, SingleNode *node, const Setup &setup,
-                        ScriptedReplicas *replicas, bool is_put,
-                        const std::string &key, const std::string &value)
+                        Replicas *replicas, bool is_put, const std::string &key,
+                        const std::string &value)
 {
     constexpr node_id kPeer = 2;
     ScriptedOperation op(node, is_put, value, key);
@@ -103,7 +103,7 @@ void ExpectStoredOnPeer(Trial &t, SingleNode *node, const Setup &setup,
     if (!is_put)
         op.ExpectLatest(t, value, "The node holds that value itself");
     t.Guards(Harm::Unsafe);
-    t.Expect(replicas->CopyOf(kPeer).value == value,
+    t.Expect(replicas->CopyOf(kPeer, key).value == value,
              is_put ? "a put succeeds only after W distinct replicas have "
                       "acknowledged its version"
                     : "a get returns a value only after N - R + 1 replicas are "
@@ -132,14 +132,14 @@ GRADED_TEST(Register, GetWritesBackEachOfManyKeys,
     // After two puts, these keys have higher versions than the unfinished puts,
     // even if the node keeps a separate counter for each key.
     for (size_t i = 0; i < kManyKeys / 10; i++) {
-        ScriptedReplicas replicas;
+        Replicas replicas;
 
         for (const char *value : {"first", "second"})
             ExpectStoredOnPeer(t, &node, setup, &replicas, /*is_put=*/true,
                                Format("written{}", i), value);
     }
     for (const auto &[key, copy] : unfinished) {
-        ScriptedReplicas replicas;
+        Replicas replicas;
 
         ExpectStoredOnPeer(t, &node, setup, &replicas, /*is_put=*/false, key,
                            copy.value);

@@ -21,7 +21,7 @@ void DelayRepliesToGet(SingleNode *node, std::vector<OwnedMessage> *late)
 
 // Runs a get after another node has replaced "old" with "new". The get first
 // receives the `late` replies. `history` describes them for the report.
-void ExpectGetIgnores(Trial &t, SingleNode *node,
+void ExpectGetIgnores(Trial &t, SingleNode *node, const Setup &setup,
                       const std::vector<OwnedMessage> &late,
                       const std::string &history)
 {
@@ -38,7 +38,7 @@ void ExpectGetIgnores(Trial &t, SingleNode *node,
             get.Deliver(to, ReplyTo(request, {{2, to}, "new"}));
     };
 
-    get.Drain(script);
+    get.Run(BudgetMs(setup), script);
     get.ExpectResult(t, DYN_OK,
                      "a get that reaches its replica succeeds, even after " +
                          history);
@@ -63,7 +63,7 @@ GRADED_TEST(Register, IgnoresLateRepliesAfterManyTimeouts,
         DelayRepliesToGet(&node, &late);
         (void)node.Wait(setup.give_up_ms + 2 * setup.retry_ms);
     }
-    ExpectGetIgnores(t, &node, late, Count(kGets, "timeout"));
+    ExpectGetIgnores(t, &node, setup, late, Count(kGets, "timeout"));
     node.Close();
 }
 
@@ -92,7 +92,7 @@ GRADED_TEST(Register, NeverReusesNumbersAfterManyRestarts,
         used.push_back(stamp);
         Restart(&node);
     }
-    ExpectGetIgnores(t, &node, late, Count(kRestarts, "restart"));
+    ExpectGetIgnores(t, &node, setup, late, Count(kRestarts, "restart"));
     node.Close();
 }
 
@@ -106,7 +106,7 @@ void RunWithRepliesToRetries(Trial &t, bool is_put, message_kind delayed)
     const node_id p = ids[0], q = ids[1], r = ids[2];
     const uint64_t delay_ms = BudgetMs(setup);
     SingleNode node(t, NonReplicaOf(setup));
-    ScriptedReplicas replicas;
+    Replicas replicas;
     std::vector<OwnedMessage> late;
 
     for (const node_id id : ids)

@@ -32,7 +32,7 @@ void ExpectWaitsForLastMember(Trial &t, const std::vector<node_id> &members,
     const Copy newest = {{5, members.back()}, "new"};
     SingleNode node(t, config);
     ScriptedOperation op(&node, phase.is_put);
-    ScriptedReplicas replicas;
+    Replicas replicas;
     bool is_healed = false;
     const auto script = [&](node_id to, const OwnedMessage &request) {
         replicas.Store(to, to == last ? newest : old);

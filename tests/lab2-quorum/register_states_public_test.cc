@@ -136,7 +136,7 @@ class ScheduledGet
     SingleNode &node_;
     uint64_t timeout_ms_;
     std::vector<node_id> ids_;
-    ScriptedReplicas replicas_;
+    Replicas replicas_;
     SentMessages pending_;
     std::string story_;
 };

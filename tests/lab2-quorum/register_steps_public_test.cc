@@ -32,7 +32,7 @@ void RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
     const std::vector<node_id> ids = IdsOf(ReplicasOf(setup, "x"));
     const std::set<node_id> reachable(ids.begin(), ids.begin() + setup.r);
     ScriptedOperation op(node, is_put);
-    ScriptedReplicas replicas;
+    Replicas replicas;
 
     for (const node_id id : ids)
         replicas.Store(id, id == ids[holder] ? special : common);
@@ -70,7 +70,7 @@ void ExpectWaitsFor(Trial &t, const Setup &setup, const Phase &phase,
         at_replica ? NodeOf(setup, IdOf(owners[0])) : NonReplicaOf(setup);
     SingleNode node(t, config);
     ScriptedOperation op(&node, phase.is_put);
-    ScriptedReplicas replicas;
+    Replicas replicas;
     std::set<node_id> voters;
     std::optional<OwnedMessage> vote;
 
@@ -207,7 +207,7 @@ void ExpectRetries(Trial &t, const Phase &lost)
     const uint64_t outage_ms = 2 * setup.retry_ms + kSlackMs;
     SingleNode node(t, NonReplicaOf(setup));
     ScriptedOperation op(&node, lost.is_put);
-    ScriptedReplicas replicas;
+    Replicas replicas;
     std::set<std::string> versions;
 
     op.Run(BudgetMs(setup, outage_ms), [&](node_id to,

@@ -15,7 +15,7 @@ version ExpectPutSupersedes(Trial &t, SingleNode *node, const Copy &held,
                             const std::string &value, uint64_t timeout_ms)
 {
     ScriptedOperation put(node, /*is_put=*/true, value);
-    ScriptedReplicas replicas;
+    Replicas replicas;
 
     put.Run(timeout_ms, [&](node_id to, const OwnedMessage &request) {
         replicas.Store(to, held);

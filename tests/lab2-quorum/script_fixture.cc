@@ -35,20 +35,6 @@ OwnedMessage ReplyTo(const OwnedMessage &request, const Copy &copy)
     return reply;
 }
 
-void ScriptedReplicas::Store(node_id replica, const Copy &copy)
-{
-    if (IsHigher(copy.stamp, copies_[replica].stamp))
-        copies_[replica] = copy;
-}
-
-OwnedMessage ScriptedReplicas::Reply(node_id replica,
-                                     const OwnedMessage &request)
-{
-    if (request.kind == MESSAGE_STORE)
-        Store(replica, {request.version, request.value});
-    return ReplyTo(request, copies_[replica]);
-}
-
 bool IsRegisterRequest(const OwnedMessage &message, const std::string &key)
 {
     return message.key == key &&
@@ -168,9 +154,9 @@ version RunScriptedPut(Trial &t, SingleNode *node, const Setup &setup,
                        const Copy &held, bool is_lost)
 {
     ScriptedOperation put(node, /*is_put=*/true, value, key);
-    ScriptedReplicas replicas;
+    Replicas replicas;
     const auto script = [&](node_id to, const OwnedMessage &request) {
-        replicas.Store(to, held);
+        replicas.Store(to, held, key);
         if (!is_lost || request.kind != MESSAGE_STORE)
             put.Deliver(to, replicas.Reply(to, request));
         put.ExpectVersionAbove(t, held.stamp);

@@ -2,10 +2,11 @@
 //
 // register.h leaves most of a coordinator's messages to the implementation. A
 // script therefore recognizes a request by its phase, and replies through
-// ScriptedReplicas, which handles every kind of request.
+// Replicas (peers.h), which handles every kind of request.
 #pragma once
 
 #include "lab2-quorum/register_fixture.h"
+#include "simulator/peers.h"
 
 #include <map>
 #include <optional>
@@ -14,34 +15,11 @@
 namespace judge
 {
 
-// The version and value that a replica holds for a key.
-struct Copy {
-    version stamp = {};
-    std::string value = {};
-};
-
 bool IsSame(version a, version b);
 std::string VersionText(version stamp);
 
 // Returns the reply of a replica that holds `copy`, without storing anything.
 OwnedMessage ReplyTo(const OwnedMessage &request, const Copy &copy = {});
-
-// Correct replicas of one key, which initially hold nothing.
-class ScriptedReplicas
-{
-  public:
-    // Gives a replica this copy, unless it already holds a higher version.
-    void Store(node_id replica, const Copy &copy);
-    // Executes a request at a replica, and returns the reply.
-    OwnedMessage Reply(node_id replica, const OwnedMessage &request);
-    const Copy &CopyOf(node_id replica)
-    {
-        return copies_[replica];
-    }
-
-  private:
-    std::map<node_id, Copy> copies_;
-};
 
 // Returns whether a replica would reply to this message about `key`.
 bool IsRegisterRequest(const OwnedMessage &message,
@@ -85,7 +63,7 @@ class ScriptedOperation
 
     void Deliver(node_id from, const OwnedMessage &message);
     // Runs until the client gets a reply or no request is in flight. No time
-    // passes, so the node does not retry.
+    // passes, so the node does not retry. Call Run before requiring a reply.
     void Drain(const Script &script);
     // Runs until the client gets a reply or the operation is `until_ms` old.
     // `each_step` is called every few milliseconds.

@@ -15,14 +15,11 @@ namespace
 
 constexpr int kGetsPerBurst = 20, kMaxBursts = 250;
 
-struct GetLoad {
-    bool is_replica_down;
-    bool repeats_keys; // every burst reads the same keys
-};
-
-// Runs bursts of gets, with a long pause after each. Returns whether the node's
-// memory grows with every burst. Caches and pools of bounded size stop growing.
-bool MemoryKeepsGrowing(Trial &t, GetLoad load)
+// Runs bursts of gets while a replica is down, with a long pause after each.
+// Returns whether the node's memory grows with every burst. The keys repeat and
+// there are over 4,096 gets, so any state that coordinator.h lets the node keep
+// reaches its maximum size.
+bool MemoryKeepsGrowing(Trial &t)
 {
     constexpr node_id kSelf = 1, kDown = 2;
     const NodeSetup setup =
@@ -45,13 +42,13 @@ bool MemoryKeepsGrowing(Trial &t, GetLoad load)
 
     t.ExpectCode(DYN_OK, node.Open(), "open");
     for (uint64_t burst = 1; burst <= kMaxBursts && grows; burst++) {
-        keys = load.repeats_keys ? 0 : keys;
+        keys = 0;
         for (int i = 0; i < kGetsPerBurst; i++) {
             const std::string key = next_key();
             bool succeeded = false;
 
             for (const auto &[to, operation] : node.BeginGets(key, /*count=*/1))
-                if (to != kDown || !load.is_replica_down)
+                if (to != kDown)
                     succeeded |=
                         node.Tell(to, MessageOf(MESSAGE_VERSIONS, operation,
                                                 key, set)) == DYN_OK;
@@ -73,16 +70,7 @@ GRADED_TEST(ReadRepair, FreesGetsWhileAReplicaIsDown,
             "A node eventually frees the state of every get, even if a replica "
             "stays down.")
 {
-    if (!MemoryKeepsGrowing(t,
-                            {/*is_replica_down=*/true, /*repeats_keys=*/false}))
-        return;
-    // Do not mistake a per-key cache for a leak. Unlike leaked gets, such a
-    // cache stops growing if the keys repeat, and grows even if all replicas
-    // are up.
-    if (!MemoryKeepsGrowing(
-            t, {/*is_replica_down=*/true, /*repeats_keys=*/true}) &&
-        MemoryKeepsGrowing(t,
-                           {/*is_replica_down=*/false, /*repeats_keys=*/false}))
+    if (!MemoryKeepsGrowing(t))
         return;
     RunAged(t, "Node 2 never replied, and all gets succeeded without it.", [&] {
         t.Fail(

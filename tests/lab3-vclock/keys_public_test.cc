@@ -3,6 +3,7 @@
 #include "lab3-vclock/harm_fixture.h"
 #include "simulator/ageing.h"
 #include "simulator/colliding_keys.h"
+#include "simulator/peers.h"
 
 namespace judge
 {
@@ -128,74 +129,77 @@ GRADED_TEST(ReadRepair, RepairsManyKeys,
             [&] { ExpectEveryKeyRepaired(t); });
 }
 
-// Replies to a node's requests about `key` until its client gets a reply, and
-// returns the code of that reply. For a get, the peers hold `value`.
-std::optional<int> ServeKey(SingleNode *node, SentMessages sent,
-                            const std::string &key, const std::string &value)
-{
-    constexpr size_t kMaxMessages = 100; // guards against infinite loops
-
-    for (size_t i = 0; i < std::min(sent.size(), kMaxMessages); i++) {
-        const auto [to, request] = sent[i];
-        std::optional<OwnedMessage> reply = EmptyReplyTo(request);
-
-        if (!reply || request.key != key)
-            continue;
-        if (reply->kind == MESSAGE_VERSIONS && !value.empty())
-            reply->versions = SetOfOneValue(/*node=*/2, value).Bytes();
-        Append(&sent, node->TellEach(to, {*reply}));
-        if (node->Replied())
-            return node->Replied();
-    }
-    return std::nullopt;
-}
-
 // Drops the initial messages of the requests for half of the keys, while the
 // requests for the other half complete. The node replicates only some keys.
 void ExpectStalledKeysUnaffected(Trial &t, bool is_put)
 {
     const std::vector<std::string> keys = CollidingKeys(/*count=*/140);
-    const Setup setup =
-        StoreOf("vclock", /*nodes=*/3, /*n=*/2, /*r=*/2, /*w=*/2);
     const std::string kind = is_put ? "put" : "get";
-    SingleNode node(t, NodeOf(setup, /*self=*/1));
-    std::map<std::string, SentMessages> retries; // by key
-    const auto begin = [&](size_t i) {
-        return is_put ? node.Put(keys[i], ValueName(i)) : node.Get(keys[i]);
-    };
-    const auto complete = [&](size_t i, const SentMessages &sent) {
-        const std::string value = is_put ? "" : ValueName(i);
-        const std::string request = "the " + kind + " of " + Quoted(keys[i]);
-        const std::optional<int> code = ServeKey(&node, sent, keys[i], value);
+    Setup setup = StoreOf("vclock", /*nodes=*/3, /*n=*/2, /*r=*/2, /*w=*/2);
+    // The stalled requests wait for at most twice this time, so the liveness
+    // limit of coordinator.h is 3 * 2 * stall_ms + stall_ms.
+    const uint64_t stall_ms = 4 * setup.retry_ms, limit_ms = 7 * stall_ms;
 
-        t.Expect(code == DYN_OK,
+    setup.give_up_ms = 10 * limit_ms;
+    SingleNode node(t, NodeOf(setup, /*self=*/1));
+    Peers peers(&node);
+    std::vector<request_id> requests(keys.size());
+    const auto begin = [&](size_t i) {
+        if (!is_put)
+            for (const node_id peer : {2, 3})
+                peers.sets[keys[i]][peer] =
+                    SetOfOneValue(/*node=*/2, ValueName(i)).Bytes();
+        const SentMessages sent =
+            is_put ? node.Put(keys[i], ValueName(i)) : node.Get(keys[i]);
+
+        requests[i] = node.LatestRequest();
+        peers.Answer(sent);
+    };
+    const auto expect_success = [&](size_t i) {
+        const std::string request = "the " + kind + " of " + Quoted(keys[i]);
+        const ClientReply *reply = node.ReplyTo(requests[i]);
+
+        t.Expect(reply != nullptr && reply->code == DYN_OK,
                  request + " is sent to its replicas until they reply, and "
                            "then succeeds",
-                 code ? CodeName(*code) : "it did not complete");
+                 reply ? CodeName(reply->code) : "it did not complete");
         t.Guards(Harm::Unsafe);
-        t.Expect(is_put ||
-                     (node.RepliedCount() == 1 && node.RepliedValue() == value),
-                 request + " returns only " + Quoted(value),
-                 Count(node.RepliedCount(), "value") + ", starting with " +
-                     Quoted(node.RepliedValue()));
+        t.Expect(is_put || (reply->count == 1 && reply->value == ValueName(i)),
+                 request + " returns only " + Quoted(ValueName(i)),
+                 Count(reply->count, "value") + ", starting with " +
+                     Quoted(reply->value));
         t.Guards(Harm::None);
     };
+    const auto complete_from = [&](size_t first, uint64_t ms) {
+        size_t next = first;
 
-    for (size_t i = 0; i < keys.size(); i += 2)
+        peers.Run(ms, [&] {
+            while (next < keys.size() && node.ReplyTo(requests[next]))
+                next += 2;
+            return next >= keys.size();
+        });
+        for (size_t i = first; i < keys.size(); i += 2)
+            expect_success(i);
+    };
+
+    for (size_t i = 0; i < keys.size(); i += 2) {
+        peers.lost_keys.insert(keys[i]);
         begin(i);
+    }
     for (size_t i = 1; i < keys.size(); i += 2)
-        complete(i, begin(i));
-    const SentMessages sent = node.Wait(4 * setup.retry_ms);
-    t.Guards(node.Replied() == DYN_OK ? Harm::Unsafe : Harm::None);
-    t.Expect(!node.Replied(),
-             "a " + kind + " waits for its own quorum, even if a " + kind +
-                 " of another key has completed",
-             "the node replied to a " + kind + " whose messages were all lost");
-    t.Guards(Harm::None);
-    for (const auto &each : sent)
-        retries[each.second.key].push_back(each);
+        begin(i);
+    complete_from(/*first=*/1, stall_ms);
+    peers.Run(stall_ms);
     for (size_t i = 0; i < keys.size(); i += 2)
-        complete(i, retries[keys[i]]);
+        if (const ClientReply *reply = node.ReplyTo(requests[i])) {
+            t.Guards(reply->code == DYN_OK ? Harm::Unsafe : Harm::None);
+            t.Fail("a " + kind + " waits for its own quorum, even if a " +
+                       kind + " of another key has completed",
+                   "the node replied to the " + kind + " of " +
+                       Quoted(keys[i]) + ", whose messages were all lost");
+        }
+    peers.lost_keys.clear();
+    complete_from(/*first=*/0, limit_ms);
     node.Close();
 }
 

@@ -474,9 +474,12 @@ void SyncCluster::ExpectConvergence(
         }
     }
     t_.Concerns(*differing_.begin());
+    const std::string seen = DescribeStuckKey(*differing_.begin(), *stale);
+
+    t_.Guards(Harm::LostRedundancy);
     Fail(Format("the owners of each key converge within {} rounds {}", rounds,
                 when),
-         DescribeStuckKey(*differing_.begin(), *stale) + ".");
+         seen + ".");
 }
 
 void SyncCluster::ExpectCheapConvergence(uint64_t min_rounds)
@@ -517,7 +520,7 @@ void SyncCluster::ExpectCheapConvergence(uint64_t min_rounds)
 // Returns whether a get completes once its only peer has replied.
 static bool CompletesGet(SingleNode &node)
 {
-    ScriptedPeers peers(&node);
+    Peers peers(&node);
 
     peers.sets["x"][2] = SetNumber(1);
     peers.Answer(node.Get("x"));

@@ -66,7 +66,7 @@ class WatchedOperation
     // Runs a get to which the last owner does not reply.
     void SuspectLastOwner()
     {
-        ScriptedPeers empty_peers(&node_);
+        Peers empty_peers(&node_);
 
         Recover(setup_.members);
         empty_peers.silent = {owners_.back()};
@@ -355,7 +355,7 @@ class WatchedOperation
 
     Trial &t_;
     SingleNode &node_;
-    ScriptedPeers peers_;
+    Peers peers_;
     const NodeSetup &setup_;
     const node_id self_;
     const uint64_t number_;

@@ -215,7 +215,7 @@ GRADED_WORLD(
     GossipNode subject(t, GossipStoreOf(/*nodes=*/8, /*first=*/3), /*self=*/2);
     ViewModel theirs = subject.view;
     std::vector<OwnedMessage> merges(20);
-    ScriptedPeers peers(&subject.node);
+    Peers peers(&subject.node);
 
     for (size_t i = 0; i < merges.size(); i++) {
         merges[i].kind = MESSAGE_MERGE;

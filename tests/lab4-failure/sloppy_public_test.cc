@@ -176,7 +176,7 @@ GRADED_WORLD(
     const node_id gone = list[t.Choose(3)], stand_in = list[3];
     const std::string set = SetOf({{list[4], 1, "a"}});
     SingleNode lone(t, NodeOf(setup, list[5]));
-    ScriptedPeers peers(&lone);
+    Peers peers(&lone);
     SentMessages repairs;
     bool is_contacted = false;
 

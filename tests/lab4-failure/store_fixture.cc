@@ -191,8 +191,11 @@ RepairFinding ReplicasAgree(const World &world, const Setup &setup,
             if (set.empty() || set != first) {
                 const StaleReplica stale =
                     DescribeStaleReplica(keys[i], /*dotted=*/true, sets, owner);
+                RepairFinding finding = {Broken(rule, stale.text, keys[i]),
+                                         stale.node};
 
-                return {Broken(rule, stale.text, keys[i]), stale.node};
+                finding.pattern = "diverged replicas";
+                return finding;
             }
     }
     return {};

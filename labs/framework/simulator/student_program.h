@@ -7,6 +7,7 @@
 
 #include "judge/api/graded_test.h"
 #include "simulator/owned_message.h"
+#include "simulator/peers.h"
 #include "simulator/requests.h"
 #include "simulator/test_helpers.h"
 
@@ -89,8 +90,6 @@ class StudentProgram
     };
     Questions BeginGets(const std::string &key, int count, Served *served);
     void DeliverAll(std::vector<Sent> sent, bool peers_reply, Served *served);
-    std::optional<OwnedMessage> StubReply(node_id peer,
-                                          const OwnedMessage &request);
     // Fires the earliest timer if it expires by `until_ms`, and returns whether
     // it did.
     bool FireTimer(uint64_t until_ms, Served *served, std::vector<Sent> *sent);
@@ -108,8 +107,7 @@ class StudentProgram
     ReceivedRequests received_;
     std::string ignored_reply_; // appended to the result of the current step
     std::map<uint64_t, Timer> timers_;
-    // The "store" with the highest version, by peer and key.
-    std::map<std::pair<node_id, std::string>, OwnedMessage> peer_stores_;
+    Replicas peers_;
 };
 
 // Runs `action` with its first allocation failing, then with its second, and so

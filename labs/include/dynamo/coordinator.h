@@ -60,7 +60,8 @@
  * late replies for retry_ms. Each replica that has replied by then must be
  * sent any versions that it lacks, within 2 * retry_ms of the get's success.
  * This includes the coordinator, if it is a replica. The node eventually frees
- * the get's state, even if a replica never replies. */
+ * the get's state, even if a replica never replies. It may keep a record for
+ * each key, and for each of the latest 4,096 gets. */
 
 /* ---- Protocol ----
  *

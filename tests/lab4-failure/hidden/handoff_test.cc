@@ -105,7 +105,7 @@ void ExpectNoHintAfterAllAcks(Trial &t)
     const Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
     const std::vector<uint32_t> owners = ReplicasOf(setup, "x");
     SingleNode node(t, NodeOf(setup, IdOf(owners[0])));
-    ScriptedPeers peers(&node);
+    Peers peers(&node);
 
     peers.Answer(node.Put("x", "a"));
     (void)node.Wait(10 * setup.retry_ms);
@@ -129,7 +129,7 @@ GRADED_WORLD(SloppyStore, StoresHintsForUnreachableOwners, /*cases=*/2,
     const std::vector<node_id> list = FullPreferenceList(setup, "x");
     const node_id gone = list[1 + t.Choose(2)]; // never replies
     SingleNode lone(t, NodeOf(setup, list[3])); // the first fallback node
-    ScriptedPeers peers(&lone);
+    Peers peers(&lone);
 
     peers.silent = {gone, list[4]};
     // `gone` is suspected by the time of the second put.

@@ -14,13 +14,16 @@ enum class Harm {
     LostWrite,    // an acknowledged write was lost
     StaleRead,    // a get returned a value that its contract forbids
     DuplicatePut, // a put took effect twice, or after it was rejected
+    // Replicas did not converge, so the next disk failure can lose a write.
+    LostRedundancy,
 };
 
 // Returns the name used in results.
 inline const char *HarmName(Harm harm)
 {
-    constexpr const char *kNames[] = {"", "safety violation", "lost write",
-                                      "stale read", "duplicate put"};
+    constexpr const char *kNames[] = {
+        "",           "safety violation", "lost write",
+        "stale read", "duplicate put",    "loss of redundancy"};
 
     return kNames[static_cast<int>(harm)];
 }

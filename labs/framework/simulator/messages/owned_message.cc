@@ -12,17 +12,17 @@ namespace
 {
 
 template <class T>
-void Copy(const T &from, T *to)
+void CopyInto(const T &from, T *to)
 {
     *to = from;
 }
 
-void Copy(const slice &from, std::string *to)
+void CopyInto(const slice &from, std::string *to)
 {
     *to = View(from);
 }
 
-void Copy(const std::string &from, slice *to)
+void CopyInto(const std::string &from, slice *to)
 {
     *to = Slice(from);
 }
@@ -35,7 +35,7 @@ OwnedMessage Owned(const message &borrowed)
 
     owned.kind = borrowed.kind;
 #define MESSAGE_FIELD(number, type, name, text)                                \
-    Copy(borrowed.name, &owned.name);
+    CopyInto(borrowed.name, &owned.name);
 #include "dynamo/message.def"
     return owned;
 }
@@ -46,7 +46,7 @@ std::string BytesOf(const OwnedMessage &owned)
 
     borrowed.kind = owned.kind;
 #define MESSAGE_FIELD(number, type, name, text)                                \
-    Copy(owned.name, &borrowed.name);
+    CopyInto(owned.name, &borrowed.name);
 #include "dynamo/message.def"
     std::string bytes(message_encode(&borrowed, nullptr, 0), '\0');
     message_encode(&borrowed, reinterpret_cast<uint8_t *>(bytes.data()),

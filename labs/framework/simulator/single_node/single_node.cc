@@ -164,9 +164,10 @@ void SingleNode::ApplyReply(const effect &effect)
     if (const auto ignored = received_.Reply(effect.id)) {
         trace_.Debug((now_ms_ - kBeginMs) * 1000, setup_.self, *ignored);
     } else if (reply_decode(&reply, values, effect.bytes) == DYN_OK) {
-        replied_count_ = reply.count;
         replied_ = reply.code;
-        replied_value_ = reply.count > 0 ? View(reply.values[0]) : "";
+        replies_[effect.id] = latest_reply_ = {
+            reply.code, reply.count,
+            std::string(reply.count > 0 ? View(reply.values[0]) : "")};
         Log("note", setup_.self)
             .Whole("text", kClientReply + CodeName(reply.code));
         if (reply.code == DYN_ETODO)

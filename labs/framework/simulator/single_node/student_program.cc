@@ -101,7 +101,7 @@ void StudentProgram::Reopen(const Entries &stored)
 {
     Close();
     stored_ = stored;
-    peer_stores_.clear();
+    peers_ = {};
     t_.ExpectCode(DYN_OK, Open(), "open with a store that the node wrote");
 }
 
@@ -277,23 +277,6 @@ StudentProgram::Served StudentProgram::Command(node_id who, uint32_t weight)
     return served;
 }
 
-std::optional<OwnedMessage>
-StudentProgram::StubReply(node_id peer, const OwnedMessage &request)
-{
-    std::optional<OwnedMessage> reply = EmptyReplyTo(request);
-    OwnedMessage &held = peer_stores_[{peer, request.key}];
-
-    if (std::tie(request.version.counter, request.version.writer) >
-            std::tie(held.version.counter, held.version.writer) &&
-        request.kind == MESSAGE_STORE)
-        held = request;
-    if (IsQuery(request.kind)) {
-        reply->version = held.version;
-        reply->value = request.kind == MESSAGE_READ ? held.value : "";
-    }
-    return reply;
-}
-
 // Delivers the node's messages to itself and, if `peers_reply` is true, the
 // replies of its peers. Continues until the node sends nothing more, and has no
 // timer that is due.
@@ -319,7 +302,7 @@ void StudentProgram::DeliverAll(std::vector<Sent> sent, bool peers_reply,
 
         if (one.to != setup_.self) {
             served->sent.emplace_back(one.to, *next);
-            next = peers_reply ? StubReply(one.to, *next) : std::nullopt;
+            next = peers_reply ? peers_.Execute(one.to, *next) : std::nullopt;
         }
         if (next)
             Handle(Format("node {} sends \"{}\"", one.to,

@@ -1,0 +1,98 @@
+#include "simulator/peers.h"
+
+#include "simulator/messages/version_set.h"
+#include "simulator/single_node.h"
+
+#include <algorithm>
+#include <tuple>
+
+namespace judge
+{
+
+// Returns whether a write adds nothing to the encoded set `held`. Supports
+// both encodings.
+static bool IsOutdated(const OwnedMessage &write, const std::string &held)
+{
+    for (const bool dotted : {true, false}) {
+        stores::SetDecoder decoder(write.key, dotted);
+        const stores::SetRef own = decoder.Decode(held),
+                             sent = decoder.Decode(write.versions);
+
+        if (own != nullptr && sent != nullptr)
+            return Includes(*own, *sent);
+    }
+    return false;
+}
+
+void Replicas::Store(node_id peer, const Copy &copy, const std::string &key)
+{
+    Copy &held = copies_[key][peer];
+
+    if (std::tie(copy.stamp.counter, copy.stamp.writer) >
+        std::tie(held.stamp.counter, held.stamp.writer))
+        held = copy;
+}
+
+std::optional<OwnedMessage> Replicas::Execute(node_id peer,
+                                              const OwnedMessage &request)
+{
+    std::optional<OwnedMessage> reply = EmptyReplyTo(request);
+
+    switch (request.kind) {
+    case MESSAGE_STORE:
+        Store(peer, {request.version, request.value}, request.key);
+        break;
+    case MESSAGE_READ:
+        reply->value = CopyOf(peer, request.key).value;
+        [[fallthrough]];
+    case MESSAGE_ASK_VERSION:
+        reply->version = CopyOf(peer, request.key).stamp;
+        break;
+    case MESSAGE_MERGE:
+    case MESSAGE_HINT:
+        if (!IsOutdated(request, sets[request.key][peer]))
+            sets[request.key][peer] = request.versions;
+        break;
+    case MESSAGE_ASK_VERSIONS:
+        reply->versions = sets[request.key][peer];
+        break;
+    default:
+        break;
+    }
+    return reply;
+}
+
+void Peers::Record(const SentMessages &sent)
+{
+    history.insert(history.end(), sent.begin(), sent.end());
+    if (!replied)
+        replied = node_.Replied();
+}
+
+void Peers::Answer(const SentMessages &sent)
+{
+    constexpr size_t kMaxMessages = 1000; // guards against infinite loops
+    const size_t first = history.size();
+
+    Record(sent);
+    for (size_t i = first; i < history.size() && i < first + kMaxMessages;
+         i++) {
+        const auto [peer, request] = history[i];
+
+        if (silent.contains(peer) || lost_keys.contains(request.key))
+            continue;
+        if (const auto reply = Execute(peer, request))
+            Record(node_.Tell(peer, *reply, &request));
+    }
+}
+
+void Peers::Run(uint64_t ms, const std::function<bool()> &done)
+{
+    constexpr uint64_t kStepMs = 10; // much shorter than retry_ms
+
+    for (uint64_t elapsed = 0; elapsed < ms && !(done && done());
+         elapsed += kStepMs)
+        Answer(node_.Wait(std::min(kStepMs, ms - elapsed)));
+}
+
+} // namespace judge
