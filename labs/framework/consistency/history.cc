@@ -45,7 +45,9 @@ Harm HarmOf(const Finding &finding)
         return Harm::DuplicatePut;
     if (finding.pattern == "stale read" || finding.pattern == "new then old")
         return Harm::StaleRead;
-    // A finding without a position is about liveness or convergence.
+    if (finding.pattern == "diverged replicas")
+        return Harm::LostRedundancy;
+    // A finding without a position is about liveness.
     return finding.at && finding.pattern != "unanswered read" ? Harm::Unsafe
                                                               : Harm::None;
 }

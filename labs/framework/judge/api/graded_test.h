@@ -86,8 +86,8 @@ class Trial
                           const std::string &seen) const;
     // Guards(Harm::Unsafe) declares that the following expectations check a
     // safety rule, until the next call. Only public tests may do so, so that
-    // students can find every harmful mistake at home. Monitors and history
-    // checkers classify their own findings.
+    // students can find every harmful mistake at home. Monitors, and the
+    // checks of histories and convergence, classify their own findings.
     void Guards(Harm harm)
     {
         harm_ = harm;
