@@ -16,8 +16,6 @@ namespace judge
 inline void RunAged(Trial &t, const std::string &history,
                     const std::function<void()> &body)
 {
-    // Disable the monitors for speed. Other tests cover safety.
-    t.SetMonitored(false);
     try {
         body();
     } catch (Violation &violation) {

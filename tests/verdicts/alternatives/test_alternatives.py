@@ -10,7 +10,6 @@ edits of the reference solution:
     [[edit]]    file, find, replace
 """
 
-import subprocess
 import tomllib
 from pathlib import Path
 
@@ -19,6 +18,7 @@ import pytest
 from labs.course.lab import SUITES, Lab
 from labs.course.lab_loader import lab_of
 from labs.course.mutant_edits import apply_edits
+from tests.support import run
 from tests.thorough import is_thorough, sampled
 from tests.verdicts import workbench
 from tests.verdicts.workbench import world_tests
@@ -113,11 +113,36 @@ def test_a_hint_keeps_its_owner_if_its_handler_opens_an_operation(
     check_passed(workbench.judge(lab, tmp_path, tests), tests)
 
 
+def run_scenario(name: str, lab: Lab, folder: Path, text: str) -> str:
+    """Returns the output of a scenario, which must pass on the alternative `name`."""
+    build_edited(ALTERNATIVES / f"{name}.toml", lab, folder)
+    scenario = folder / "test.scenario"
+    scenario.write_text(text)
+    command = [str(workbench.JUDGES / "dynamo-cluster"), "scenario"]
+    command += [f"--lab={lab.path}", f"--host={lab.id}={folder}/host"]
+    return run(*command, f"--scenario={scenario}", f"--out={folder}")
+
+
+def test_the_monitors_accept_retries_that_are_paced_per_replica(tmp_path: Path) -> None:
+    gets = "".join(f"client{number} get key{number} at 1\n" for number in range(20))
+    cluster = "cluster program vclock nodes 3 retry_ms 50\ncut 1 from others\nhold\n"
+    run_scenario(
+        "lab3-paced-retries", lab_of("lab3"), tmp_path, f"{cluster}{gets}run 900"
+    )
+
+
+def test_the_monitors_accept_a_repeated_value_with_w_1(tmp_path: Path) -> None:
+    text = """cluster program register nodes 3 n 3 r 1 w 1
+        cut 2 from others
+        put x first at 1
+        put x same at 1
+        put x same at 2
+        expect ok"""
+    run_scenario("lab2-replies-first", lab_of("lab2"), tmp_path, text)
+
+
 def test_a_put_completed_by_a_gets_reply_leaves_hints(tmp_path: Path) -> None:
-    lab, scenario = lab_of("lab4"), tmp_path / "lost-ack.scenario"
-    build_edited(ALTERNATIVES / "lab3-opportunistic.toml", lab, tmp_path)
-    scenario.write_text(
-        """cluster program dynamo nodes 3 n 3 r 2 w 2 sloppy 1 sync_ms 0
+    text = """cluster program dynamo nodes 3 n 3 r 2 w 2 sloppy 1 sync_ms 0
         crash 3
         hold
         alice put x a at 1
@@ -126,11 +151,8 @@ def test_a_put_completed_by_a_gets_reply_leaves_hints(tmp_path: Path) -> None:
         bob get x at 1
         run 1000
         show x"""
-    )
-    command = [str(workbench.JUDGES / "dynamo-cluster"), "scenario"]
-    command += [f"--lab={lab.path}", f"--host=lab4={tmp_path}/host"]
-    command += [f"--scenario={scenario}", f"--out={tmp_path}"]
-    assert "hint for node 3" in subprocess.check_output(command, text=True)
+    output = run_scenario("lab3-opportunistic", lab_of("lab4"), tmp_path, text)
+    assert "hint for node 3" in output
 
 
 @pytest.mark.parametrize("suite", SUITES if is_thorough() else ["public"])

@@ -1,8 +1,10 @@
-// hint_monitor.cc: checks when a node may modify or delete a hint (handoff.h).
+// hint_monitor.cc: checks when a node may modify or delete a hint, and that it
+// does not forget a counter of its actor ID by doing so (handoff.h).
 #include "judge/support/actor_text.h"
 #include "judge/support/bytes.h"
 #include "simulator/key_text.h"
 #include "simulator/messages/version_set.h"
+#include "simulator/monitors/node_copy.h"
 #include "simulator/monitors/repair_monitors.h"
 #include "simulator/set_text.h"
 #include "simulator/trace_log.h"
@@ -170,6 +172,50 @@ class HintMonitor : public Monitor
                   "acknowledged every version in it",
                   "deleted", hint, set,
                   "although the owner has not acknowledged " + *dot);
+        const node_id actor = ActorOf(std::get<0>(hint));
+        const uint64_t counter = stores::CounterOf(clock, actor);
+
+        if (counter > 0 && !RemembersCounter(hint, actor, counter))
+            Break("a node stores a higher generation before it deletes its "
+                  "only record of a counter",
+                  "deleted", hint, set,
+                  Format("but kept the actor ID {}, so a later put could reuse "
+                         "the counter {}",
+                         ActorText(actor), counter));
+    }
+
+    // Returns the actor ID that the node would have after a restart.
+    node_id ActorOf(node_id node) const
+    {
+        const Entries &store = cluster_.StoreOf(node);
+        const auto stored = store.find(std::string(1, char(NAME_KEY)));
+        const uint64_t generation =
+            stored == store.end() ? 0
+                                  : FromBigEndian(stored->second.substr(0, 4));
+        const uint64_t disk = cluster_.ConfigOf(node).disk - 1;
+
+        return node_id((disk * HANDOFF_NAMES + generation) * HANDOFF_NODES +
+                       node);
+    }
+
+    // Returns whether the node, which has just deleted the hint, still has the
+    // counter in the sets from which it derives the key's next counter.
+    bool RemembersCounter(const Hint &hint, node_id actor, uint64_t counter)
+    {
+        const auto &[node, owner, key] = hint;
+        const Entries &store = cluster_.StoreOf(node);
+        const auto covers = [&](std::string_view set) {
+            return stores::CounterOf(ClockOfHint(set), actor) >= counter;
+        };
+
+        // Opening a copy is slow, so try the library's layout first.
+        if (const auto own = store.find("k" + key);
+            own != store.end() && covers(own->second))
+            return true;
+        const auto reply = AskCopy(cluster_, node, MESSAGE_ASK_VERSIONS, key,
+                                   /*may_drop=*/true);
+
+        return !reply || covers(reply->versions);
     }
 
     std::map<node_id, Entries> hints_; // each node's hints before the write

@@ -263,7 +263,8 @@ class RegisterQuorum : public Monitor
         std::vector<TraceVersion> versions = key.versions.VersionsOf(put.value);
 
         // With W = 1, a replica can complete a put before it sends a message.
-        if (versions.empty() && config_.w == 1)
+        // Any known versions then belong to other puts of the same value.
+        if (config_.w == 1 && PutsOfValue(put.key, put.value) > versions.size())
             return;
         // A put need not be sent if a concurrent put overwrites it.
         if (versions.empty())
@@ -287,7 +288,8 @@ class RegisterQuorum : public Monitor
         // The version is unknown if it never left the coordinator, or if a put
         // that repeats the value is still in that situation.
         if (versions.empty() ||
-            (!get.values.empty() && PutsOfValue(get) > versions.size()))
+            (!get.values.empty() &&
+             PutsOfValue(get.key, get.values.front()) > versions.size()))
             return;
         const std::string seen = DescribeOperation(get) + " returned " +
                                  Outcome(get) + ", which has version " +
@@ -346,14 +348,13 @@ class RegisterQuorum : public Monitor
                  {get.id}});
     }
 
-    size_t PutsOfValue(const Operation &get) const
+    size_t PutsOfValue(const std::string &key, const std::string &value) const
     {
         const History &history = cluster_.Operations();
 
         return static_cast<size_t>(
             std::ranges::count_if(history, [&](const Operation &put) {
-                return put.is_put && put.key == get.key &&
-                       put.value == get.values.front();
+                return put.is_put && put.key == key && put.value == value;
             }));
     }
 

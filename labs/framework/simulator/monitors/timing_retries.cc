@@ -5,6 +5,9 @@
 // Nodes choose their own operation numbers, so messages are matched to a
 // request by their key. A key is checked only while its node has exactly one
 // unanswered request for it.
+//
+// A node may pace its retries per replica. While a replica stays completely
+// silent, a request to it about any key therefore counts for all keys.
 #include "simulator/monitors/register_versions.h"
 #include "simulator/monitors/timing_monitors.h"
 #include "trace/reader.h"
@@ -48,6 +51,8 @@ class Retries : public Monitor
         if (MustCoordinate(cluster_, node, message))
             Begin(node, std::string(View(message.key)),
                   {from, message.operation});
+        for (auto &[name, each] : nodes_[node])
+            each.unreachable.erase(from);
         KeyRequests *const key = Find(node, message);
         if (key != nullptr && !IsCoordinatorRequest(message.kind))
             key->silent.erase(from);
@@ -57,11 +62,17 @@ class Retries : public Monitor
     {
         if (message.kind == MESSAGE_FORWARDED)
             End(node, std::string(View(message.key)), {to, message.operation});
+        if (!IsCoordinatorRequest(message.kind))
+            return;
+        for (auto &[name, each] : nodes_[node])
+            if (each.unreachable.contains(to))
+                each.retried_us = cluster_.NowUs();
         KeyRequests *const key = Find(node, message);
-        if (key == nullptr || !IsCoordinatorRequest(message.kind))
+        if (key == nullptr)
             return;
         key->silent.insert(to);
-        key->sent_us = cluster_.NowUs();
+        key->unreachable.insert(to);
+        key->retried_us = key->sent_us = cluster_.NowUs();
         key->sent_event = cluster_.LatestEvent();
     }
 
@@ -81,7 +92,7 @@ class Retries : public Monitor
         for (const auto &[node, keys] : nodes_)
             for (const auto &[name, key] : keys)
                 if (!key.overlapped && !key.silent.empty() &&
-                    key.sent_us + MaxPauseUs(key) < until_us)
+                    DeadlineUs(key) < until_us)
                     Fail(node, name, key);
     }
 
@@ -93,7 +104,10 @@ class Retries : public Monitor
         std::set<RequestName> open;
         bool overlapped = false;  // several requests have been open at once
         std::set<node_id> silent; // the recipients that have not replied
+        // Those that have sent nothing at all since this key's last request.
+        std::set<node_id> unreachable;
         uint64_t arrived_us = 0;
+        uint64_t retried_us = 0; // the latest request that counts for this key
         uint64_t sent_us = 0, sent_event = 0; // of the latest message
     };
 
@@ -102,9 +116,9 @@ class Retries : public Monitor
     std::set<node_id> unchecked_;
 
     // The network may have recovered right after the latest message was lost.
-    uint64_t MaxPauseUs(const KeyRequests &key) const
+    uint64_t DeadlineUs(const KeyRequests &key) const
     {
-        return 2 * (key.sent_us - key.arrived_us) +
+        return key.retried_us + 2 * (key.retried_us - key.arrived_us) +
                (4 * uint64_t{config_.retry_ms} + kTimingSlackMs) * 1000;
     }
 
@@ -157,8 +171,8 @@ class Retries : public Monitor
                     forwarder == 0
                         ? Name(cluster_.Operations()[number])
                         : "the put that " + NodeName(forwarder) + " forwarded",
-                    Quoted(name), MaxPauseUs(key) / 1000, At(key.sent_event),
-                    config_.retry_ms),
+                    Quoted(name), (DeadlineUs(key) - key.sent_us) / 1000,
+                    At(key.sent_event), config_.retry_ms),
              Harm::None, node, ops, key.sent_event});
     }
 };
