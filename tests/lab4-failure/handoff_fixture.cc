@@ -276,6 +276,23 @@ HintHolder::Handoff HintHolder::AwaitHandoff(const Hint &hint)
                        "handoff_any returns true"));
 }
 
+void HintHolder::AcknowledgeAll(const Hint &ignored,
+                                const std::function<void(node_id)> &after_each)
+{
+    // The limit stops a node that answers every reply with a duplicate.
+    for (size_t left = 2 * HANDOFF_MOST * (hints_.size() + 4);
+         left > 0 && !unanswered_.empty(); left--) {
+        const Handoff next = unanswered_.front();
+
+        unanswered_.pop_front();
+        if (Hint(next.first, next.second.key) == ignored ||
+            down.contains(next.first))
+            continue;
+        Acknowledge(next);
+        after_each(next.first);
+    }
+}
+
 void HintHolder::ExpectDelivered(const Hint &ignored)
 {
     const auto is_wanted = [&](const Hint &hint) {
@@ -285,15 +302,7 @@ void HintHolder::ExpectDelivered(const Hint &ignored)
     const size_t first = history.size() - unanswered_.size();
 
     for (int round = 0;; round++, RunRound()) {
-        // The limit stops a node that answers every reply with a duplicate.
-        for (size_t left = 2 * HANDOFF_MOST * (hints_.size() + 4);
-             left > 0 && !unanswered_.empty(); left--) {
-            const Handoff next = unanswered_.front();
-
-            unanswered_.pop_front();
-            if (is_wanted({next.first, next.second.key}))
-                Acknowledge(next);
-        }
+        AcknowledgeAll(ignored, [](node_id) {});
         const auto kept = std::ranges::find_if(hints_, [&](const auto &each) {
             return is_wanted(HintOf(each.first));
         });

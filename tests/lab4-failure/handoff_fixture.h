@@ -36,6 +36,11 @@ class HintHolder
     // Acknowledges the other hints only if they seem to hold it up.
     Handoff AwaitHandoff(const Hint &hint);
     void Acknowledge(Handoff handoff);
+    // Acknowledges this round's hints, including any that the replies release,
+    // except for `ignored` and those for `down`. Passes the owner of each hint
+    // to `after_each`.
+    void AcknowledgeAll(const Hint &ignored,
+                        const std::function<void(node_id)> &after_each);
     // Acknowledges hints until only `ignored` and those for `down` remain.
     void ExpectDelivered(const Hint &ignored = {});
     // Checks that the reply to "versions?" is the merge of the key's hints.

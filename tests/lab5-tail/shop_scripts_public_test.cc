@@ -1,5 +1,6 @@
 // shop_scripts_public_test.cc: graded tests for mistakes in shop.c that a sales
 // day rarely reveals.
+#include "judge/api/step_mix.h"
 #include "shop/scripted_shop.h"
 
 #include <algorithm>
@@ -177,45 +178,86 @@ GRADED_TEST(Shop, KeepsItemsWhenAGetReturnsLate,
 }
 
 // Catches shops that mistake one call's result for another's, or that
-// acknowledge a change that joined a batch too late.
+// acknowledge a change that joined a batch too late or had no effect.
 GRADED_PROPERTY(Shop, KeepsItemsInAnyOrderOfResults, 30,
-                "No acknowledged item is lost, whichever calls fail and in "
+                "No acknowledged change is lost, whichever calls fail and in "
                 "whatever order the results arrive.")
 {
-    enum Step {
+    enum class Step {
         kAnswer,
         kAnswerNewest,
         kFail,
+        kOutage,
         kWait,
         kAdd,
         kAddElsewhere,
+        kRemove,
         kView,
-        kSteps
+        kCount
+    };
+    // Items are added only to key 0. A concurrent addition may bring back a
+    // removed item, so only the other keys show whether a removal took effect.
+    constexpr uint32_t kKeys = 3;
+    const auto old_item = [](uint32_t key) {
+        return Format("rug100-1000{}", key);
     };
     ScriptedShop shop(t);
+    StepMix<Step> mix(t);
+    const uint64_t failing = t.Choose(3); // all calls, only gets, or only puts
+    const auto fails = [&](const CallResult &call) {
+        return failing == 0 || call.is_put == (failing == 2);
+    };
     AddRequests adds;
+    std::map<uint32_t, size_t> removals; // by key
 
     WarmUpAndExpectRetry(shop);
+    for (uint32_t key = 0; key < kKeys; key++)
+        shop.Complete(shop.Submit(kOther, SHOP_ADD, key, old_item(key)));
+    shop.ServeUntil(kMaxCacheMs + 100, Never);
     AddItem(shop, kTested, 0, &adds);
     for (uint64_t left = t.Choose(80); left > 0; left--) {
-        const uint64_t step = t.Choose(kSteps), count = shop.Pending().size();
+        const Step step = mix.Next();
+        const uint64_t count = shop.Pending().size();
 
-        if (step == kAdd || step == kAddElsewhere)
-            AddItem(shop, step == kAdd ? kTested : kOther, 0, &adds);
-        else if (step == kView)
-            shop.Submit(kTested, SHOP_VIEW, 0);
-        else if (step == kWait || count == 0)
+        if (step == Step::kAdd || step == Step::kAddElsewhere) {
+            AddItem(shop, step == Step::kAdd ? kTested : kOther, 0, &adds);
+        } else if (step == Step::kRemove) {
+            if (const auto key = uint32_t(t.Choose(kKeys));
+                !removals.contains(key))
+                removals[key] =
+                    shop.Submit(kTested, SHOP_REMOVE, key, old_item(key));
+        } else if (step == Step::kView) {
+            shop.Submit(kTested, SHOP_VIEW, uint32_t(t.Choose(kKeys - 1)));
+        } else if (step == Step::kOutage) {
+            shop.FailFor(t.Between(1, 2 * SHOP_DEADLINE_MS), fails);
+        } else if (step == Step::kWait || count == 0) {
             AwaitAnotherCall(shop);
-        else if (step == kFail)
+        } else if (step == Step::kFail) {
             shop.Fail(t.Choose(count));
-        else
-            shop.Answer(step == kAnswer ? t.Choose(count) : count - 1);
+        } else {
+            shop.Answer(step == Step::kAnswer ? t.Choose(count) : count - 1);
+        }
     }
     // An outage at the end exposes changes that were acknowledged too early.
     for (int round = t.Choose(2) ? 20 : 0; round > 0; round--)
         for (size_t left = shop.Pending().size(); left > 0; left--)
             shop.Fail(0);
     ExpectNoLoss(t, shop, 0, adds);
+    removals.erase(0);
+    for (const auto &[key, removal] : removals) {
+        const bool was_acknowledged = shop.HasSucceeded(removal);
+
+        shop.ServeUntil(kMaxCacheMs + 100, Never);
+        const auto shown = shop.Shown(
+            shop.Complete(shop.Submit(ScriptedShop::kFresh, SHOP_VIEW, key)));
+
+        t.Guards(Harm::LostWrite);
+        shop.Expect(!was_acknowledged || !shown.contains(old_item(key)), key,
+                    "an acknowledged removal takes effect if no other change "
+                    "to the cart overlaps it",
+                    "the final page still shows " + old_item(key));
+        t.Guards(Harm::None);
+    }
     shop.Close();
 }
 
