@@ -107,14 +107,14 @@ def test_a_hang_stops_the_run_only_at_home(run, jobs: str, tmp_path: Path) -> No
     assert len(run("loops", IMPLEMENTED, lab, jobs).results) == 2
 
 
-def run_judges(program: bytes, fault: str, folder: Path) -> str:
+def run_judges(program: bytes, fault: str, folder: Path, jobs: int = 2) -> str:
     """Runs both suites as `make test-lab1` does, with placeholders for its hooks."""
     number = list(FAULTY_BODIES).index(fault) + 1
     host = bad_ring.committing(program, number, folder / "host")
     lab = bad_ring.copy_lab(folder / "lab.toml", hang_s=1)
     command = ["sh", support.ROOT / "labs/framework/scripts/run-judges.sh", ""]
     command += [JUDGE, JUDGE.with_name("lab1-hidden"), "--", f"--host={host}"]
-    command += [f"--lab={lab}", f"--steps={folder}", "--jobs=2", "--shrink-s=0"]
+    command += [f"--lab={lab}", f"--steps={folder}", f"--jobs={jobs}", "--shrink-s=0"]
     hooks = {"RUN_SCENARIOS": "echo SCENARIOS", "RUN_BLAME": "echo BLAME"}
     environment = os.environ | hooks | {"JUDGE_BRIEF": "yes"}
     return support.run(*command, env=environment, status=1)
@@ -129,7 +129,8 @@ def test_two_judges_end_with_one_failure(program: bytes, tmp_path: Path) -> None
 
 
 def test_nothing_runs_after_a_hang(program: bytes, tmp_path: Path) -> None:
-    output = run_judges(program, "loops", tmp_path)
+    # With two workers, a hang in a later part may time out first.
+    output = run_judges(program, "loops", tmp_path, jobs=1)
     assert not re.search("SCENARIOS|BLAME|hidden tests, seed", output)
     assert "stopped in loops at ring.c:" in output.rpartition("  FAIL  ")[2]
     (skipped,) = re.findall(r"(\d+) not run because", output)
