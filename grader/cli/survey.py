@@ -134,7 +134,8 @@ class Contents:
         come from a package of `other`, which is larger for a better match."""
         texts = self.texts(lab)
         names, split = texts.keys() & set(other.files), self.choice(lab).split.keys()
-        if any(_builds_on(lab, other, name, texts[name], split) for name in names):
+        ours = texts.keys() & set(lab.files)  # `other` may lack some of these
+        if any(_builds_on(lab, other, name, texts[name], split) for name in ours):
             return 0  # other files may differ, because provided code is optional
         evidence = int(set(other.files) == texts.keys() != set(lab.files))
         for name in names:

@@ -174,6 +174,13 @@ def test_a_class_may_do_without_a_provided_header(run, is_rewritten):
     run("grade", download("in", files), *words)
 
 
+def test_files_that_a_shorter_course_lacks_show_the_track(run):
+    """A course with only parts A and D has vclock.c, but none of the other files."""
+    files = work("lab3", "core") | {"vclock.c": work("lab3", "full")["vclock.c"]}
+    words = "--lab=lab3", "--track=core", "--out=out", "--no-report"
+    assert "look more like" not in run("grade", download("in", files), *words)
+
+
 @pytest.mark.parametrize("release", ["1344457", "c29d016", "0de38cd"])
 def test_released_results_keep_their_grades(run, release):
     """Each archive has a class that the release graded, and its gradebook."""
