@@ -11,7 +11,8 @@ namespace judge
 
 std::vector<MonitorKind> RepairMonitors();
 
-// Checks that a hint loses no versions until its owner has acknowledged them.
+// Checks that a hint loses no versions until its owner has acknowledged them,
+// and that deleting a hint does not let the node reuse a dot.
 std::unique_ptr<Monitor> CreateHintMonitor(MonitoredCluster &cluster);
 // Checks that a view is durable before it is sent or a command is acknowledged,
 // and that it never loses a change.
