@@ -3,16 +3,10 @@
 #include "consistency/node_record.h"
 #include "simulator/peer_replies.h"
 
-#include <tuple>
 #include <utility>
 
 namespace judge
 {
-
-static bool IsHigher(version a, version b)
-{
-    return std::tie(a.counter, a.writer) > std::tie(b.counter, b.writer);
-}
 
 bool IsSame(version a, version b)
 {
@@ -22,17 +16,6 @@ bool IsSame(version a, version b)
 std::string VersionText(version stamp)
 {
     return Shown({stamp.counter, stamp.writer});
-}
-
-OwnedMessage ReplyTo(const OwnedMessage &request, const Copy &copy)
-{
-    OwnedMessage reply = EmptyReplyTo(request).value();
-
-    if (IsQuery(request.kind))
-        reply.version = copy.stamp;
-    if (request.kind == MESSAGE_READ)
-        reply.value = copy.value;
-    return reply;
 }
 
 bool IsRegisterRequest(const OwnedMessage &message, const std::string &key)

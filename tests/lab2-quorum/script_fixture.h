@@ -18,9 +18,6 @@ namespace judge
 bool IsSame(version a, version b);
 std::string VersionText(version stamp);
 
-// Returns the reply of a replica that holds `copy`, without storing anything.
-OwnedMessage ReplyTo(const OwnedMessage &request, const Copy &copy = {});
-
 // Returns whether a replica would reply to this message about `key`.
 bool IsRegisterRequest(const OwnedMessage &message,
                        const std::string &key = "x");

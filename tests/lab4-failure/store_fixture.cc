@@ -270,13 +270,6 @@ std::string StoredHint(const Entries &stored, node_id owner,
     return at == stored.end() ? "" : at->second;
 }
 
-uint64_t StoredGeneration(const Entries &stored)
-{
-    const auto at = stored.find(std::string(1, static_cast<char>(NAME_KEY)));
-
-    return at == stored.end() ? 0 : FromBigEndian(at->second.substr(0, 8));
-}
-
 namespace
 {
 

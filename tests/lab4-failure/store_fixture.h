@@ -94,8 +94,6 @@ std::string DescribeSent(const SentMessages &sent);
 // Returns the hint for an owner and key, or an empty string if there is none.
 std::string StoredHint(const Entries &stored, node_id owner,
                        const std::string &key);
-// Returns the number that is stored under NAME_KEY, or 0 if there is none.
-uint64_t StoredGeneration(const Entries &stored);
 RepairFinding NoHintsRemain(const World &world);
 // Runs the simulation until no node has any hints. Fails the test if that takes
 // longer than `ms`.

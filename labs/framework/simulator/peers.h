@@ -28,6 +28,10 @@ struct Copy {
     std::string value = {};
 };
 
+bool IsHigher(version a, version b);
+// Returns the reply of a replica that holds `copy`, without storing anything.
+OwnedMessage ReplyTo(const OwnedMessage &request, const Copy &copy = {});
+
 // The peers' stores, which are initially empty. Use this class directly only in
 // a script that delivers the replies itself.
 class Replicas

@@ -23,4 +23,12 @@ size_t CountHints(const std::map<std::string, std::string, std::less<>> &stored)
     return count;
 }
 
+uint64_t
+StoredGeneration(const std::map<std::string, std::string, std::less<>> &stored)
+{
+    const auto at = stored.find(std::string(1, static_cast<char>(NAME_KEY)));
+
+    return at == stored.end() ? 0 : FromBigEndian(at->second.substr(0, 8));
+}
+
 } // namespace judge

@@ -1,5 +1,6 @@
 // hint_monitor.cc: checks when a node may modify or delete a hint, and that it
 // does not forget a counter of its actor ID by doing so (handoff.h).
+#include "judge/api/stored_hints.h"
 #include "judge/support/actor_text.h"
 #include "judge/support/bytes.h"
 #include "simulator/key_text.h"
@@ -187,11 +188,7 @@ class HintMonitor : public Monitor
     // Returns the actor ID that the node would have after a restart.
     node_id ActorOf(node_id node) const
     {
-        const Entries &store = cluster_.StoreOf(node);
-        const auto stored = store.find(std::string(1, char(NAME_KEY)));
-        const uint64_t generation =
-            stored == store.end() ? 0
-                                  : FromBigEndian(stored->second.substr(0, 4));
+        const uint64_t generation = StoredGeneration(cluster_.StoreOf(node));
         const uint64_t disk = cluster_.ConfigOf(node).disk - 1;
 
         return node_id((disk * HANDOFF_NAMES + generation) * HANDOFF_NODES +

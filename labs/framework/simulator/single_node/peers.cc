@@ -9,6 +9,22 @@
 namespace judge
 {
 
+bool IsHigher(version a, version b)
+{
+    return std::tie(a.counter, a.writer) > std::tie(b.counter, b.writer);
+}
+
+OwnedMessage ReplyTo(const OwnedMessage &request, const Copy &copy)
+{
+    OwnedMessage reply = EmptyReplyTo(request).value();
+
+    if (IsQuery(request.kind))
+        reply.version = copy.stamp;
+    if (request.kind == MESSAGE_READ)
+        reply.value = copy.value;
+    return reply;
+}
+
 // Returns whether a write adds nothing to the encoded set `held`. Supports
 // both encodings.
 static bool IsOutdated(const OwnedMessage &write, const std::string &held)
@@ -28,8 +44,7 @@ void Replicas::Store(node_id peer, const Copy &copy, const std::string &key)
 {
     Copy &held = copies_[key][peer];
 
-    if (std::tie(copy.stamp.counter, copy.stamp.writer) >
-        std::tie(held.stamp.counter, held.stamp.writer))
+    if (IsHigher(copy.stamp, held.stamp))
         held = copy;
 }
 
@@ -43,11 +58,8 @@ std::optional<OwnedMessage> Replicas::Execute(node_id peer,
         Store(peer, {request.version, request.value}, request.key);
         break;
     case MESSAGE_READ:
-        reply->value = CopyOf(peer, request.key).value;
-        [[fallthrough]];
     case MESSAGE_ASK_VERSION:
-        reply->version = CopyOf(peer, request.key).stamp;
-        break;
+        return ReplyTo(request, CopyOf(peer, request.key));
     case MESSAGE_MERGE:
     case MESSAGE_HINT:
         if (!IsOutdated(request, sets[request.key][peer]))
