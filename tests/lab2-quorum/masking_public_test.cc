@@ -1,6 +1,5 @@
 // masking_public_test.cc: public tests of the masking register (part C) with
 // Byzantine replicas.
-#include "consistency/quorum_sizes.h"
 #include "consistency/safe.h"
 #include "lab2-quorum/script_fixture.h"
 #include "simulator/power_failure.h"
@@ -12,80 +11,6 @@ namespace judge
 {
 namespace
 {
-
-const ByzantineMode kLies[] = {ByzantineMode::Silent, ByzantineMode::Forge,
-                               ByzantineMode::Equivocate,
-                               ByzantineMode::Replay};
-
-// Catches an implementation that trusts a single replica, or that waits for the
-// Byzantine replica to reply.
-GRADED_WORLD(Masking, ToleratesOneByzantineNode, /*cases=*/8, /*explored=*/30,
-             "No matter what a Byzantine replica does, a get that overlaps "
-             "no put succeeds and returns the value of the last put.")
-{
-    Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
-    Load load;
-
-    load.pause_ms = 40;
-    setup.liars = {{DrawNode(t, setup), kLies[t.Choose(4)]}};
-    setup.faults.jitter_us = 10000;
-    World world(t, setup);
-    AddClients(t, &world, load);
-    world.Run();
-    world.Expect(Safe(world.Operations(), GetFailurePolicy::UnlessOverlapped));
-    world.Close();
-}
-
-// Catches an implementation that hard-codes f = 1, or that trusts a value
-// reported by only f replicas.
-GRADED_WORLD(Masking, ToleratesTwoByzantineNodes, /*cases=*/12, /*explored=*/0,
-             "Nine replicas tolerate two Byzantine nodes, just as five "
-             "replicas tolerate one.")
-{
-    Setup setup = MaskingOf(/*n=*/9, /*quorum=*/7, /*f=*/2);
-    const uint32_t first = DrawNode(t, setup);
-    const uint32_t second = NodeAfter(setup, first, 1 + uint32_t(t.Choose(8)));
-    // Usually make both Byzantine nodes behave the same way.
-    const ByzantineMode lie = kLies[t.Choose(4)];
-
-    setup.liars = {{first, lie},
-                   {second, t.Choose(4) < 3 ? lie : kLies[t.Choose(4)]}};
-    setup.faults.loss = 150;
-    setup.faults.late = 150;
-    setup.faults.jitter_us = 10000;
-    setup.faults = DrawFaults(t, setup.faults);
-    setup.final_reads_must_succeed = false;
-    World world(t, setup);
-    AddClients(t, &world, Load{});
-    world.Run();
-    world.Expect(Safe(world.Operations()));
-    world.Close();
-}
-
-// Catches an implementation that is safe only as long as every correct replica
-// replies.
-GRADED_WORLD(Masking, IsSafeUnderCrashesAndMessageLoss, /*cases=*/8,
-             /*explored=*/300,
-             "A get that overlaps no put returns the value of the last put, "
-             "even with a Byzantine replica, lost messages and crashes of "
-             "correct replicas.")
-{
-    Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
-    const uint32_t liar = DrawNode(t, setup);
-
-    setup.liars = {{liar, kLies[t.Choose(4)]}};
-    // A put that is interrupted by a crash overlaps all later operations, so
-    // later gets need not succeed.
-    setup.final_reads_must_succeed = false;
-    setup.faults = DrawFaults(t, Everything());
-    World world(t, setup);
-    AddClients(t, &world, Load{});
-    world.Run();
-    world.Expect(Safe(world.Operations()));
-    ExpectPutSurvivesPowerFailure(t, &world, setup,
-                                  OthersThan(setup, {liar})[0]);
-    world.Close();
-}
 
 // Catches an implementation that accepts quorum sizes that let Byzantine nodes
 // outvote or block the correct nodes.
@@ -230,70 +155,6 @@ GRADED_TEST(Masking, UsesNewerRepliesAfterARetry,
     for (const uint64_t counter : {2, 3})
         for (const bool liar_is_silent : {true, false})
             ExpectGetSeesAgreement(t, counter, liar_is_silent);
-}
-
-// Runs two puts during which the first f replicas to reply forge the version in
-// every reply. The correct replicas all report different counters.
-void ExpectPutsIgnoreForgeries(Trial &t, Setup setup)
-{
-    constexpr uint64_t kForged = UINT64_MAX - 9;
-    setup.nodes++;
-    SingleNode node(t, NonReplicaOf(setup));
-    Replicas replicas;
-    std::set<node_id> liars;
-
-    for (const node_id id : IdsOf(ReplicasOf(setup, "x")))
-        replicas.Store(id, {{id, id}, "old"});
-    for (const char *value : {"a", "b"}) {
-        ScriptedOperation put(&node, /*is_put=*/true, value);
-
-        put.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
-            OwnedMessage reply = replicas.Reply(to, request);
-
-            t.Expect(request.version.counter < kForged,
-                     "Byzantine nodes cannot exhaust the version counters",
-                     "a put adopted a forged counter close to 2^64");
-            if (liars.size() < setup.f)
-                liars.insert(to);
-            if (liars.contains(to))
-                reply.version = {kForged, 1};
-            put.Deliver(to, reply);
-        });
-        put.ExpectResult(
-            t, DYN_OK,
-            "a put succeeds even if f replicas forge their versions");
-    }
-    node.Close();
-}
-
-// Catches an implementation that adopts the highest counter in any reply. Its
-// counter overflows when a Byzantine node reports 2^64 - 1.
-GRADED_WORLD(Masking, IgnoresForgedCounters, /*cases=*/4, /*explored=*/0,
-             "A Byzantine replica cannot inflate a put's counter by "
-             "reporting a forged version, and the put still waits for W "
-             "replicas.")
-{
-    EnableTracing(t);
-    ExpectPutsIgnoreForgeries(t, MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1));
-    ExpectPutsIgnoreForgeries(t, MaskingOf(/*n=*/9, /*quorum=*/7, /*f=*/2));
-    // Use different values for R and W, so that a coordinator that confuses
-    // them replies too early.
-    Setup setup = MaskingOf(/*n=*/6, /*quorum=*/4, /*f=*/1);
-    const ByzantineMode lies[] = {ByzantineMode::Forge,
-                                  ByzantineMode::Equivocate};
-    const uint32_t liar = DrawNode(t, setup);
-    QuorumSetting sizes;
-
-    setup.w = 5;
-    setup.liars = {{liar, lies[t.Choose(2)]}};
-    setup.faults.jitter_us = 5000;
-    World world(t, setup);
-    AddClients(t, &world, Load{});
-    world.Run();
-    sizes.liars = {IdOf(liar)};
-    world.Expect(QuorumSizes(ReadTrace(world.Trace().Text()), sizes));
-    world.Expect(Safe(world.Operations(), GetFailurePolicy::UnlessOverlapped));
-    world.Close();
 }
 
 } // namespace

@@ -20,18 +20,5 @@ GRADED_WORLD(RegisterSizes, MeetsLivenessBudgetInAnyCluster, /*cases=*/1,
     ExpectLivenessInAnyCluster(t, "register");
 }
 
-// Catches assumptions that hold only for an odd N or for the default timers.
-GRADED_WORLD(RegisterSizes, IsLinearizableInAnyCluster, /*cases=*/6,
-             /*explored=*/30,
-             "The register is linearizable for any cluster size, ring and "
-             "timers, and any R + W > N.")
-{
-    const auto n = static_cast<uint32_t>(t.Between(1, kMaxDrawnReplicas));
-    Setup setup = DrawCluster(t, "register", n);
-
-    setup.faults = DrawFaults(t, Everything());
-    ExpectLinearizable(t, setup);
-}
-
 } // namespace
 } // namespace judge

@@ -296,17 +296,5 @@ GRADED_WORLD(CartStore, MergesConcurrentAddAndRemove, /*cases=*/1,
     world.Close();
 }
 
-GRADED_WORLD(CartStore, NoLostItemsUnderMessageLoss, /*cases=*/10,
-             /*explored=*/0,
-             "Several clients update one cart while messages are lost. Every "
-             "added item stays in the cart until a client removes it.")
-{
-    Setup setup = StoreOf(
-        "dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)), kN3R2W2);
-
-    setup.faults = DrawFaults(t, MessageFaultLimits());
-    ExpectNoItemIsLost(t, setup, {});
-}
-
 } // namespace
 } // namespace judge

@@ -71,41 +71,6 @@ GRADED_SCHEDULES(
     ExpectRacingPutsLoseNothing(t, setup);
 }
 
-GRADED_WORLD(DottedStore, NoLostWritesWithStaleOrMissingContexts, /*cases=*/10,
-             /*explored=*/50,
-             "No put is lost or duplicated when messages are lost, no matter "
-             "which nodes the clients use or whether they read before "
-             "writing.")
-{
-    Setup setup = StoreOf(
-        "dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)), kN3R2W2);
-    ReadModifyWriteLoad shoppers;
-
-    shoppers.keys = 2;
-    setup.faults = DrawFaults(t, MessageFaultLimits());
-    ExpectWorkloadLosesNothing(t, setup, shoppers);
-}
-
-GRADED_WORLD(DottedStore, NoLostWritesUnderCrashes, /*cases=*/12,
-             /*explored=*/70,
-             "No put is lost or duplicated when nodes crash at any point and "
-             "restart from their local stores, no matter what the clients do.")
-{
-    Setup setup = StoreOf(
-        "dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)), kN3R2W2);
-    ReadModifyWriteLoad shoppers;
-
-    shoppers.clients = 4;
-    shoppers.keys = 2;
-    setup.faults = DrawFaults(t, Everything());
-    World world(t, setup);
-    AddReadModifyWriteClients(t, &world, setup, shoppers);
-    world.Run();
-    world.Expect(NothingIsLost(world.Operations(), {}));
-    ExpectPutSurvivesPowerFailure(t, &world, setup, Node(1));
-    world.Close();
-}
-
 GRADED_WORLD(DottedStore, SurvivesACrashAfterEachEffect, /*cases=*/1,
              /*explored=*/0,
              "No put is lost or duplicated, no matter after which effect a "
@@ -114,26 +79,6 @@ GRADED_WORLD(DottedStore, SurvivesACrashAfterEachEffect, /*cases=*/1,
     for (const NodeRole role : {NodeRole::PutCoordinator, NodeRole::Replica})
         ExpectSurvivesCrashAfterEachEffect(
             t, StoreOf("dvv", /*nodes=*/4, kN3R2W2), role);
-}
-
-GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, /*cases=*/4,
-             /*explored=*/40,
-             "For any R + W > N, no put is lost or duplicated when one node "
-             "handles the requests of several clients at the same time.")
-{
-    const auto n = static_cast<uint32_t>(t.Between(1, 5));
-    const auto r = static_cast<uint32_t>(t.Between(1, n));
-    Setup setup = StoreOf("dvv", /*nodes=*/5, n, r,
-                          /*w=*/static_cast<uint32_t>(t.Between(n + 1 - r, n)));
-    ReadModifyWriteLoad shoppers;
-
-    shoppers.clients = 5;
-    shoppers.keys = 2;
-    shoppers.pause_ms = 4;
-    shoppers.node = DrawNode(t, setup);
-    setup.faults = DrawFaults(t, Everything());
-    DrawTimeout(t, &setup);
-    ExpectWorkloadLosesNothing(t, setup, shoppers);
 }
 
 GRADED_WORLD(DottedStore, ReplicatesFullVersionSets, /*cases=*/1,

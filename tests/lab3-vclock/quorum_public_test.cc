@@ -285,24 +285,6 @@ GRADED_WORLD(
     ExpectEveryKeySurvivesPowerFailure(t, "vclock");
 }
 
-GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, /*cases=*/4,
-             /*explored=*/40,
-             "No put is lost or duplicated when one node handles the requests "
-             "of several clients for different keys at the same time.")
-{
-    Setup setup =
-        StoreOf("vclock", /*nodes=*/4,
-                /*n=*/static_cast<uint32_t>(t.Between(2, 3)), /*r=*/2, /*w=*/2);
-    ReadModifyWriteLoad shoppers;
-
-    shoppers.clients = 5;
-    shoppers.pause_ms = 4;
-    shoppers.own_keys = true;
-    shoppers.node = DrawNode(t, setup);
-    setup.faults = DrawFaults(t, MessageFaultLimits());
-    ExpectWorkloadLosesNothing(t, setup, shoppers);
-}
-
 // Catches a table of operations that has a fixed size, and client keys that
 // collide with the node's own records in its store.
 GRADED_WORLD(Store, KeysAreIndependent, /*cases=*/1, /*explored=*/0,

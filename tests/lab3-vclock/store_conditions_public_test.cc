@@ -19,20 +19,5 @@ GRADED_WORLD(Store, MeetsLivenessBudgetInAnyCluster, /*cases=*/1,
     ExpectLivenessInAnyCluster(t, "vclock");
 }
 
-// ---- Part E ----
-
-// Catches assumptions that hold only for N = 3 or for the default timers.
-GRADED_WORLD(DottedStore, NoLostWritesInAnyCluster, /*cases=*/6,
-             /*explored=*/20,
-             "No put is lost or duplicated, for any cluster size, ring and "
-             "timers, and any R + W > N.")
-{
-    const auto n = static_cast<uint32_t>(t.Between(1, kMaxDrawnReplicas));
-    Setup setup = DrawCluster(t, "dvv", n);
-
-    setup.faults = DrawFaults(t, Everything());
-    ExpectWorkloadLosesNothing(t, setup, {});
-}
-
 } // namespace
 } // namespace judge

@@ -115,19 +115,6 @@ GRADED_WORLD(Store, KeepsLaterPutWhenContextIsReused, /*cases=*/1,
     world.Close();
 }
 
-GRADED_WORLD(
-    Store, NoLostWritesWithoutFaults, /*cases=*/6, /*explored=*/50,
-    "A get returns the value of every acknowledged put, or a value that "
-    "supersedes it.")
-{
-    Setup setup = StoreOf("vclock", /*nodes=*/3, kN3R2W2);
-    ReadModifyWriteLoad shoppers;
-
-    shoppers.apart = true;
-    setup.faults.jitter_us = 20000;
-    ExpectWorkloadLosesNothing(t, setup, shoppers);
-}
-
 GRADED_WORLD(Store, NoLostWritesUnderReordering, /*cases=*/16, /*explored=*/120,
              "No acknowledged put is lost, regardless of the order in which "
              "messages arrive.")
@@ -149,68 +136,6 @@ GRADED_WORLD(Store, NoLostWritesUnderReordering, /*cases=*/16, /*explored=*/120,
     world.Client({GetVia(Node(3), "x"), GetVia(Node(3), "x")});
     world.Run();
     world.Expect(NothingIsLost(world.Operations(), {}));
-    world.Close();
-}
-
-GRADED_WORLD(Store, NoLostWritesUnderMessageLoss, /*cases=*/10, /*explored=*/50,
-             "No put is lost or duplicated when messages are lost, "
-             "duplicated, delayed or reordered.")
-{
-    Setup setup = StoreOf(
-        "vclock", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)), kN3R2W2);
-    ReadModifyWriteLoad shoppers;
-
-    shoppers.apart = true;
-    shoppers.keys = 2;
-    setup.faults = DrawFaults(t, MessageFaultLimits());
-    ExpectWorkloadLosesNothing(t, setup, shoppers);
-}
-
-GRADED_WORLD(Store, NoLostWritesUnderCrashes, /*cases=*/12, /*explored=*/70,
-             "No put is lost or duplicated when nodes crash at any point and "
-             "restart from their local stores.")
-{
-    Setup setup = StoreOf(
-        "vclock", /*nodes=*/static_cast<uint32_t>(t.Between(3, 5)), kN3R2W2);
-    ReadModifyWriteLoad shoppers;
-
-    shoppers.apart = true;
-    shoppers.keys = 2;
-    setup.faults = DrawFaults(t, Everything());
-    DrawTimeout(t, &setup);
-    ExpectWorkloadLosesNothing(t, setup, shoppers);
-}
-
-// Catches an implementation that forwards a put to a second replica when the
-// first replica is slow to reply. Both replicas then apply the put.
-GRADED_WORLD(Store, ForwardsEachPutToOneReplica, /*cases=*/12, /*explored=*/50,
-             "A put sent to a node that is not a replica of the key is "
-             "applied at most once, no matter which messages are lost.")
-{
-    Setup setup = StoreOf("vclock", /*nodes=*/5, kN3R2W2);
-    const std::vector<uint32_t> others =
-        OthersThan(setup, ReplicasOf(setup, "x"));
-
-    setup.faults = DrawFaults(t, MessageFaultLimits());
-    DrawTimeout(t, &setup);
-    World world(t, setup);
-    std::vector<ClientOperation> operations;
-    for (uint64_t round = 0, rounds = t.Between(1, 4); round < rounds;
-         round++) {
-        const uint32_t reader = DrawNode(t, setup);
-        const auto pause_ms = static_cast<uint32_t>(t.Choose(60));
-        const uint32_t writer = others[t.Choose(others.size())];
-
-        operations.push_back(GetVia(reader, "x").AfterMs(pause_ms));
-        operations.push_back(PutVia(writer, "x", ValueName(round))
-                                 .AfterMs(pause_ms)
-                                 .WithContext()
-                                 .OnlyAfterARead()
-                                 .WithoutFailover());
-    }
-    world.Client(operations);
-    world.Run();
-    world.Expect(NothingIsLost(ExcuseLatePuts(world.Operations()), {}));
     world.Close();
 }
 

@@ -351,24 +351,5 @@ GRADED_WORLD(Replicas, ConvergeWithoutReadRepair, /*cases=*/1, /*explored=*/0,
     world.Close();
 }
 
-// Without anti-entropy, a replica can stay stale forever.
-GRADED_WORLD(
-    Replicas, ConvergeAfterRandomFaults, /*cases=*/4, /*explored=*/10,
-    "Soon after all faults have ended, all replicas of every key hold the "
-    "same versions (eventual consistency), and no acknowledged put is lost.")
-{
-    Setup setup =
-        SyncedStoreOf(/*nodes=*/static_cast<uint32_t>(t.Between(3, 6)), /*n=*/3,
-                      /*r=*/1, /*w=*/1);
-
-    VaryQuorums(t, &setup);
-    setup.faults = DrawFaults(t, Everything());
-    // Drop at least one message in four, so that some replica always misses a
-    // write.
-    setup.faults.loss = std::max(setup.faults.loss, 250u);
-    ExpectNothingIsLostInTheEnd(
-        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/3));
-}
-
 } // namespace
 } // namespace judge

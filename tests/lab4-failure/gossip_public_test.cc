@@ -515,31 +515,5 @@ GRADED_WORLD(Membership, TurnsAFallbackNodeIntoAnOwner, /*cases=*/1,
     world.Close();
 }
 
-GRADED_WORLD(Membership, NoLostWritesUnderRandomFaults, /*cases=*/6,
-             /*explored=*/15,
-             "Nodes join and leave while faults occur. Once the cluster has "
-             "healed, all nodes have the same view, every key is on its "
-             "owners, and no acknowledged put is lost.")
-{
-    const uint32_t first = static_cast<uint32_t>(t.Between(4, 5));
-    Setup setup = GossipStoreOf(/*nodes=*/first + 2, first);
-    std::vector<AdminCommand> commands;
-
-    setup.r = setup.w = 1;
-    setup.faults = DrawFaults(t, EverythingAndJoins());
-    // Only one node leaves, so that a key does not lose all of its owners at
-    // once.
-    for (node_id who = first + 1; who <= first + 2; who++)
-        commands.push_back(DrawJoin(t, setup, who, /*until_ms=*/500));
-    AdminCommand leave;
-    leave.after_ms = t.Choose(500);
-    leave.node = DrawNode(t, setup);
-    leave.who = static_cast<node_id>(t.Between(1, first));
-    leave.weight = 0; // the node leaves
-    commands.push_back(leave);
-    ExpectNothingIsLostInTheEnd(
-        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/3), commands);
-}
-
 } // namespace
 } // namespace judge

@@ -288,22 +288,5 @@ GRADED_WORLD(
     world.Close();
 }
 
-GRADED_WORLD(StrictStore, NoLostWritesUnderRandomFaults, /*cases=*/6,
-             /*explored=*/15,
-             "Without sloppy quorums, a get reflects every put that was "
-             "acknowledged before the get began, as in lab 3.")
-{
-    Setup setup =
-        HintlessStoreOf(/*nodes=*/static_cast<uint32_t>(t.Between(3, 6)),
-                        /*n=*/3, /*r=*/2, /*w=*/2);
-
-    VaryQuorums(t, &setup);
-    setup.r = std::max(setup.r, setup.n + 1 - setup.w);
-    setup.sloppy = 0;
-    setup.faults = DrawFaults(t, Everything());
-    ExpectWorkloadLosesNothing(
-        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/2));
-}
-
 } // namespace
 } // namespace judge

@@ -5,3 +5,4 @@
 #include "register_test.cc"
 #include "masking_test.cc"
 #include "staleness_test.cc"
+#include "random_test.cc"

@@ -41,20 +41,5 @@ GRADED_PROPERTY(CartEncoding, RejectsOrRoundTripsFuzzedInput, /*cases=*/200,
                  "'" + cart->Bytes() + "'");
 }
 
-GRADED_WORLD(
-    CartStore, NoLostItemsUnderCrashes, /*cases=*/10, /*explored=*/0,
-    "Five clients update one cart while nodes crash, the network is "
-    "partitioned and messages are lost. Every added item stays in the cart "
-    "until a client removes it.")
-{
-    Setup setup = StoreOf(
-        "dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 6)), kN3R2W2);
-    CartClients clients;
-
-    clients.clients = 5;
-    setup.faults = DrawFaults(t, Everything());
-    ExpectNoItemIsLost(t, setup, clients);
-}
-
 } // namespace
 } // namespace judge

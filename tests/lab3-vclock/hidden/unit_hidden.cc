@@ -5,3 +5,4 @@
 #include "siblings_test.cc"
 #include "store_test.cc"
 #include "cart_test.cc"
+#include "random_test.cc"

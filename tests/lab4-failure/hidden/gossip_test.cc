@@ -121,23 +121,6 @@ GRADED_WORLD(Membership, SurvivesReplacingEveryNode, /*cases=*/2,
     world.Close();
 }
 
-GRADED_WORLD(
-    Membership, NoLostWritesInLargeClusters, /*cases=*/3, /*explored=*/0,
-    "No acknowledged put is lost in a nine-node cluster in which three nodes "
-    "join and two leave while every kind of fault occurs.")
-{
-    Setup setup = GossipStoreOf(/*nodes=*/9, /*first=*/6);
-    std::vector<AdminCommand> commands;
-
-    setup.faults = DrawFaults(t, EverythingAndJoins());
-    for (node_id who = 7; who <= 9; who++)
-        commands.push_back(DrawJoin(t, setup, who, /*until_ms=*/600));
-    for (const node_id who : {2, 5})
-        commands.push_back(DrawLeave(t, setup, who, /*until_ms=*/600));
-    ExpectNothingIsLostInTheEnd(
-        t, setup, Shoppers(/*clients=*/4, /*rounds=*/4, /*keys=*/3), commands);
-}
-
 // Catches slowly growing, uncapped backoff.
 GRADED_WORLD(Gossip, SpreadsChangesAtAnyAge, /*cases=*/0, /*explored=*/0,
              "Gossip does not slow down, however long the view has been stable "

@@ -8,3 +8,4 @@
 #include "handoff_test.cc"
 #include "antientropy_test.cc"
 #include "gossip_test.cc"
+#include "random_test.cc"
