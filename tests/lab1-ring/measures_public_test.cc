@@ -1,4 +1,5 @@
 // measures_public_test.cc: public tests of part C (load and churn metrics).
+#include "judge/api/step_mix.h"
 #include "judge/support/show_number.h"
 #include "lab1-ring/twin_fixture.h"
 
@@ -12,10 +13,7 @@ namespace
 
 void CheckShares(Trial &t, Twin &twin, size_t n)
 {
-    const Nodes owners = twin.model.Config().strategy == RING_PARTITIONS
-                             ? twin.ring.Owners()
-                             : Nodes{};
-    const std::vector<double> expected = twin.model.Shares(n, owners);
+    const std::vector<double> expected = twin.model.Shares(n, twin.Table());
     std::vector<double> seen;
 
     t.ExpectCode(DYN_OK, twin.ring.Shares(n, expected.size(), &seen),
@@ -36,17 +34,17 @@ GRADED_PROPERTY(
     "walk.")
 {
     Twin twin(t, ChooseAnyConfig(t));
+    const auto check = [&] {
+        if (twin.model.Size() > 1)
+            CheckShares(t, twin, t.Between(1, twin.model.Size() - 1));
+    };
 
     if (!IsStrategyImplemented(twin))
         return;
     JoinSome(t, twin, /*min=*/1, /*max=*/7, /*max_weight=*/3);
-    for (uint64_t i = t.Choose(5); i > 0; i--)
-        ChangeMembers(t, twin);
-    if (twin.model.Size() == 0)
-        return;
-    const size_t n = AvoidFullList(twin.model, t.Between(1, twin.model.Size()));
-    if (n > 0)
-        CheckShares(t, twin, n);
+    RunRandomSteps(
+        t, 6, {[&] { JoinAny(t, twin); }, [&] { LeaveAny(t, twin); }, check});
+    check();
 }
 
 // The arc of a single token is the whole circle, although it starts and ends at
@@ -135,18 +133,22 @@ GRADED_PROPERTY(Metadata, CountsTokensOrPartitions, 20,
                 "strategy 3.")
 {
     Twin twin(t, ChooseAnyConfig(t));
-
-    if (!IsStrategyImplemented(twin))
-        return;
-    JoinSome(t, twin, /*min=*/1, /*max=*/6, /*max_weight=*/3);
-    for (uint64_t i = t.Between(1, 8); i > 0 && twin.model.Size() > 0; i--) {
+    const auto check = [&] {
+        if (twin.model.Size() == 0)
+            return;
         const uint64_t seen = twin.ring.Metadata();
 
         t.Expect(seen == twin.model.Metadata(),
                  std::to_string(twin.model.Metadata()), std::to_string(seen));
-        if (i > 1)
-            ChangeMembers(t, twin, Ties::Favour);
-    }
+    };
+
+    if (!IsStrategyImplemented(twin))
+        return;
+    JoinSome(t, twin, /*min=*/1, /*max=*/6, /*max_weight=*/3);
+    RunRandomSteps(t, 12,
+                   {[&] { JoinAny(t, twin, Ties::Favour); },
+                    [&] { LeaveAny(t, twin); }, check});
+    check();
 }
 
 // Computes the expected result of ring_moved from the preference lists before

@@ -203,20 +203,12 @@ GRADED_PROPERTY(
     "(section 4.6).")
 {
     Twin twin(t, ChooseConfig(t, RING_TOKENS));
-    Nodes seen;
-
     const size_t max = t.Choose(2) == 0 ? 8 : 70;
+
     JoinSome(t, twin, /*min=*/0, max, /*max_weight=*/1);
     const Position at = ChoosePosition(t);
     const size_t skip = t.Choose(max + 2), capacity = t.Choose(max + 2);
-    Nodes expected = twin.model.Size() > 0 ? twin.model.Walk(at) : Nodes{};
-    expected.erase(expected.begin(),
-                   expected.begin() +
-                       static_cast<long>(std::min(skip, expected.size())));
-    expected.resize(std::min(expected.size(), capacity));
-    t.ExpectCode(DYN_OK, twin.ring.Successors(at, skip, capacity, &seen),
-                 "ring_successors");
-    t.Expect(seen == expected, Show(expected), Show(seen));
+    twin.CompareSuccessors(at, skip, capacity);
 }
 
 // A coordinator that skips failed nodes keeps calling ring_successors until it

@@ -221,7 +221,6 @@ GRADED_PROPERTY(Strategy3, WalksPartitionOwnersInOrder, 20,
                 "partition, then the owners of the following partitions.")
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
-    Nodes seen;
 
     JoinSome(t, twin, /*min=*/1, /*max=*/8, /*max_weight=*/2);
     if (twin.model.Size() == 0)
@@ -229,12 +228,7 @@ GRADED_PROPERTY(Strategy3, WalksPartitionOwnersInOrder, 20,
     const size_t n = t.Between(1, twin.model.Size());
     twin.CompareWalks(ChooseBoundaries(t, twin.model, /*count=*/6), n);
     const Position at = AvoidTokens(twin.model, ChoosePosition(t));
-    Nodes expected = twin.model.Walk(at, twin.ring.Owners());
-    expected.erase(expected.begin());
-    t.ExpectCode(DYN_OK,
-                 twin.ring.Successors(at, /*skip=*/1, /*capacity=*/20, &seen),
-                 "ring_successors");
-    t.Expect(seen == expected, Show(expected), Show(seen));
+    twin.CompareSuccessors(at, /*skip=*/1, /*capacity=*/20);
 }
 
 GRADED_PROPERTY(Table, MatchesWireFormat, 25,
@@ -249,8 +243,7 @@ GRADED_PROPERTY(Table, MatchesWireFormat, 25,
         for (const node_id node : twin.model.Members())
             if (t.Choose(4) > 0)
                 twin.Leave(node);
-    const Nodes owners = twin.model.Size() > 0 ? twin.ring.Owners() : Nodes{};
-    const std::string expected = twin.model.Encoding(owners);
+    const std::string expected = twin.model.Encoding(twin.Table());
     CompareEncodings(t, twin.model, expected, twin.ring.Encode());
 }
 

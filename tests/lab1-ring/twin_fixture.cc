@@ -138,10 +138,7 @@ void Twin::CompareWalks(const std::vector<Position> &positions, size_t n)
 
 void Twin::CompareWalksExactly(const std::vector<Position> &positions, size_t n)
 {
-    const Nodes owners =
-        model.Config().strategy == RING_PARTITIONS && model.Size() > 0
-            ? ring.Owners()
-            : Nodes{};
+    const Nodes owners = Table();
     const std::vector<Nodes> lists = ring.PreferenceLists(positions, n);
 
     for (size_t i = 0; i < positions.size(); i++) {
@@ -166,6 +163,26 @@ void Twin::CompareWalksExactly(const std::vector<Position> &positions, size_t n)
                     lists[i][0]),
                 Format("node {}", firsts[i]));
         }
+}
+
+void Twin::CompareSuccessors(Position at, size_t skip, size_t capacity)
+{
+    const Nodes walk = model.Size() > 0 ? model.Walk(at, Table()) : Nodes{};
+    const Nodes expected(walk.begin() + std::min(skip, walk.size()),
+                         walk.begin() + std::min(skip + capacity, walk.size()));
+    Nodes seen;
+
+    t_.ExpectCode(DYN_OK, ring.Successors(at, skip, capacity, &seen),
+                  "ring_successors");
+    t_.Expect(seen == expected, Show(expected), Show(seen));
+}
+
+Nodes Twin::Table()
+{
+    const bool exists =
+        model.Config().strategy == RING_PARTITIONS && model.Size() > 0;
+
+    return exists ? ring.Owners() : Nodes{};
 }
 
 void CompareEncodings(Trial &t, const RingModel &model,
@@ -324,31 +341,23 @@ std::vector<Position> ChooseTokens(Trial &t, const RingModel &model, Ties ties)
     return tokens;
 }
 
-void ChangeMembers(Trial &t, Twin &twin, Ties ties)
+void JoinAny(Trial &t, Twin &twin, Ties ties)
 {
     const node_id node = ChooseNode(t);
 
-    switch (t.Choose(5)) {
-    case 1:
-    case 2:
-        if (twin.model.Config().strategy != RING_PARTITIONS) {
-            twin.JoinAt(node, ChooseTokens(t, twin.model, ties));
-            break;
-        }
-        [[fallthrough]];
-    case 0:
+    if (twin.model.Config().strategy != RING_PARTITIONS && t.Choose(3) > 0)
+        twin.JoinAt(node, ChooseTokens(t, twin.model, ties));
+    else
         twin.Join(node, static_cast<uint32_t>(t.Between(1, 3)));
-        break;
-    default:
-        // Usually remove an existing member.
-        if (t.Choose(4) > 0 && twin.model.Size() > 0) {
-            const Nodes members = twin.model.Members();
+}
 
-            twin.Leave(members[t.Choose(members.size())]);
-        } else {
-            twin.Leave(node);
-        }
-    }
+void LeaveAny(Trial &t, Twin &twin)
+{
+    // Usually remove an existing member.
+    if (twin.model.Size() > 0 && t.Choose(4) < 3)
+        twin.Leave(twin.model.Members()[t.Choose(twin.model.Size())]);
+    else
+        twin.Leave(ChooseNode(t));
 }
 
 void RunTableHistory(Trial &t, uint32_t max_weight,

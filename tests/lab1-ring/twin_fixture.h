@@ -54,6 +54,9 @@ class Twin
     void CompareWalksExactly(const std::vector<Position> &positions, size_t n);
     // Like CompareWalksExactly, after applying AvoidTokens and AvoidFullList.
     void CompareWalks(const std::vector<Position> &positions, size_t n);
+    void CompareSuccessors(Position at, size_t skip, size_t capacity);
+    // Returns the student's owners under strategy 3, and otherwise no nodes.
+    Nodes Table();
 
     StudentRing ring;
     RingModel model;
@@ -90,8 +93,9 @@ void JoinSome(Trial &t, Twin &twin, size_t min, size_t max,
 enum class Ties { Avoid, Favour };
 // Chooses up to four tokens for ring_join_at, most of them at boundaries.
 std::vector<Position> ChooseTokens(Trial &t, const RingModel &model, Ties ties);
-// Performs a random join or leave, which may be invalid.
-void ChangeMembers(Trial &t, Twin &twin, Ties ties = Ties::Avoid);
+// These perform a random join or leave, which the ring may have to reject.
+void JoinAny(Trial &t, Twin &twin, Ties ties = Ties::Avoid);
+void LeaveAny(Trial &t, Twin &twin);
 
 // A join or leave under strategy 3. A table of owners is empty while there are
 // no members.

@@ -106,12 +106,7 @@ GRADED_PROPERTY(
     keys = AvoidWrap(before.model, AvoidWrap(after.model, keys));
     t.ExpectCode(DYN_OK, before.ring.Moved(after.ring, n, keys, &seen),
                  "ring_moved");
-    const auto owners = [](Twin &twin) {
-        return twin.model.Config().strategy == RING_PARTITIONS
-                   ? twin.ring.Owners()
-                   : Nodes{};
-    };
-    const Nodes owned[] = {owners(before), owners(after)};
+    const Nodes owned[] = {before.Table(), after.Table()};
     for (const Position &key : keys) {
         const Nodes had = before.model.Walk(key, n, owned[0]);
         uint64_t fresh = 0;

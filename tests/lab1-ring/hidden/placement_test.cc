@@ -1,5 +1,6 @@
 // placement_test.cc: hidden tests of key placement under strategy 1
 // (part A) and strategies 2 and 3 (part B).
+#include "judge/api/step_mix.h"
 #include "lab1-ring/twin_fixture.h"
 
 #include <algorithm>
@@ -46,36 +47,45 @@ GRADED_PROPERTY(Placement, IsIndependentOfJoinOrder, 20,
                  Show(b[i]) + " from the second ring");
 }
 
-// Makes a random change and then compares some walks. The position `again`
-// is looked up after every change, which exposes stale caches.
-void ChangeAndCompare(Trial &t, Twin &twin, Position again, Ties ties)
+// Interleaves changes and queries on one or more rings. Every query includes
+// the position `again`, which exposes stale caches.
+void CheckRandomCalls(Trial &t, std::vector<Twin> twins, Ties ties)
 {
-    ChangeMembers(t, twin, ties);
-    if (twin.model.Size() == 0)
-        return;
-    const std::vector<Position> at = {again, ChooseBoundary(t, twin.model),
-                                      ChooseBoundary(t, twin.model), again};
-    // No other test covers the boundaries of partitions after a change.
-    if (twin.model.Config().strategy == RING_TOKENS)
-        twin.CompareWalks(at, twin.model.Size());
-    else
-        twin.CompareWalksExactly(at, twin.model.Size());
+    const Position again = ChoosePosition(t);
+    const auto join = [&] { JoinAny(t, ChooseFrom(t, twins), ties); };
+    const auto leave = [&] { LeaveAny(t, ChooseFrom(t, twins)); };
+    const auto compare_walks = [&](Twin &twin) {
+        if (twin.model.Size() == 0)
+            return;
+        const std::vector<Position> at = {again, ChooseBoundary(t, twin.model),
+                                          ChooseBoundary(t, twin.model), again};
+        // No other test covers the boundaries of partitions after a change.
+        if (twin.model.Config().strategy == RING_TOKENS)
+            twin.CompareWalks(at, twin.model.Size());
+        else
+            twin.CompareWalksExactly(at, twin.model.Size());
+    };
+    const auto walk = [&] { compare_walks(ChooseFrom(t, twins)); };
+    const auto successors = [&] {
+        if (Twin &twin = ChooseFrom(t, twins); twin.model.Size() > 1)
+            twin.CompareSuccessors(AvoidTokens(twin.model, again),
+                                   /*skip=*/t.Choose(twin.model.Size() - 1),
+                                   /*capacity=*/1);
+    };
+
+    JoinSome(t, twins[0], /*min=*/0, /*max=*/6, /*max_weight=*/2);
+    RunRandomSteps(t, 45, {join, leave, walk, walk, successors});
+    for (Twin &twin : twins) {
+        twin.ring.ExpectMembers(twin.model.Members());
+        compare_walks(twin);
+    }
 }
 
 GRADED_PROPERTY(Placement, MatchesModelAfterRandomChurn, 20,
                 "After any sequence of joins and leaves, including rejected "
                 "calls, every walk matches the definition in ring.h.")
 {
-    Twin twin(t, ChooseConfig(t, RING_TOKENS));
-    const Position again = ChoosePosition(t);
-
-    for (uint64_t i = t.Between(1, 20); i > 0; i--)
-        ChangeAndCompare(t, twin, again, Ties::Favour);
-    twin.ring.ExpectMembers(twin.model.Members());
-    if (twin.model.Size() == 0)
-        return;
-    const size_t n = t.Between(1, twin.model.Size());
-    twin.CompareWalks(ChoosePositions(t, /*count=*/10), n);
+    CheckRandomCalls(t, {Twin(t, ChooseConfig(t, RING_TOKENS))}, Ties::Favour);
 }
 
 GRADED_TEST(Placement, ComparesAll128Bits,
@@ -107,13 +117,7 @@ GRADED_TEST(Placement, ComparesAll128Bits,
     for (node_id node = 10; node < 270; node++)
         twin.JoinAt(node, {{node, top - node}});
     twin.CompareWalks({{0, 0}, {40, 0}, {UINT64_MAX, 1}}, twin.model.Size());
-    const size_t capacity = AvoidFullList(twin.model, 300);
-    const Nodes expected = twin.model.Walk({40, 0}, capacity);
-    Nodes seen;
-    t.ExpectCode(DYN_OK,
-                 twin.ring.Successors({40, 0}, /*skip=*/0, capacity, &seen),
-                 "ring_successors");
-    t.Expect(seen == expected, Show(expected), Show(seen));
+    twin.CompareSuccessors({40, 0}, /*skip=*/0, AvoidFullList(twin.model, 300));
     // Give one member more tokens than an 8-bit index can count.
     Twin heavy(t, Tokens(1));
     std::vector<Position> last;
@@ -127,73 +131,41 @@ GRADED_TEST(Placement, ComparesAll128Bits,
     heavy.CompareWalks(last, /*n=*/1);
 }
 
-// Interleaves membership changes on two rings, then compares both with their
-// models.
-void CheckTwoRings(Trial &t, const ring_config &first,
-                   const ring_config &second, Ties ties)
-{
-    Twin one(t, first), two(t, second);
-    const Position again = ChoosePosition(t);
-
-    for (uint64_t i = t.Between(2, 20); i > 0; i--)
-        ChangeAndCompare(t, t.Choose(3) < 2 ? one : two, again, ties);
-    for (Twin *twin : {&one, &two}) {
-        twin->ring.ExpectMembers(twin->model.Members());
-        if (twin->model.Size() > 0)
-            twin->CompareWalks(ChoosePositions(t, /*count=*/6),
-                               twin->model.Size());
-    }
-}
-
 GRADED_PROPERTY(Placement, RingsShareNoState, 5,
                 "Rings share no state, so changing one ring never affects "
                 "another.")
 {
-    const ring_config first = ChooseConfig(t, RING_TOKENS);
+    const Twin first(t, ChooseConfig(t, RING_TOKENS));
 
-    CheckTwoRings(t, first, ChooseConfig(t, RING_TOKENS), Ties::Avoid);
+    CheckRandomCalls(t, {first, Twin(t, ChooseConfig(t, RING_TOKENS))},
+                     Ties::Avoid);
 }
 
 GRADED_PROPERTY(Placement, MatchesModelWithPartitions, 22,
                 "Under strategies 2 and 3, every walk matches the definition "
                 "in ring.h after any sequence of joins and leaves.")
 {
-    const ring_config first = ChoosePartitionsConfig(t);
+    const Twin first(t, ChoosePartitionsConfig(t));
 
-    CheckTwoRings(t, first, ChoosePartitionsConfig(t), Ties::Favour);
+    CheckRandomCalls(t, {first, Twin(t, ChoosePartitionsConfig(t))},
+                     Ties::Favour);
 }
 
 void CheckSteps(Trial &t, const ring_config &config)
 {
     Twin twin(t, config);
-    Nodes walked;
 
     JoinSome(t, twin, /*min=*/1, /*max=*/9, /*max_weight=*/2);
-    for (uint64_t i = t.Choose(5); i > 0; i--)
-        ChangeMembers(t, twin);
+    RunRandomSteps(t, 4,
+                   {[&] { JoinAny(t, twin); }, [&] { LeaveAny(t, twin); }});
     if (twin.model.Size() == 0)
         return;
-    const Nodes owners = twin.model.Config().strategy == RING_PARTITIONS
-                             ? twin.ring.Owners()
-                             : Nodes{};
     const Position at = AvoidTokens(
         twin.model, ChooseBoundaries(t, twin.model, /*count=*/1)[0]);
     const size_t step = t.Between(1, 4);
-    for (;;) {
-        Nodes some;
-
-        t.ExpectCode(DYN_OK,
-                     twin.ring.Successors(at, walked.size(), step, &some),
-                     "ring_successors");
-        if (some.empty())
-            break;
-        walked.insert(walked.end(), some.begin(), some.end());
-        t.Expect(walked.size() <= twin.model.Size(),
-                 "the walk contains no more nodes than the ring has members",
-                 Show(walked));
-    }
-    const Nodes expected = twin.model.Walk(at, owners);
-    t.Expect(walked == expected, Show(expected), Show(walked));
+    // The last call starts past the end of the walk, and must return no nodes.
+    for (size_t skip = 0; skip < twin.model.Size() + step; skip += step)
+        twin.CompareSuccessors(at, std::min(skip, twin.model.Size()), step);
 }
 
 GRADED_PROPERTY(Successors, VisitsEveryMemberOnce, 30,

@@ -1,5 +1,6 @@
 // votes_test.cc: hidden tests of quorum.h and the standalone functions
 // in masking.h.
+#include "judge/api/step_mix.h"
 #include "lab2-quorum/votes_model.h"
 
 #include <algorithm>
@@ -20,22 +21,23 @@ GRADED_PROPERTY(
 {
     const std::vector<node_id> voters = ChooseVoters(t, /*min=*/1, /*max=*/6);
     const size_t needed = t.Between(1, voters.size());
-    VoteTwin twin(t, voters, needed), other(t, voters, needed);
-    const uint64_t votes = t.Choose(16);
+    // Two quorums that are open at the same time must not share state.
+    VoteTwin twins[] = {{t, voters, needed}, {t, voters, needed}};
+    const auto any = [&]() -> VoteTwin & { return twins[t.Choose(4) / 3]; };
+    const auto vote = [&](node_id voter, bool yes) { any().Vote(voter, yes); };
 
-    for (uint64_t i = 0; i < votes; i++) {
-        const node_id voter =
-            t.Choose(4) == 3 ? ChooseNode(t) : voters[t.Choose(voters.size())];
-        // Two quorums that are open at the same time must not share state.
-        VoteTwin &of = t.Choose(4) == 3 ? other : twin;
-
-        of.Vote(voter, t.Choose(2) == 0);
-        of.CompareDecision();
-    }
-    for (VoteTwin *of : {&twin, &other}) {
-        of->CompareDecision();
-        of->CompareCounts();
-        of->CompareSilent();
+    RunRandomSteps(t, 30,
+                   {[&] { vote(ChooseFrom(t, voters), /*yes=*/true); },
+                    [&] { vote(ChooseFrom(t, voters), /*yes=*/false); },
+                    [&] { vote(ChooseNode(t), /*yes=*/true); },
+                    [&] { vote(ChooseNode(t), /*yes=*/false); },
+                    [&] { any().CompareDecision(); },
+                    [&] { any().CompareCounts(); },
+                    [&] { any().CompareSilent(); }});
+    for (VoteTwin &twin : twins) {
+        twin.CompareDecision();
+        twin.CompareCounts();
+        twin.CompareSilent();
     }
 }
 
