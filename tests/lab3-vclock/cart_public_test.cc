@@ -1,5 +1,6 @@
 // cart_public_test.cc: public tests of cart.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab3-vclock/harm_fixture.h"
 
 namespace judge
@@ -10,28 +11,39 @@ namespace
 // ---- Part F: the cart ----
 
 GRADED_PROPERTY(Cart, AddsAndRemovesItems, /*cases=*/60,
-                "After any sequence of additions and removals, a cart "
+                "After any sequence of additions, removals and merges, a cart "
                 "contains exactly the remaining items.")
 {
     static const std::string items[] = {"book", "pen", "a", "ab", "!", "~"};
     StudentCart cart(t);
     Cart model;
-
-    for (uint64_t changes = t.Choose(10); changes > 0; changes--) {
-        const std::string &item = items[t.Choose(6)];
+    const auto add = [&] {
+        const std::string &item = ChooseFrom(t, items);
         const uint64_t count = t.Between(1, 2);
 
-        if (t.Choose(3) == 2) {
-            const int code = cart.Remove(item);
+        t.ExpectCode(DYN_OK, cart.Add(item, count), "cart_add");
+        model[item] += count;
+    };
+    const auto remove = [&] {
+        const std::string &item = ChooseFrom(t, items);
+        const int code = cart.Remove(item);
 
-            if (model.erase(item) == 1 || code != DYN_ENOENT)
-                t.ExpectCode(DYN_OK, code, "cart_remove");
-        } else {
-            t.ExpectCode(DYN_OK, cart.Add(item, count), "cart_add");
-            model[item] += count;
-        }
-        ExpectSameCart(t, cart, model, "the cart");
-    }
+        if (model.erase(item) == 1 || code != DYN_ENOENT)
+            t.ExpectCode(DYN_OK, code, "cart_remove");
+    };
+    const auto merge = [&] {
+        const Cart other = {{ChooseFrom(t, items), 2}};
+
+        t.ExpectCode(DYN_OK, cart.Merge(StudentCart(t, other)), "cart_merge");
+        model = MergedCarts(model, other);
+    };
+    const auto check = [&] { ExpectSameCart(t, cart, model, "the cart"); };
+    const auto reload = [&] {
+        ExpectSameCart(t, Reload(t, &cart), model, "the decoded cart");
+    };
+
+    RunRandomSteps(t, 16, {add, add, remove, merge, check, reload});
+    check();
 }
 
 GRADED_PROPERTY(

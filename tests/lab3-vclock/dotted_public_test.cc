@@ -1,5 +1,6 @@
 // dotted_public_test.cc: public tests of dvv.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab3-vclock/harm_fixture.h"
 
 namespace judge
@@ -118,36 +119,42 @@ GRADED_PROPERTY(DottedMerge, MatchesModelOnRandomOperations, /*cases=*/100,
     const NumberRange range(t);
     // The second context stands for the puts that preceded the test.
     std::vector<Clock> contexts = {{}, range.Choose(/*nodes=*/4, /*most=*/3)};
-    const uint64_t replica_count = t.Between(2, 3), steps = t.Choose(20);
+    const uint64_t count = t.Between(2, 3);
+    const auto put = [&] {
+        const size_t at = t.Choose(count);
+        const node_id node = range.Node(at + 1);
+        size_t read = t.Choose(contexts.size());
+        const std::string value(1, static_cast<char>('a' + t.Choose(3)));
 
-    for (uint64_t i = 0; i < replica_count; i++)
-        replicas.emplace_back(t);
-    for (uint64_t i = 0; i < steps; i++) {
-        const uint64_t chosen = t.Choose(replica_count);
-        DottedTwin &replica = replicas[chosen];
-        const node_id node = range.Node(chosen + 1);
+        // A node must not reuse the dots of those earlier puts.
+        if (CounterOf(replicas[at].model.Context(), node) <
+            CounterOf(contexts[1], node))
+            read = 1;
+        replicas[at].Put(contexts[read], node, range.Time(t.Choose(6)), value);
+    };
+    const auto get = [&] {
+        const DottedTwin &replica = ChooseFrom(t, replicas);
 
-        switch (t.Choose(3)) {
-        case 0: {
-            size_t read = t.Choose(contexts.size());
-
-            // A node must not reuse the dots of those earlier puts.
-            if (CounterOf(replica.model.Context(), node) <
-                CounterOf(contexts[1], node))
-                read = 1;
-            replica.Put(contexts[read], node, 1000 + i * 7 % 20,
-                        std::string(1, static_cast<char>('a' + i)));
-            break;
-        }
-        case 1:
-            contexts.push_back(replica.model.Context());
-            break;
-        default:
-            replica.Merge(replicas[(chosen + t.Between(1, replica_count - 1)) %
-                                   replica_count]);
-        }
         ExpectSameVersions(t, replica.set, replica.model, replica.set.Name());
-    }
+        contexts.push_back(replica.model.Context());
+    };
+    const auto merge = [&] {
+        const auto [at, from] = ChooseTwo(t, count);
+
+        replicas[at].Merge(replicas[from]);
+    };
+    const auto reload = [&] {
+        DottedTwin &replica = ChooseFrom(t, replicas);
+
+        ExpectSameVersions(t, Reload(t, &replica.set), replica.model,
+                           "the decoded set");
+    };
+
+    while (replicas.size() < count)
+        replicas.emplace_back(t);
+    RunRandomSteps(t, 20, {put, put, get, get, merge, merge, reload});
+    for (const DottedTwin &replica : replicas)
+        ExpectSameVersions(t, replica.set, replica.model, replica.set.Name());
 }
 
 GRADED_PROPERTY(

@@ -41,6 +41,18 @@ void ExpectDecoded(Trial &t, int code, const std::optional<Thing> &made,
                 "re-encoding reproduces the decoded input");
 }
 
+// Encodes an object and returns the decoded copy. Half of the time, the copy
+// also replaces the object, as it does when a node loads it from storage.
+template <class Thing>
+Thing Reload(Trial &t, Thing *thing)
+{
+    std::optional<Thing> copy;
+
+    t.ExpectCode(DYN_OK, Thing::Decode(t, thing->Bytes(), &copy),
+                 "decoding the encoding of " + thing->Name());
+    return t.Choose(2) == 0 ? *copy : *thing = *copy;
+}
+
 // Returns true if write `later` descends from write `earlier`.
 bool DescendsFrom(const vclock_history &history, size_t later, size_t earlier);
 

@@ -1,5 +1,6 @@
 // clocks_test.cc: hidden tests of vclock.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab3-vclock/versions_model.h"
 
 namespace judge
@@ -68,34 +69,50 @@ GRADED_PROPERTY(Clock, MatchesModelOnRandomOperations, /*cases=*/50,
                 "After any sequence of calls on several clocks, each clock "
                 "has exactly the entries that vclock.h specifies.")
 {
-    std::vector<Clock> expected(3);
-    std::vector<StudentClock> clocks;
-    const uint64_t calls = t.Choose(14);
+    Clock models[3];
+    StudentClock clocks[] = {StudentClock(t), StudentClock(t), StudentClock(t)};
+    const auto advance = [&](uint64_t by) {
+        const size_t at = t.Choose(3);
+        const auto node = static_cast<node_id>(t.Between(1, 4));
+        const Stamp to = {CounterOf(models[at], node) + by, t.Choose(4)};
 
-    for (int i = 0; i < 3; i++)
-        clocks.emplace_back(t);
-    for (uint64_t i = 0; i < calls; i++) {
-        const size_t at = t.Choose(3), from = (at + t.Between(1, 2)) % 3;
-        const node_id node = static_cast<node_id>(t.Between(1, 5));
+        models[at][node] = to;
+        t.ExpectCode(DYN_OK,
+                     by == 1 ? clocks[at].Increment(node, to.time_ms)
+                             : clocks[at].Raise(node, to.counter, to.time_ms),
+                     by == 1 ? "vclock_increment" : "vclock_raise");
+    };
+    const auto increment = [&] { advance(1); };
+    const auto raise = [&] { advance(2); };
+    const auto merge = [&] {
+        const auto [at, from] = ChooseTwo(t, 3);
 
-        switch (t.Choose(3)) {
-        case 0:
-            expected[at][node] = {CounterOf(expected[at], node) + 1, i};
-            t.ExpectCode(DYN_OK, clocks[at].Increment(node, i),
-                         "vclock_increment");
-            break;
-        case 1:
-            expected[at] = Merged(expected[at], expected[from]);
-            t.ExpectCode(DYN_OK, clocks[at].Merge(clocks[from]),
-                         "vclock_merge");
-            break;
-        default:
-            clocks[at] = clocks[from].Copy();
-            expected[at] = expected[from];
-        }
-    }
-    for (size_t i = 0; i < clocks.size(); i++)
-        ExpectClock(t, clocks[i], expected[i], Format("clock number {}", i));
+        models[at] = Merged(models[at], models[from]);
+        t.ExpectCode(DYN_OK, clocks[at].Merge(clocks[from]), "vclock_merge");
+    };
+    const auto copy = [&] {
+        const auto [at, from] = ChooseTwo(t, 3);
+
+        clocks[at] = clocks[from].Copy();
+        models[at] = models[from];
+    };
+    const auto compare = [&] {
+        const auto [a, b] = ChooseTwo(t, 3);
+        const int seen = clocks[a].Compare(clocks[b]),
+                  order = OrderOf(models[a], models[b]);
+
+        t.Expect(seen == order, ShowOrder(order), ShowOrder(seen));
+        ExpectClock(t, clocks[a], models[a], clocks[a].Name());
+    };
+    const auto reload = [&] {
+        const size_t at = t.Choose(3);
+
+        ExpectClock(t, Reload(t, &clocks[at]), models[at], "the decoded clock");
+    };
+
+    RunRandomSteps(t, 20, {increment, raise, merge, copy, compare, reload});
+    for (size_t i = 0; i < 3; i++)
+        ExpectClock(t, clocks[i], models[i], clocks[i].Name());
 }
 
 GRADED_PROPERTY(

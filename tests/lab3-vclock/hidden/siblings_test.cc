@@ -1,5 +1,6 @@
 // siblings_test.cc: hidden tests of siblings.h and dvv.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab3-vclock/versions_model.h"
 
 namespace judge
@@ -14,42 +15,56 @@ GRADED_PROPERTY(Siblings, MatchesModelOnRandomOperations, /*cases=*/40,
                 "replicas, each replica holds exactly the versions that "
                 "siblings.h specifies.")
 {
-    std::vector<StudentSiblings> sets;
-    std::vector<SiblingsModel> models(3);
+    StudentSiblings sets[] = {StudentSiblings(t), StudentSiblings(t),
+                              StudentSiblings(t)};
+    SiblingsModel models[3];
     std::vector<Clock> contexts = {{}};
-    const uint64_t steps = t.Choose(12),
-                   most = CanTruncate(t) ? t.Choose(3) : 0;
+    const uint64_t most = CanTruncate(t) ? t.Choose(3) : 0;
+    uint64_t now = 0;
+    const auto put = [&] {
+        const size_t at = t.Choose(3);
+        const Clock &context = ChooseFrom(t, contexts);
+        const auto node = static_cast<node_id>(at + 1);
+        const std::string value(1, static_cast<char>('a' + t.Choose(3)));
+        const StudentClock made(t, context);
+        const int expected = models[at].Put(context, node, ++now, value, most);
 
-    for (int i = 0; i < 3; i++)
-        sets.emplace_back(t);
-    for (uint64_t i = 0; i < steps; i++) {
-        const size_t at = t.Choose(3), from = (at + t.Between(1, 2)) % 3;
+        t.ExpectCode(expected, sets[at].Put(made, node, now, value, most),
+                     "siblings_put");
+    };
+    const auto get = [&] {
+        const size_t at = t.Choose(3);
 
-        switch (t.Choose(3)) {
-        case 0: {
-            const Clock &context = contexts[t.Choose(contexts.size())];
-            const node_id node = static_cast<node_id>(at + 1);
-            const std::string value(1, static_cast<char>('a' + i));
-            const StudentClock made(t, context);
-            const int expected = models[at].Put(context, node, i, value, most);
-
-            t.ExpectCode(expected, sets[at].Put(made, node, i, value, most),
-                         "siblings_put");
-            break;
-        }
-        case 1:
-            contexts.push_back(models[at].Context());
-            ExpectClock(t, sets[at].Context(), contexts.back(), "the context");
-            break;
-        default:
-            models[at].Merge(models[from]);
-            t.ExpectCode(DYN_OK, sets[at].Merge(sets[from]), "siblings_merge");
-        }
+        contexts.push_back(models[at].Context());
+        ExpectClock(t, sets[at].Context(), contexts.back(), "the context");
         ExpectVersions(t, sets[at], models[at], sets[at].Name());
-    }
-    for (size_t i = 0; i < sets.size(); i++)
+    };
+    const auto merge = [&] {
+        const auto [at, from] = ChooseTwo(t, 3);
+
+        models[at].Merge(models[from]);
+        t.ExpectCode(DYN_OK, sets[at].Merge(sets[from]), "siblings_merge");
+    };
+    const auto add = [&] {
+        const auto [at, from] = ChooseTwo(t, 3);
+
+        for (const auto &[bytes, each] : models[from].Versions())
+            t.ExpectCode(models[at].Add(each.clock, each.value),
+                         sets[at].Add(StudentClock(t, each.clock), each.value),
+                         "siblings_add");
+    };
+    const auto reload = [&] {
+        const size_t at = t.Choose(3);
+
+        ExpectVersions(t, Reload(t, &sets[at]), models[at], "the decoded set");
+    };
+
+    RunRandomSteps(t, 24, {put, put, get, get, merge, add, reload});
+    for (size_t i = 0; i < 3; i++) {
+        ExpectVersions(t, sets[i], models[i], sets[i].Name());
         ExpectBytes(t, sets[i].Bytes(), models[i].Bytes(),
                     "the encoding of the set");
+    }
 }
 
 GRADED_PROPERTY(SiblingsEncoding, RejectsOrRoundTripsFuzzedInput, /*cases=*/60,
