@@ -1,4 +1,5 @@
 // detector_public_test.cc: public graded tests for detector.h.
+#include "judge/api/step_mix.h"
 #include "lab4-failure/detector_model.h"
 #include "lab4-failure/similar_inputs_fixture.h"
 
@@ -149,24 +150,13 @@ GRADED_PROPERTY(Detector, HandlesRandomCallSequences, /*cases=*/40,
     uint64_t now = t.Choose(2) * 1700000000000;
     const std::vector<node_id> nodes = {1, 2, 0, 257, 70000};
 
-    for (uint64_t steps = t.Choose(40); steps > 0; steps--) {
-        const node_id node = nodes[t.Choose(nodes.size())];
-
-        switch (t.Choose(7) % 4) {
-        case 0:
-            detector.Asked(node, now);
-            break;
-        case 1:
-            now += t.Choose(200);
-            break;
-        case 2:
-            detector.Due(now, t.Between(1, 4));
-            break;
-        default:
-            detector.Heard(node, now);
-        }
-        detector.Check(nodes, now);
-    }
+    RunRandomSteps(t, 100,
+                   {[&] { detector.Asked(ChooseFrom(t, nodes), now); },
+                    [&] { now += t.Choose(20); }, [&] { now += t.Choose(200); },
+                    [&] { detector.Due(now, t.Between(1, 4)); },
+                    [&] { detector.Heard(ChooseFrom(t, nodes), now); },
+                    [&] { detector.Check(nodes, now); }});
+    detector.Check(nodes, now);
 }
 
 // Catches a table in which nodes share a slot, or in which removing one node

@@ -1,5 +1,6 @@
 // merkle_public_test.cc: public graded tests for merkle.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab4-failure/merkle_model.h"
 #include "lab4-failure/similar_inputs_fixture.h"
 #include "simulator/colliding_keys.h"
@@ -43,6 +44,38 @@ GRADED_TEST(Merkle, PutsOverwritesAndRemovesKeys,
 
 // ---- Part D: hashes ----
 
+// Chooses a random subtree at any depth, on the path to the key.
+MerkleNode ChooseNode(Trial &t, const std::string &key)
+{
+    const uint32_t depths[] = {0, 1, 2, 3, 4, 5, 31, 32};
+
+    return NodeOfKey(key, ChooseFrom(t, depths));
+}
+
+// Fills a tree, and interleaves updates of five keys with calls to `check`. Its
+// subtrees are on the paths to those keys, where cached hashes go stale.
+void CheckRandomUpdates(Trial &t,
+                        void (*check)(MerkleTwin &, const MerkleNode &))
+{
+    const uint64_t sizes[] = {0, 1, 15, 16, 17, 18, 60, 300, 700};
+    const uint64_t size = ChooseFrom(t, sizes);
+    // The first three of the keys are in the tree, if it has that many.
+    const uint64_t first = std::max<uint64_t>(size, 3) - 3;
+    const auto key = [&] { return ManyKey(first + t.Choose(5)); };
+    MerkleTwin twin(t);
+    const auto put = [&] {
+        const uint64_t number = first + t.Choose(5);
+
+        twin.Put(ManyKey(number), ManyStored(number, t.Choose(3)));
+    };
+    const auto query = [&] { check(twin, ChooseNode(t, key())); };
+
+    if (size > 0)
+        twin.PutMany(/*first=*/0, size, /*revision=*/1);
+    RunRandomSteps(t, 16, {put, [&] { twin.Remove(key()); }, query});
+    query();
+}
+
 // Two replicas rarely receive the same writes in the same order, because
 // messages are lost and later repaired. The hash must depend only on the
 // current contents.
@@ -50,34 +83,9 @@ GRADED_PROPERTY(MerkleHash, DependsOnlyOnContents, /*cases=*/60,
                 "The hash of a tree depends only on its current keys and "
                 "values, not on the order of earlier puts and removes.")
 {
-    const uint64_t sizes[] = {0, 1, 15, 16, 17, 18, 40, 300};
-    MerkleTwin twin(t);
-    uint64_t key_count = sizes[t.Choose(8)];
-
-    if (key_count > 0)
-        twin.PutMany(/*first=*/0, key_count, /*revision=*/1);
-    for (uint64_t steps = t.Choose(12); steps > 0; steps--) {
-        const uint64_t number = t.Choose(key_count + 4);
-
-        switch (t.Choose(4)) {
-        case 0:
-            twin.Put(ManyKey(number), ManyStored(number, t.Choose(3)));
-            break;
-        case 1:
-            twin.Remove(ManyKey(number));
-            break;
-        case 2: {
-            const uint64_t revision = t.Choose(3);
-
-            twin.PutMany(number, t.Between(1, 3), revision);
-            break;
-        }
-        default:
-            // Hash the tree midway, to catch cached hashes that later go stale.
-            twin.ExpectRoot("at this point");
-        }
-    }
-    twin.ExpectRoot("at the end");
+    CheckRandomUpdates(t, [](MerkleTwin &twin, const MerkleNode &) {
+        twin.ExpectRoot("at this point");
+    });
 }
 
 GRADED_TEST(
@@ -120,33 +128,13 @@ GRADED_TEST(MerkleHash, HandlesLongCommonPrefixes,
     }
 }
 
-// Chooses a random subtree at any depth, on the path to a key that may or may
-// not be in the tree.
-MerkleNode ChooseNode(Trial &t, uint64_t keys)
-{
-    const uint32_t depths[] = {0, 1, 2, 3, 4, 5, 31, 32};
-    const uint32_t depth = depths[t.Choose(8)];
-
-    return NodeOfKey(ManyKey(t.Choose(keys + 3)), depth);
-}
-
 GRADED_PROPERTY(MerkleHash, HashesArbitrarySubtrees, /*cases=*/60,
                 "The hash of a subtree covers exactly the keys whose "
                 "positions start with the subtree's hex digits.")
 {
-    const uint64_t sizes[] = {0, 1, 2, 16, 17, 60, 300, 700};
-    const uint64_t keys = sizes[t.Choose(8)];
-    MerkleTwin twin(t);
-
-    if (keys > 0)
-        twin.PutMany(/*first=*/0, keys, /*revision=*/1);
-    for (int i = 0; i < 4; i++) {
-        const MerkleNode node = ChooseNode(t, keys);
-
+    CheckRandomUpdates(t, [](MerkleTwin &twin, const MerkleNode &node) {
         twin.ExpectHash(node, Show(node));
-        if (t.Choose(2) == 1)
-            twin.PutMany(t.Choose(keys + 1), /*count=*/1, /*revision=*/2);
-    }
+    });
 }
 
 // Catches a tree that hashes or compares only a part of each value.
@@ -198,14 +186,9 @@ GRADED_PROPERTY(MerkleDescribe, ListsKeysOrChildHashes, /*cases=*/50,
                 "The description of a subtree lists its keys if there are at "
                 "most 16. Otherwise it lists the hashes of the 16 children.")
 {
-    const uint64_t sizes[] = {0, 1, 2, 16, 17, 60, 300, 700};
-    const uint64_t keys = sizes[t.Choose(8)];
-    MerkleTwin twin(t);
-
-    if (keys > 0)
-        twin.PutMany(/*first=*/0, keys, /*revision=*/1);
-    for (int i = 0; i < 4; i++)
-        twin.ExpectDescription(ChooseNode(t, keys));
+    CheckRandomUpdates(t, [](MerkleTwin &twin, const MerkleNode &node) {
+        twin.ExpectDescription(node);
+    });
 }
 
 GRADED_TEST(MerkleDescribe, ReportsRequiredBufferSize,
@@ -262,8 +245,9 @@ GRADED_PROPERTY(
         else
             changed.Put(ManyKey(number), ManyStored(number, 1 + t.Choose(2)));
     }
-    const MerkleNode node =
-        t.Choose(2) == 0 ? MerkleNode() : ChooseNode(t, keys);
+    const MerkleNode node = t.Choose(2) == 0
+                                ? MerkleNode()
+                                : ChooseNode(t, ManyKey(t.Choose(keys + 3)));
     ours.ExpectDifference(node, theirs.model.Describe(node));
     theirs.ExpectDifference(node, ours.model.Describe(node));
     if (keys != MERKLE_LEAF_MAX)

@@ -1,5 +1,6 @@
 // view_public_test.cc: public graded tests for view.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab4-failure/student_detector.h"
 #include "lab4-failure/view_model.h"
 
@@ -231,37 +232,46 @@ Changes DrawTiedChanges(Trial &t)
     return {changes.begin(), changes.end()};
 }
 
-GRADED_PROPERTY(ViewMerge, HandlesRandomCallSequences, /*cases=*/60,
-                "After any sequence of joins, leaves and merges, a view "
-                "behaves as view.h specifies.")
+// Interleaves joins, leaves and merges on three views with calls to `check`.
+// Some of the joins and leaves must be rejected.
+void CheckRandomChanges(Trial &t, uint64_t max_steps,
+                        const std::function<void(const ViewTwin &)> &check)
 {
     std::vector<ViewTwin> views;
-    const size_t count = 3;
+    const auto change = [&](bool join) {
+        const auto by = static_cast<node_id>(t.Choose(views.size()));
+        const auto node = static_cast<node_id>(t.Between(5, 8));
 
-    for (size_t i = 0; i < count; i++)
+        if (join)
+            views[by].Join(by, node, static_cast<uint32_t>(t.Between(1, 3)));
+        else
+            views[by].Leave(by, node);
+    };
+    const auto merge = [&] {
+        const auto [into, from] = ChooseTwo(t, views.size());
+
+        views[into].Merge(views[from]);
+    };
+
+    while (views.size() < 3)
         if (const Changes changes = DrawTiedChanges(t); changes.empty())
             views.emplace_back(t);
         else
             views.emplace_back(t, changes);
-    for (uint64_t steps = t.Choose(16); steps > 0; steps--) {
-        const size_t at = t.Choose(count);
-        const node_id node = static_cast<node_id>(t.Between(5, 8));
+    RunRandomSteps(t, max_steps,
+                   {[&] { change(/*join=*/true); },
+                    [&] { change(/*join=*/false); }, merge,
+                    [&] { check(ChooseFrom(t, views)); }});
+    std::ranges::for_each(views, check);
+}
 
-        switch (t.Choose(3)) {
-        case 0:
-            views[at].Join(static_cast<node_id>(at), node,
-                           static_cast<uint32_t>(t.Between(1, 3)));
-            break;
-        case 1:
-            views[at].Leave(static_cast<node_id>(at), node);
-            break;
-        default:
-            views[at].Merge(views[t.Choose(count)]);
-        }
-        views[at].ExpectChanges("after the last step");
-    }
-    for (const ViewTwin &view : views)
-        view.ExpectMatchesModel("at the end");
+GRADED_PROPERTY(ViewMerge, HandlesRandomCallSequences, /*cases=*/60,
+                "After any sequence of joins, leaves and merges, a view "
+                "behaves as view.h specifies.")
+{
+    CheckRandomChanges(t, 24, [](const ViewTwin &view) {
+        view.ExpectMatchesModel("at this point");
+    });
 }
 
 // ---- Part F: rings ----
@@ -278,27 +288,17 @@ ring_config ChooseRing(Trial &t)
 
 // With strategy 3, the assignment of partitions depends on the order of joins
 // and leaves.
-GRADED_PROPERTY(ViewRing, ReplaysChangesInOrder, /*cases=*/40,
+GRADED_PROPERTY(ViewRing, ReplaysChangesInOrder, /*cases=*/20,
                 "view_ring builds the ring by calling ring_join or "
                 "ring_leave for each change, in order.")
 {
-    std::vector<ViewTwin> views;
+    // A ring that was cached for one configuration is wrong for the other.
+    const ring_config configs[] = {ChooseRing(t), ChooseRing(t)};
 
-    for (size_t i = 0; i < 2; i++)
-        views.emplace_back(t);
-    for (uint64_t steps = t.Choose(10); steps > 0; steps--) {
-        const size_t at = t.Choose(2);
-
-        if (t.Choose(3) == 2)
-            views[at].Merge(views[1 - at]);
-        else
-            IssueRandomChange(t, &views[at], static_cast<node_id>(at));
-    }
-    const ring_config config = ChooseRing(t);
-    views[0].Merge(views[1]);
-    views[0].ExpectRing(config);
-    views[1].ExpectRing(config);
-    views[0].ExpectChanges("after view_ring");
+    CheckRandomChanges(t, 10, [&](const ViewTwin &view) {
+        view.ExpectRing(ChooseFrom(t, configs));
+        view.ExpectChanges("after view_ring");
+    });
 }
 
 // If view_ring failed on a rejected change, a single bad join would leave the

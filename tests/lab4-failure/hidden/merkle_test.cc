@@ -1,5 +1,6 @@
 // merkle_test.cc: hidden graded tests for merkle.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab4-failure/merkle_model.h"
 
 #include <algorithm>
@@ -115,42 +116,34 @@ GRADED_TEST(MerkleExchange, RefillsAnEmptyTree,
 void ExpectDeepHistory(Trial &t)
 {
     static const std::vector<std::string> deep =
-        KeysWithCommonPrefix(/*count=*/22, /*depth=*/2);
-    const auto draw_key = [&] {
+        KeysWithCommonPrefix(MERKLE_LEAF_MAX + 3, /*depth=*/2);
+    const auto key = [&] {
         return t.Choose(5) == 4 ? ManyKey(t.Choose(3))
-                                : deep[t.Choose(deep.size())];
+                                : deep[MERKLE_LEAF_MAX - 3 + t.Choose(6)];
     };
     MerkleTwin twin(t);
     MerkleModel earlier;
+    const auto put = [&](const char *value) { twin.Put(key(), value); };
+    const auto query = [&] {
+        const auto depth = static_cast<uint32_t>(t.Choose(5));
+        const MerkleNode node = NodeOfKey(key(), depth);
+
+        if (const uint64_t kind = t.Choose(3); kind == 0)
+            twin.ExpectHash(node, Show(node));
+        else if (kind == 1)
+            twin.ExpectDescription(node);
+        else
+            twin.ExpectDifference(node, earlier.Describe(node));
+    };
 
     for (size_t i = 0; i < MERKLE_LEAF_MAX; i++)
         twin.Put(deep[i], "v");
-    for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
-        const std::string key = draw_key();
-        const auto depth = static_cast<uint32_t>(t.Choose(5));
-        const MerkleNode node = NodeOfKey(draw_key(), depth);
-
-        if (t.Choose(3) == 0)
-            twin.Remove(key);
-        else
-            twin.Put(key, t.Choose(2) == 0 ? "v" : "");
-        switch (t.Choose(5)) {
-        case 0:
-            twin.ExpectRoot("after the last step");
-            break;
-        case 1:
-            twin.ExpectHash(node, Show(node));
-            break;
-        case 2:
-            twin.ExpectDescription(node);
-            break;
-        case 3:
-            twin.ExpectDifference(node, earlier.Describe(node));
-            break;
-        default:
-            earlier = twin.model;
-        }
-    }
+    RunRandomSteps(t, 150,
+                   {[&] { put("v"); }, [&] { put(""); },
+                    [&] { twin.Remove(key()); }, query, query,
+                    [&] { twin.ExpectRoot("after the last step"); },
+                    [&] { earlier = twin.model; }});
+    twin.ExpectRoot("at the end");
 }
 
 GRADED_PROPERTY(Merkle, MatchesModelOnRandomOperations, /*cases=*/12,
@@ -159,25 +152,28 @@ GRADED_PROPERTY(Merkle, MatchesModelOnRandomOperations, /*cases=*/12,
 {
     MerkleTwin twin(t);
     uint64_t inserted = 0;
-
-    for (uint64_t steps = t.Choose(10); steps > 0; steps--) {
+    const auto insert = [&] {
         const uint64_t count = t.Between(1, 400);
 
-        if (t.Choose(2) == 0) {
-            twin.PutMany(inserted, count, /*revision=*/1);
-            inserted += count;
-        } else {
-            const uint64_t first = t.Choose(inserted + 1);
+        twin.PutMany(inserted, count, /*revision=*/1);
+        inserted += count;
+    };
+    const auto remove = [&] {
+        const uint64_t first = t.Choose(inserted + 1),
+                       count = t.Between(1, 400);
 
-            for (uint64_t i = first; i < std::min(inserted, first + count); i++)
-                twin.Remove(ManyKey(i));
-        }
+        for (uint64_t i = first; i < std::min(inserted, first + count); i++)
+            twin.Remove(ManyKey(i));
+    };
+    const auto check = [&] {
+        const std::string key = ManyKey(t.Choose(inserted + 1));
+
         twin.ExpectRoot("after the last step");
-        const auto depth = static_cast<uint32_t>(t.Choose(4));
-        const MerkleNode node =
-            NodeOfKey(ManyKey(t.Choose(inserted + 1)), depth);
-        twin.ExpectDescription(node);
-    }
+        twin.ExpectDescription(NodeOfKey(key, uint32_t(t.Choose(4))));
+    };
+
+    RunRandomSteps(t, 12, {insert, remove, check});
+    check();
     ExpectDeepHistory(t);
 }
 
