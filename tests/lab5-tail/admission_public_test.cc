@@ -1,5 +1,6 @@
 // admission_public_test.cc: public graded tests for admission.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab5-tail/admission_model.h"
 
 namespace judge
@@ -235,34 +236,21 @@ GRADED_PROPERTY(Admission, RandomOperations, 60,
             /*most=*/static_cast<uint32_t>(t.Between(1, 12)),
             /*patience=*/static_cast<uint32_t>(t.Choose(4))});
     uint64_t now = begin + (t.Choose(2) == 0 ? 0 : t.Choose(20 * period));
+    const uint64_t fast[] = {0, threshold - 5}, slow[] = {threshold + 5, 1000};
+    // Goes to the last or first microsecond of a period.
+    const auto to_boundary = [&] {
+        now += period - (now - begin) % period - t.Choose(2);
+    };
+    // Stays idle for about as long as the window, or longer.
+    const auto idle = [&] { now += t.Choose((2 * window + 4) * period); };
 
-    for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
-        const uint64_t latencies[] = {0, threshold - 5, threshold + 5, 1000};
-
-        switch (t.Choose(7)) {
-        case 0:
-        case 1:
-            admission.Note(now, latencies[t.Choose(4)]);
-            break;
-        case 2:
-            admission.Take(now);
-            break;
-        case 3:
-            admission.Slices(now);
-            break;
-        case 4:
-            // Go to the last or first microsecond of a period.
-            now += period - (now - begin) % period - t.Choose(2);
-            break;
-        case 5:
-            // Sometimes stay idle for about as long as the window, or longer.
-            now += t.Choose(t.Choose(4) < 3 ? 2 * period
-                                            : (2 * window + 4) * period);
-            break;
-        default:
-            admission.Slices(now += period);
-        }
-    }
+    RunRandomSteps(t, 80,
+                   {[&] { admission.Note(now, ChooseFrom(t, fast)); },
+                    [&] { admission.Note(now, ChooseFrom(t, slow)); },
+                    [&] { admission.Take(now); },
+                    [&] { admission.Slices(now); },
+                    [&] { admission.Slices(now += period); },
+                    [&] { now += t.Choose(2 * period); }, to_boundary, idle});
     admission.TakeAll(now);
 }
 

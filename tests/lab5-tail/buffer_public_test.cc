@@ -1,5 +1,6 @@
 // buffer_public_test.cc: public graded tests for buffer.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab5-tail/buffer_model.h"
 #include "lab5-tail/buffered_node_fixture.h"
 
@@ -202,25 +203,20 @@ GRADED_PROPERTY(BufferCrash, PreservesDurablePuts, 60,
 {
     BufferedNode node(t, static_cast<uint32_t>(5 - t.Choose(5)));
     const std::vector<std::string> keys = ChooseKeys(t);
+    uint64_t puts = 0;
+    const auto put = [&](bool durable) {
+        const std::string &key = ChooseFrom(t, keys);
 
-    for (uint64_t steps = t.Choose(50); steps > 0; steps--) {
-        const uint64_t action = t.Choose(9);
-        const std::string &key = keys[t.Choose(keys.size())];
+        node.Put(key, ChooseValue(t, ++puts), durable);
+    };
+    const auto start = [&] { node.StartWrite(); };
+    const auto read = [&] { node.Read(ChooseFrom(t, keys)); };
 
-        if (action < 3) {
-            const std::string value = ChooseValue(t, steps);
-
-            node.Put(key, value, t.Choose(2) == 1);
-        } else if (action < 6) {
-            node.StartWrite();
-        } else if (action < 8) {
-            node.FinishWrite();
-        }
-        // Sometimes let ready puts wait, and sometimes acknowledge all of them.
-        for (int left = action > 6 ? 50 : 0; left > 0 && node.Acknowledge();)
-            left--;
-        node.Read(key);
-    }
+    RunRandomSteps(t, 100,
+                   {[&] { put(/*durable=*/false); },
+                    [&] { put(/*durable=*/true); }, start, start,
+                    [&] { node.FinishWrite(); }, [&] { node.Acknowledge(); },
+                    read, read});
     node.Drain();
 }
 
@@ -264,34 +260,18 @@ GRADED_PROPERTY(Buffer, RandomOperations, 50,
 {
     CheckedBuffer buffer(t, static_cast<uint32_t>(5 - t.Choose(5)));
     const std::vector<std::string> keys = ChooseKeys(t);
+    uint64_t puts = 0;
+    const auto put = [&](bool durable) {
+        buffer.Put(ChooseFrom(t, keys), std::to_string(++puts), durable);
+    };
 
-    for (uint64_t steps = t.Choose(70); steps > 0; steps--) {
-        const std::string &key = keys[t.Choose(keys.size())];
-
-        switch (t.Choose(8)) {
-        case 0:
-        case 1:
-        case 2:
-            buffer.Put(key, std::to_string(steps), t.Choose(2) == 1);
-            break;
-        case 3:
-            buffer.Get(key);
-            break;
-        case 4:
-            buffer.Next();
-            break;
-        case 5:
-            buffer.Written();
-            break;
-        case 6:
-            buffer.Answer();
-            break;
-        default:
-            buffer.Written();
-            buffer.Next();
-        }
-        buffer.AtRisk();
-    }
+    RunRandomSteps(t, 130,
+                   {[&] { put(/*durable=*/false); },
+                    [&] { put(/*durable=*/true); },
+                    [&] { buffer.Get(ChooseFrom(t, keys)); },
+                    [&] { buffer.Next(); }, [&] { buffer.Written(); },
+                    [&] { buffer.Answer(); }, [&] { buffer.AtRisk(); }});
+    buffer.AtRisk();
     // Close half of the buffers while they are still busy.
     if (t.Choose(2) == 1)
         for (size_t i = 0; i <= keys.size(); i++)

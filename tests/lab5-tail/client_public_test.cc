@@ -1,5 +1,6 @@
 // client_public_test.cc: public graded tests for client.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab5-tail/client_model.h"
 #include "lab5-tail/quorum_reader_fixture.h"
 
@@ -217,28 +218,26 @@ GRADED_PROPERTY(ClientGet, ReadsFromAQuorumOfTheNewestView, 50,
     QuorumReader reader(t, r);
     std::vector<StoreView> views;
     std::vector<StartedGet> gets;
+    const auto start = [&] {
+        if (const auto begun = reader.Get(static_cast<uint32_t>(t.Choose(3))))
+            gets.push_back(*begun);
+    };
+    const auto answer = [&] {
+        if (const auto [get, node] = ChooseReply(t, gets); !gets.empty())
+            reader.Answer(get, node);
+    };
+    const auto give_up = [&] {
+        if (!gets.empty())
+            reader.GiveUp(ChooseReply(t, gets).first);
+    };
 
     for (const uint64_t stamp : ChooseStamps(t))
         views.push_back(ChooseView(t, stamp, r, /*partitions=*/3));
     reader.Learn(views[t.Choose(3)]);
-    for (uint64_t steps = t.Choose(60); steps > 0; steps--) {
-        const uint64_t action = t.Choose(12);
-        const auto [get, node] = ChooseReply(t, gets);
-
-        if (action < 6 && !gets.empty()) {
-            reader.Answer(get, node);
-        } else if (action < 8) {
-            if (const auto begun =
-                    reader.Get(static_cast<uint32_t>(t.Choose(3))))
-                gets.push_back(*begun);
-        } else if (action < 10) {
-            reader.Learn(views[t.Choose(views.size())]);
-        } else if (action == 10) {
-            reader.Missing(node);
-        } else if (!gets.empty()) {
-            reader.GiveUp(get);
-        }
-    }
+    RunRandomSteps(t, 70,
+                   {answer, answer, answer, answer, start, start, give_up,
+                    [&] { reader.Learn(ChooseFrom(t, views)); },
+                    [&] { reader.Missing(ChooseReply(t, gets).second); }});
 }
 
 // Catches reply sets that cannot hold 40 replicas, and tables of pending gets
@@ -362,51 +361,47 @@ GRADED_PROPERTY(Client, RandomOperations, 50,
     std::vector<StoreView> views;
     std::vector<StartedGet> gets;
     uint64_t now = t.Choose(2) << 40, latest = 0;
+    const auto partition = [&] { return static_cast<uint32_t>(t.Choose(2)); };
+    // Most views are not newer, so that nodes stay missing for a while.
+    const auto learn = [&] {
+        latest += latest < 5 && t.Choose(3) == 2;
+        client.Learn(views[latest - (latest > 0 && t.Choose(4) == 3)]);
+    };
+    const auto poll = [&] {
+        const uint64_t due = client.Next();
+
+        // Either wait for a while, or poll within 1 us of the due time.
+        now = t.Choose(2) == 0 ? now + t.Choose(100)
+                               : std::max(now + 1, due + t.Choose(3)) - 1;
+        client.Ask(now, t.Choose(t.Choose(2) == 0 ? 60 : UINT64_MAX));
+    };
+    const auto missing = [&] { client.Missing(ChooseReply(t, gets).second); };
+    const auto start = [&] {
+        if (const StartedGet get = client.Start(partition());
+            !get.nodes.empty())
+            gets.push_back(get);
+    };
+    const auto answer = [&] {
+        if (const auto [get, node] = ChooseReply(t, gets); !gets.empty())
+            client.Answer(get, node);
+    };
+    const auto give_up = [&] {
+        if (!gets.empty())
+            client.GiveUp(ChooseReply(t, gets).first);
+    };
+    const auto check = [&] {
+        client.Next();
+        client.Coordinator(0);
+        client.Coordinator(1);
+    };
 
     for (const uint64_t stamp : ChooseStamps(t))
         views.push_back(ChooseView(t, stamp, r, /*partitions=*/2));
-    for (uint64_t steps = t.Choose(80); steps > 0; steps--) {
-        const auto partition = static_cast<uint32_t>(t.Choose(2));
-        const auto [get, node] = ChooseReply(t, gets);
-        const uint64_t due = client.Next();
-
-        switch (t.Choose(12)) {
-        case 0:
-        case 1:
-            // Most views are not newer, so that nodes stay missing for a while.
-            latest += latest < 5 && t.Choose(3) == 2;
-            client.Learn(views[latest - (latest > 0 && t.Choose(4) == 3)]);
-            break;
-        case 2:
-            now += t.Choose(100);
-            client.Ask(now, t.Choose(60));
-            break;
-        case 3:
-            // Poll just before, exactly at, or just after the due time.
-            now = std::max(now + 1, due + t.Choose(3)) - 1;
-            client.Ask(now,
-                       t.Choose(2) == 0 ? t.Choose(60) : t.Choose(UINT64_MAX));
-            break;
-        case 4:
-        case 5:
-            client.Missing(node);
-            break;
-        case 6:
-        case 7:
-            if (const StartedGet begun = client.Start(partition);
-                !begun.nodes.empty())
-                gets.push_back(begun);
-            break;
-        case 8:
-            if (!gets.empty() && t.Choose(2) == 1)
-                client.GiveUp(get);
-            break;
-        default:
-            if (!gets.empty())
-                client.Answer(get, node);
-        }
-        client.Coordinator(partition);
-    }
+    RunRandomSteps(t, 150,
+                   {learn, learn, poll, poll, missing, missing, start, start,
+                    answer, answer, answer, answer, give_up, check, check,
+                    check});
+    check();
 }
 
 GRADED_TEST(ClientInput, RejectsInvalidArguments,

@@ -165,11 +165,14 @@ bool CheckedHedge::Answer(uint64_t number, uint32_t replica, uint64_t now_us)
 void CheckedHedge::GiveUp(uint64_t number, uint64_t now_us)
 {
     Read &read = reads_.at(number);
+    const auto give_up = [&] { return seen.GiveUp(number, now_us); };
 
-    if (read.in_flight.empty())
-        return;
     Advance(now_us);
-    call("hedge_give_up", [&] { return seen.GiveUp(number, now_us); });
+    if (read.in_flight.empty()) {
+        call.Found("hedge_give_up", give_up);
+        return;
+    }
+    call("hedge_give_up", give_up);
     if (read.in_flight.contains(read.replicas[0]))
         RecordFirst(now_us - read.begun_us);
     if (!read.answered)

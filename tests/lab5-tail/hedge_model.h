@@ -34,7 +34,6 @@ class CheckedHedge
     std::optional<uint64_t> Next() const;
     // Returns whether this was the read's first reply.
     bool Answer(uint64_t read, uint32_t replica, uint64_t now_us);
-    // Does nothing unless the read is in progress.
     void GiveUp(uint64_t read, uint64_t now_us);
     void ExpectLatency() const;
     void ExpectFirst() const;

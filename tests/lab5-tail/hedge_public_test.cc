@@ -1,5 +1,6 @@
 // hedge_public_test.cc: public graded tests for hedge.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab5-tail/hedge_model.h"
 
 #include <algorithm>
@@ -284,52 +285,42 @@ GRADED_PROPERTY(Hedge, RandomOperations, 50,
     CheckedHedge hedge(
         t, {/*per_million=*/950000, /*first_us=*/t.Choose(300),
             /*budget=*/static_cast<uint32_t>(1000 - t.Choose(900))});
-    uint64_t now = t.Choose(2) << 40, reads = 1;
+    uint64_t now = t.Choose(2) << 40, last = hedge.Begin(now, {0, 1});
+    const auto recent = [&] {
+        return last - t.Choose(std::min<uint64_t>(last + 1, 5));
+    };
+    const auto begin = [&] {
+        std::vector<uint32_t> replicas = {0, 1, 2};
 
-    hedge.Begin(now, {0, 1});
-    for (uint64_t steps = t.Choose(70); steps > 0; steps--) {
-        const uint64_t read =
-            reads - 1 - t.Choose(std::min<uint64_t>(reads, 5));
+        std::ranges::rotate(replicas, replicas.begin() + t.Choose(3));
+        replicas.resize(3 - t.Choose(5) / 2);
+        last = hedge.Begin(now, replicas);
+    };
+    const auto answer = [&] {
         const auto replica = static_cast<uint32_t>(t.Choose(3));
 
-        switch (t.Choose(10)) {
-        case 0:
-        case 1: {
-            std::vector<uint32_t> replicas = {replica, (replica + 1) % 3,
-                                              (replica + 2) % 3};
+        if (hedge.Answer(recent(), replica, now))
+            hedge.ExpectCoordinator(replica);
+    };
+    // Calls hedge_due just before or exactly at the next due time.
+    const auto await_due = [&] {
+        const uint64_t due = std::min(hedge.Next().value_or(0), now + 300);
 
-            replicas.resize(3 - t.Choose(5) / 2);
-            hedge.Begin(now, replicas);
-            reads++;
-            break;
-        }
-        case 2:
-        case 3:
-        case 4:
-        case 5:
-            if (hedge.Answer(read, replica, now))
-                hedge.ExpectCoordinator(replica);
-            break;
-        case 6:
-            hedge.Due(now);
-            break;
-        case 7:
-            // Call hedge_due just before or exactly at the next due time.
-            now = std::max(now + 1,
-                           std::min(hedge.Next().value_or(0), now + 300) + 1 -
-                               t.Choose(2)) -
-                  1;
-            hedge.AskAll(now);
-            break;
-        case 8:
-            if (t.Choose(2) == 1)
-                hedge.GiveUp(read, now);
-            break;
-        default:
-            now += t.Choose(200);
-        }
-        hedge.Next();
+        now = std::max(now + 1, due + 1 - t.Choose(2)) - 1;
+        hedge.AskAll(now);
+    };
+
+    // Some cases start with almost enough samples to use the measured delay.
+    for (int left = t.Choose(8) == 7 ? HEDGE_LEARNED - 3 : 0; left > 0;
+         left--) {
+        last = hedge.Begin(now, {0});
+        hedge.Answer(last, /*replica=*/0, now += left);
     }
+    RunRandomSteps(t, 90,
+                   {begin, begin, answer, answer, answer, await_due,
+                    [&] { hedge.Due(now); }, [&] { hedge.Next(); },
+                    [&] { hedge.GiveUp(recent(), now); },
+                    [&] { now += t.Choose(200); }});
     hedge.ExpectLatency();
     hedge.ExpectFirst();
     // Timeouts must not replenish the credit.

@@ -1,5 +1,6 @@
 // histogram_public_test.cc: public graded tests for histogram.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "judge/support/bytes.h"
 #include "lab5-tail/histogram_model.h"
 
@@ -233,31 +234,34 @@ GRADED_PROPERTY(Histogram, RandomOperations, 30,
                 "After any sequence of calls, a histogram's results match "
                 "the requests that were recorded in it.")
 {
-    std::vector<HistogramTwin> twins;
+    HistogramTwin twins[] = {HistogramTwin(t), HistogramTwin(t),
+                             HistogramTwin(t)};
+    const std::vector<Recorded> times = DrawTimes(t, 12);
+    const auto record = [&] {
+        const auto [us, requests] = ChooseFrom(t, times);
 
-    for (int i = 0; i < 3; i++)
-        twins.emplace_back(t);
-    for (uint64_t left = t.Choose(10); left > 0; left--) {
-        HistogramTwin &twin = twins[t.Choose(twins.size())];
+        ChooseFrom(t, twins).Record(us, requests);
+    };
+    const auto merge = [&] {
+        const auto [into, from] = ChooseTwo(t, 3);
 
-        // Query before each change too, which exposes stale caches.
-        if (twin.model.Count() > 0) {
+        twins[into].Merge(twins[from]);
+    };
+    const auto decode = [&] {
+        HistogramTwin &twin = ChooseFrom(t, twins);
+
+        twin = HistogramTwin(t, twin.model);
+    };
+    // The final check repeats these queries, which exposes stale caches.
+    const auto query = [&] {
+        if (const auto &twin = ChooseFrom(t, twins); twin.model.Count() > 0) {
             twin.ExpectPercentile(500000);
             twin.ExpectMean();
+            twin.ExpectOver(times[0].first);
         }
-        switch (t.Choose(4)) {
-        case 0:
-            if (const auto &from = twins[t.Choose(twins.size())];
-                &from != &twin)
-                twin.Merge(from);
-            break;
-        case 1:
-            twins.emplace_back(t, twin.model);
-            break;
-        default:
-            twin.RecordAll(DrawTimes(t, 6));
-        }
-    }
+    };
+
+    RunRandomSteps(t, 30, {record, record, record, merge, decode, query});
     for (const HistogramTwin &twin : twins) {
         if (twin.model.Count() > 0)
             twin.ExpectPercentile(500000);

@@ -1,5 +1,6 @@
 // load_public_test.cc: public graded tests for load.h.
 #include "judge/api/contract_checks.h"
+#include "judge/api/step_mix.h"
 #include "lab5-tail/load_model.h"
 
 namespace judge
@@ -159,26 +160,16 @@ GRADED_PROPERTY(Load, RandomOperations, 40,
     CheckedLoad load(t, {/*begin_us=*/2 * interval + t.Choose(1000),
                          /*interval_us=*/interval, requests, connections});
     uint64_t now = load.DueTime(0) - t.Choose(2 * interval);
+    const auto answer = [&] {
+        if (load.InFlight() > 0)
+            load.Answer(t.Choose(load.InFlight()), now);
+    };
+    const auto wait = [&] { now += t.Choose(4 * interval); };
 
-    for (uint64_t steps = t.Choose(50); steps > 0; steps--) {
-        switch (t.Choose(6)) {
-        case 0:
-        case 1:
-            if (load.InFlight() > 0)
-                load.Answer(t.Choose(load.InFlight()), now);
-            break;
-        case 2:
-            load.Due(now);
-            break;
-        case 3:
-            load.SendAll(now);
-            break;
-        default:
-            now += t.Choose(4 * interval);
-        }
-        load.Late(now);
-        load.Next();
-    }
+    RunRandomSteps(t, 100,
+                   {answer, answer, wait, wait, [&] { load.Due(now); },
+                    [&] { load.SendAll(now); }, [&] { load.Late(now); },
+                    [&] { load.Next(); }});
     load.Next();
     load.ExpectLatency();
     load.ExpectService();
