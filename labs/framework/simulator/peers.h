@@ -5,12 +5,15 @@
 //
 //     Peers peers(&node);
 //     peers.silent = {3};
+//     peers.Hold();
 //     peers.Answer(node.Put("x", "a"));
-//     peers.Run(setup.give_up_ms);
+//     peers.Run(setup.retry_ms);
+//     peers.Release();
 #pragma once
 
 #include "simulator/peer_replies.h"
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <optional>
@@ -54,9 +57,8 @@ class Replicas
         return copies_[key][peer];
     }
 
-    // Each peer's version set, by key. A write that has new versions replaces
-    // the stored set. This is equivalent to a merge if the node sends all the
-    // versions that it knows.
+    // Each peer's version set, by key. A write is merged into the stored set,
+    // or replaces it if either is invalid or too large (version_set.h).
     std::map<std::string, std::map<node_id, std::string>> sets;
 
   private:
@@ -66,6 +68,9 @@ class Replicas
 class Peers : public Replicas
 {
   public:
+    // Selects some of the node's requests.
+    using Filter = std::function<bool(node_id to, const OwnedMessage &request)>;
+
     explicit Peers(SingleNode *node) : node_(*node)
     {
     }
@@ -73,20 +78,48 @@ class Peers : public Replicas
     // Replies to the requests in `sent`, which are the result of the node's
     // last event, and to all requests that those replies trigger.
     void Answer(const SentMessages &sent);
-    // Advances time by `ms`, or until `done`, and replies to all requests
-    // promptly.
+    // Advances time by `ms` and replies to all requests promptly. Stops as soon
+    // as `done`, and leaves any remaining requests in flight.
     void Run(uint64_t ms, const std::function<bool()> &done = {});
+
+    // Collects the replies to the selected requests in `held`, instead of
+    // delivering them. The peers still execute those requests. By default, all
+    // requests are selected.
+    void Hold(Filter filter = {});
+    // Ends the hold for one peer, or for all of them. Delivers the held replies
+    // like Replay, and returns them.
+    SentMessages Release(std::optional<node_id> peer = std::nullopt);
+    // Delivers late or duplicate replies in order, and then replies to the
+    // requests that they trigger.
+    void Replay(const SentMessages &replies);
+    // Delivers one message, such as a forged reply. The requests that it
+    // triggers stay in flight, so a filter may call this function.
+    void Deliver(node_id from, const OwnedMessage &message);
 
     std::set<node_id> silent;        // these peers receive nothing
     std::set<std::string> lost_keys; // no peer receives messages about these
-    // The following fields are updated by Answer and Run.
-    SentMessages history;       // all messages that the node has sent
-    std::optional<int> replied; // the node's first reply to a client
+    Filter drops;                    // these requests are lost too
+    Filter duplicates;               // the replies to these arrive twice
 
-  private:
+    // The functions above update the following fields, and a script may reset
+    // them.
+    SentMessages history;       // all messages that the node has sent
+    SentMessages held;          // distinct (peer, reply) pairs, oldest first
+    std::optional<int> replied; // the node's first reply to a client
+    uint64_t elapsed_ms = 0;
+
+  protected:
+    // Records the result of the node's last event, without replying yet.
     void Record(const SentMessages &sent);
 
     SingleNode &node_;
+    std::deque<SentMessages::value_type> in_flight_; // distinct requests
+
+  private:
+    void Serve(const std::function<bool()> &done = {});
+
+    Filter holds_;
+    std::set<node_id> released_; // exempt from holds_
 };
 
 } // namespace judge

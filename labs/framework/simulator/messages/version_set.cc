@@ -14,7 +14,7 @@ namespace judge::stores
 namespace
 {
 
-constexpr size_t kClockEntrySize = 4 + 8 + 8;
+constexpr size_t kDotSize = 4 + 8, kClockEntrySize = 4 + 8 + 8;
 
 // Reads big-endian numbers and byte strings. Reading past the end sets
 // `failed`.
@@ -55,6 +55,48 @@ std::optional<Counters> ParseClock(std::string_view bytes)
         clock.emplace_back(actor, counter);
     }
     return clock;
+}
+
+// Encodes `merged` by copying its parts from the encodings of its sources,
+// because a decoded set has no timestamps and no raw values.
+std::string
+Splice(const VersionSet &merged,
+       std::initializer_list<std::pair<SetRef, std::string_view>> sources)
+{
+    // The encoded clock entries by actor ID, and the values by clock or dot.
+    std::map<std::string_view, std::string_view> entries, values;
+    const auto sized = [](std::string_view bytes) {
+        return BigEndian(bytes.size(), 4) + std::string(bytes);
+    };
+
+    for (const auto &[set, bytes] : sources) {
+        SetReader in = {bytes};
+        SetReader clock = {merged.dotted ? in.Take(in.Number(4)) : ""};
+
+        clock.Take(4); // skip the number of entries
+        while (!clock.rest.empty()) {
+            std::string_view &entry = entries[clock.rest.substr(0, 4)];
+
+            entry = std::max(entry, clock.Take(kClockEntrySize));
+        }
+        in.Take(4); // skip the number of versions
+        for (const Version *version : set->versions) {
+            const auto id = in.Take(merged.dotted ? kDotSize : in.Number(4));
+            const auto value = in.Take(in.Number(4));
+
+            if (Contains(merged, version))
+                values[id] = value;
+        }
+    }
+    std::string clock = BigEndian(entries.size(), 4),
+                versions = BigEndian(values.size(), 4);
+
+    for (const auto &[actor, entry] : entries)
+        clock += entry;
+    for (const auto &[id, value] : values)
+        versions +=
+            (merged.dotted ? std::string(id) : sized(id)) + sized(value);
+    return merged.dotted ? sized(clock) + versions : versions;
 }
 
 } // namespace
@@ -146,6 +188,23 @@ SetRef Merged(const SetRef &a, const SetRef &b)
         if (!Covers(*a, version))
             merged->versions.push_back(version);
     return merged;
+}
+
+std::optional<std::string> MergeEncoded(std::string_view a, std::string_view b)
+{
+    for (const bool dotted : {true, false}) {
+        SetDecoder decoder(/*key=*/"", dotted);
+        const SetRef first = decoder.Decode(a), second = decoder.Decode(b);
+
+        if (first == nullptr || second == nullptr)
+            continue;
+        if (Includes(*first, *second))
+            return std::string(a);
+        if (Includes(*second, *first))
+            return std::string(b);
+        return Splice(*Merged(first, second), {{first, a}, {second, b}});
+    }
+    return std::nullopt;
 }
 
 SetRef AfterPut(const SetRef &set, const Counters &context,

@@ -1,5 +1,5 @@
 // version_set.h: decoded sets of versions (siblings.h and dvv.h), as the store
-// monitors use them. Timestamps are ignored.
+// monitors and the model of the peers use them. Timestamps are ignored.
 #pragma once
 
 #include "judge/support/contract.h"
@@ -50,6 +50,9 @@ bool Covers(const VersionSet &set, const Version *version);
 // Returns whether merging `b` into `a` would leave `a` unchanged.
 bool Includes(const VersionSet &a, const VersionSet &b);
 SetRef Merged(const SetRef &a, const SetRef &b);
+// Merges two encoded sets of either kind. Returns nullopt if SetDecoder cannot
+// decode them.
+std::optional<std::string> MergeEncoded(std::string_view a, std::string_view b);
 // Returns the set after a put with this context has created `version`.
 SetRef AfterPut(const SetRef &set, const Counters &context,
                 const Version *version);
