@@ -100,22 +100,22 @@ void ExpectOutvoted(Trial &t, const Copy &lie, const Copy &missed,
     Setup setup = MaskingOf(/*n=*/5, /*quorum=*/4, /*f=*/1);
     setup.nodes++;
     SingleNode node(t, NonReplicaOf(setup));
-    Replicas replicas;
+    ScriptedOperation op(&node);
     std::map<node_id, size_t> order;
 
+    op.drops = [&](node_id to, const OwnedMessage &request) {
+        const size_t index = order.emplace(to, order.size()).first->second;
+
+        op.Store(to, index == (liar == 0 ? 1 : 0) ? missed : latest);
+        if (index == liar)
+            op.Deliver(to, ReplyTo(request, lie));
+        return index == liar;
+    };
     for (const bool is_put : {false, true}) {
         // The put writes the same value that the outdated replica holds.
-        ScriptedOperation op(&node, is_put, missed.value);
-
-        op.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
-            const size_t index = order.emplace(to, order.size()).first->second;
-
-            replicas.Store(to, index == (liar == 0 ? 1 : 0) ? missed : latest);
-            if (!op.result)
-                op.Deliver(to, index == liar ? ReplyTo(request, lie)
-                                             : replicas.Reply(to, request));
-            op.ExpectVersionAbove(t, latest.stamp);
-        });
+        op.Begin(is_put, missed.value);
+        op.Run(BudgetMs(setup));
+        op.ExpectVersionAbove(t, latest.stamp);
         if (is_put) {
             op.ExpectResult(t, DYN_OK,
                             "a put that reaches W correct replicas succeeds");

@@ -119,26 +119,23 @@ void ExpectGetSeesAgreement(Trial &t, uint64_t counter, bool liar_is_silent)
     const uint64_t agreed_ms = 2 * setup.retry_ms;
     SingleNode node(t, NonReplicaOf(setup));
     ScriptedOperation get(&node, /*is_put=*/false);
-    Replicas replicas;
     std::optional<OwnedMessage> query; // the latest that the liar received
+    const auto lie = [&] {
+        if (query && !liar_is_silent)
+            get.Deliver(liar,
+                        ReplyTo(*query, {{9 + get.elapsed_ms, 1}, "lie"}));
+    };
 
     for (size_t i = 1; i < owners.size(); i++)
-        replicas.Store(IdOf(owners[i]), {{2, writers[i - 1]}, ValueName(i)});
-    get.Run(
-        BudgetMs(setup, agreed_ms),
-        [&](node_id to, const OwnedMessage &request) {
-            if (get.age_ms >= agreed_ms)
-                replicas.Store(to, {agreed, "new"});
-            if (to == liar)
-                query = request;
-            else
-                get.Deliver(to, replicas.Reply(to, request));
-        },
-        [&] {
-            if (query && !liar_is_silent)
-                get.Deliver(liar,
-                            ReplyTo(*query, {{9 + get.age_ms, 1}, "lie"}));
-        });
+        get.Store(IdOf(owners[i]), {{2, writers[i - 1]}, ValueName(i)});
+    get.drops = [&](node_id to, const OwnedMessage &request) {
+        if (to == liar)
+            query = request;
+        return to == liar;
+    };
+    get.Run(agreed_ms, lie);
+    get.StoreOn(IdsOf(owners), {agreed, "new"});
+    get.Run(BudgetMs(setup, agreed_ms), lie);
     get.ExpectResult(t, DYN_OK,
                      "a get completes soon after all correct replicas hold the "
                      "same version and value");

@@ -41,23 +41,20 @@ GRADED_TEST(Replica, OrdersLargeCounters,
 
 // Gives `copy` to the replica `holder`, and runs a get that reaches only that
 // replica and `other`. The get must return the copy, and write it back.
-void ExpectGetWritesBack(Trial &t, SingleNode *node, const Setup &setup,
-                         Replicas *replicas, node_id holder, node_id other,
-                         const Copy &copy)
+void ExpectGetWritesBack(Trial &t, ScriptedOperation *get, const Setup &setup,
+                         node_id holder, node_id other, const Copy &copy)
 {
     const std::string versions =
         Format("{} had version {}, and {} had version {}", NodeName(holder),
                VersionText(copy.stamp), NodeName(other),
-               VersionText(replicas->CopyOf(other).stamp));
-    ScriptedOperation get(node, /*is_put=*/false);
+               VersionText(get->CopyOf(other).stamp));
 
-    replicas->Store(holder, copy);
-    get.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
-        if ((to == holder || to == other) && !get.result)
-            get.Deliver(to, replicas->Reply(to, request));
-    });
-    get.ExpectLatest(t, copy.value, "Before the get, " + versions);
-    const version written = replicas->CopyOf(other).stamp;
+    get->Store(holder, copy);
+    get->Begin(/*is_put=*/false);
+    get->ReachOnly({holder, other});
+    get->Run(BudgetMs(setup));
+    get->ExpectLatest(t, copy.value, "Before the get, " + versions);
+    const version written = get->CopyOf(other).stamp;
     t.Guards(Harm::Unsafe);
     t.Expect(IsSame(written, copy.stamp),
              "a get returns a value only after N - R + 1 replicas are known to "
@@ -80,10 +77,10 @@ GRADED_TEST(Register, GetWritesBackLargeCounters,
     for (const auto &[low, high] : BoundaryVersions(first, second))
         for (const size_t holder : {0, 1}) {
             SingleNode node(t, NonReplicaOf(setup));
-            Replicas replicas;
+            ScriptedOperation get(&node);
 
             for (const Copy &copy : {Copy{low, "old"}, Copy{high, "new"}})
-                ExpectGetWritesBack(t, &node, setup, &replicas, ids[holder],
+                ExpectGetWritesBack(t, &get, setup, ids[holder],
                                     ids[1 - holder], copy);
             node.Close();
         }
@@ -94,13 +91,12 @@ GRADED_TEST(Register, NeverReusesVersionsWithLargeCounters,
             "A put's version is unique and higher than the replicas' versions, "
             "however large their counters are.")
 {
-    Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
-    setup.give_up_ms = static_cast<uint32_t>(BudgetMs(setup)) + 10;
-    const std::vector<node_id> ids = IdsOf(ReplicasOf(setup, "x"));
-    const auto [first, second] = std::minmax(ids[0], ids[1]);
+    const Setup setup = SingleReplicaOf(/*nodes=*/3);
+    const uint32_t self = OthersThan(setup, ReplicasOf(setup, "x"))[0];
+    const std::vector<node_id> writers = IdsOf(OthersThan(setup, {self}));
 
-    for (const auto &[low, high] : BoundaryVersions(first, second)) {
-        SingleNode node(t, NonReplicaOf(setup));
+    for (const auto &[low, high] : BoundaryVersions(writers[0], writers[1])) {
+        SingleNode node(t, NodeOf(setup, IdOf(self)));
         std::vector<version> used;
         const auto put = [&](version held) {
             const version stamp = RunScriptedPut(

@@ -4,7 +4,6 @@
 #include "judge/api/placement_model.h"
 #include "lab2-quorum/script_fixture.h"
 #include "simulator/colliding_keys.h"
-#include "simulator/peer_replies.h"
 
 namespace judge
 {
@@ -83,27 +82,23 @@ GRADED_TEST(Replica, KeepsManyKeysApart,
 
 // Runs an operation on node 1 of three replicas, while only node 2 is
 // reachable. Checks that node 2 then holds `value`.
-void ExpectStoredOnPeer(Trial &t, SingleNode *node, const Setup &setup,
-                        Replicas *replicas, bool is_put, const std::string &key,
+void ExpectStoredOnPeer(Trial &t, ScriptedOperation *op, const Setup &setup,
+                        bool is_put, const std::string &key,
                         const std::string &value)
 {
     constexpr node_id kPeer = 2;
-    ScriptedOperation op(node, is_put, value, key);
-    const auto script = [&](node_id to, const OwnedMessage &request) {
-        if (to == kPeer && !op.result)
-            op.Deliver(to, replicas->Reply(to, request));
-    };
 
     t.Concerns(key);
-    op.Drain(script);
-    op.Run(BudgetMs(setup), script);
-    op.ExpectResult(t, DYN_OK,
-                    "an operation completes if it can reach max(R, W) "
-                    "replicas");
+    op->Begin(is_put, value, key);
+    op->ReachOnly({kPeer});
+    op->Run(BudgetMs(setup));
+    op->ExpectResult(t, DYN_OK,
+                     "an operation completes if it can reach max(R, W) "
+                     "replicas");
     if (!is_put)
-        op.ExpectLatest(t, value, "The node holds that value itself");
+        op->ExpectLatest(t, value, "The node holds that value itself");
     t.Guards(Harm::Unsafe);
-    t.Expect(replicas->CopyOf(kPeer, key).value == value,
+    t.Expect(op->CopyOf(kPeer, key).value == value,
              is_put ? "a put succeeds only after W distinct replicas have "
                       "acknowledged its version"
                     : "a get returns a value only after N - R + 1 replicas are "
@@ -122,6 +117,7 @@ GRADED_TEST(Register, GetWritesBackEachOfManyKeys,
 {
     const Setup setup = RegisterOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
     SingleNode node(t, NodeOf(setup, /*self=*/1));
+    ScriptedOperation op(&node);
     Copies unfinished;
 
     // Node 3 has crashed during a put of each key, which reached only node 1.
@@ -131,19 +127,12 @@ GRADED_TEST(Register, GetWritesBackEachOfManyKeys,
     StoreAll(t, &node, /*from=*/3, unfinished);
     // After two puts, these keys have higher versions than the unfinished puts,
     // even if the node keeps a separate counter for each key.
-    for (size_t i = 0; i < kManyKeys / 10; i++) {
-        Replicas replicas;
-
+    for (size_t i = 0; i < kManyKeys / 10; i++)
         for (const char *value : {"first", "second"})
-            ExpectStoredOnPeer(t, &node, setup, &replicas, /*is_put=*/true,
+            ExpectStoredOnPeer(t, &op, setup, /*is_put=*/true,
                                Format("written{}", i), value);
-    }
-    for (const auto &[key, copy] : unfinished) {
-        Replicas replicas;
-
-        ExpectStoredOnPeer(t, &node, setup, &replicas, /*is_put=*/false, key,
-                           copy.value);
-    }
+    for (const auto &[key, copy] : unfinished)
+        ExpectStoredOnPeer(t, &op, setup, /*is_put=*/false, key, copy.value);
     node.Close();
 }
 

@@ -1,7 +1,6 @@
 // register_late_public_test.cc: tests the register (part B) with replies that
 // are delayed across many operations or many restarts.
 #include "lab2-quorum/script_fixture.h"
-#include "simulator/peer_replies.h"
 
 namespace judge
 {
@@ -26,19 +25,20 @@ void ExpectGetIgnores(Trial &t, SingleNode *node, const Setup &setup,
                       const std::string &history)
 {
     ScriptedOperation get(node, /*is_put=*/false);
-    const auto script = [&](node_id to, const OwnedMessage &request) {
+    const node_id replica = IdOf(ReplicasOf(setup, "x")[0]);
+
+    get.Store(replica, {{2, replica}, "new"});
+    get.drops = [&](node_id to, const OwnedMessage &request) {
         if (!IsQuery(request.kind) && request.value != "new")
-            return; // an earlier put, whose messages are lost
+            return true; // an earlier put, whose messages are lost
         // To save time, deliver only the replies that could be mistaken for the
         // reply to this request, because their numbers end in the same bits.
         for (const OwnedMessage &reply : late)
-            if ((reply.operation - request.operation) % 16 == 0 && !get.result)
+            if ((reply.operation - request.operation) % 16 == 0 && !get.replied)
                 get.Deliver(to, reply);
-        if (!get.result)
-            get.Deliver(to, ReplyTo(request, {{2, to}, "new"}));
+        return false;
     };
-
-    get.Run(BudgetMs(setup), script);
+    get.Run(BudgetMs(setup));
     get.ExpectResult(t, DYN_OK,
                      "a get that reaches its replica succeeds, even after " +
                          history);
@@ -106,40 +106,30 @@ void RunWithRepliesToRetries(Trial &t, bool is_put, message_kind delayed)
     const node_id p = ids[0], q = ids[1], r = ids[2];
     const uint64_t delay_ms = BudgetMs(setup);
     SingleNode node(t, NonReplicaOf(setup));
-    Replicas replicas;
-    std::vector<OwnedMessage> late;
+    ScriptedOperation op(&node, is_put, "a");
 
-    for (const node_id id : ids)
-        replicas.Store(id, {{1, r}, "old"});
-    ScriptedOperation before(&node, is_put, "a");
-    before.Run(delay_ms, [&](node_id to, const OwnedMessage &request) {
-        if (to == q && request.kind == delayed)
-            late.push_back(replicas.Reply(to, request));
-        else if (to == p || to == q)
-            before.Deliver(to, replicas.Reply(to, request));
+    op.StoreOn(ids, {{1, r}, "old"});
+    op.ReachOnly({p, q});
+    op.Hold([&](node_id to, const OwnedMessage &request) {
+        return to == q && request.kind == delayed;
     });
+    op.Run(delay_ms);
+    const SentMessages late = std::exchange(op.held, {});
     Restart(&node);
     // Meanwhile, another node has completed a put on q and r.
-    const Copy newest = {{replicas.CopyOf(q).stamp.counter + 1000000, r},
-                         "new"};
-    replicas.Store(q, newest);
-    ScriptedOperation after(&node, is_put, "b");
-    after.Run(BudgetMs(setup, delay_ms), [&](node_id to,
-                                             const OwnedMessage &request) {
-        if (to == q && request.kind == delayed && after.age_ms < delay_ms) {
-            for (const OwnedMessage &reply : late)
-                after.Deliver(to, reply);
-        } else if (to == p || to == q) {
-            after.Deliver(to, replicas.Reply(to, request));
-        }
-        after.ExpectVersionAbove(t, newest.stamp);
-    });
+    const Copy newest = {{op.CopyOf(q).stamp.counter + 1000000, r}, "new"};
+    op.Store(q, newest);
+    op.Begin(is_put, "b");
+    op.Run(delay_ms, [&] { op.Replay(late); });
+    op.Release();
+    op.Run(BudgetMs(setup, delay_ms));
+    op.ExpectVersionAbove(t, newest.stamp);
     if (is_put)
-        after.ExpectResult(t, DYN_OK, kHealthyPutRule);
+        op.ExpectResult(t, DYN_OK, kHealthyPutRule);
     else
-        after.ExpectLatest(t, newest.value,
-                           "It had also received late replies to its queries "
-                           "from before the restart");
+        op.ExpectLatest(t, newest.value,
+                        "It had also received late replies to its queries "
+                        "from before the restart");
     node.Close();
 }
 

@@ -32,34 +32,32 @@ void ExpectWaitsForLastMember(Trial &t, const std::vector<node_id> &members,
     const Copy newest = {{5, members.back()}, "new"};
     SingleNode node(t, config);
     ScriptedOperation op(&node, phase.is_put);
-    Replicas replicas;
-    bool is_healed = false;
-    const auto script = [&](node_id to, const OwnedMessage &request) {
-        replicas.Store(to, to == last ? newest : old);
-        if (to == last && phase.Sends(request) && !is_healed)
-            return;
-        for (int i = 0; i < (phase.Sends(request) ? 2 : 1); i++)
-            op.Deliver(to, replicas.Reply(to, request));
-        op.ExpectVersionAbove(t, newest.stamp);
-    };
 
-    op.Drain(script);
-    t.Guards(op.result == DYN_OK ? Harm::Unsafe : Harm::None);
+    op.StoreOn(members, old);
+    op.Store(last, newest);
+    op.duplicates = phase;
+    op.drops = [&](node_id to, const OwnedMessage &request) {
+        return to == last && phase.Sends(request);
+    };
+    op.Run(/*until_ms=*/0);
+    op.ExpectVersionAbove(t, newest.stamp);
+    t.Guards(op.replied == DYN_OK ? Harm::Unsafe : Harm::None);
     t.Expect(
-        !op.result,
+        !op.replied,
         Format("the node waits until {} distinct replicas have replied to {}",
                setup.n, phase.Requests()),
-        "it returned " + CodeName(op.result.value_or(DYN_OK)) +
+        "it returned " + CodeName(op.replied.value_or(DYN_OK)) +
             " although one replica had not replied");
     t.Guards(Harm::None);
-    is_healed = true;
-    op.Run(BudgetMs(setup), script);
+    op.drops = nullptr;
+    op.Run(BudgetMs(setup));
+    op.ExpectVersionAbove(t, newest.stamp);
     if (phase.is_put) {
         op.ExpectResult(t, DYN_OK, kHealthyPutRule);
-        op.ExpectValueSent(t);
-        t.Expect(op.stored->writer == self,
+        const version chosen = op.ExpectValueSent(t);
+        t.Expect(chosen.writer == self,
                  "a version's writer is the node that coordinated the put",
-                 NodeName(self) + " chose version " + VersionText(*op.stored));
+                 NodeName(self) + " chose version " + VersionText(chosen));
     } else {
         op.ExpectLatest(t, newest.value,
                         "The last reply had the highest version, " +

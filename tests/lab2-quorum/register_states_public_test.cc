@@ -83,7 +83,7 @@ class ScheduledGet
     void Collect(const SentMessages &sent)
     {
         for (const auto &[to, message] : sent)
-            if (IsRegisterRequest(message) && std::ranges::contains(ids_, to))
+            if (ReplyKindOf(message.kind) && std::ranges::contains(ids_, to))
                 pending_.emplace_back(to, message);
     }
 

@@ -30,18 +30,13 @@ void RunOnReadQuorum(Trial &t, SingleNode *node, const Setup &setup,
                      const Copy &common)
 {
     const std::vector<node_id> ids = IdsOf(ReplicasOf(setup, "x"));
-    const std::set<node_id> reachable(ids.begin(), ids.begin() + setup.r);
     ScriptedOperation op(node, is_put);
-    Replicas replicas;
 
-    for (const node_id id : ids)
-        replicas.Store(id, id == ids[holder] ? special : common);
-    op.Run(BudgetMs(setup), [&](node_id to, const OwnedMessage &request) {
-        if (reachable.contains(to) && !op.result)
-            op.Deliver(to, replicas.Reply(to, request));
-        if (is_put)
-            op.ExpectVersionAbove(t, special.stamp);
-    });
+    op.StoreOn(ids, common);
+    op.Store(ids[holder], special);
+    op.ReachOnly({ids.begin(), ids.begin() + setup.r});
+    op.Run(BudgetMs(setup));
+    op.ExpectVersionAbove(t, special.stamp);
     op.ExpectResult(t, DYN_OK,
                     Format("an operation succeeds if {} replicas reply, with R "
                            "= {} and W = {}",
@@ -70,34 +65,31 @@ void ExpectWaitsFor(Trial &t, const Setup &setup, const Phase &phase,
         at_replica ? NodeOf(setup, IdOf(owners[0])) : NonReplicaOf(setup);
     SingleNode node(t, config);
     ScriptedOperation op(&node, phase.is_put);
-    Replicas replicas;
     std::set<node_id> voters;
     std::optional<OwnedMessage> vote;
 
     if (at_replica)
         voters.insert(config.self);
-    op.Run(kBeforeRetryMs, [&](node_id to, const OwnedMessage &request) {
-        // SingleNode delivers the messages that the node sends to itself.
-        if (to == config.self || op.result)
-            return;
+    op.silent = {config.self}; // SingleNode delivers those messages itself
+    op.duplicates = phase;
+    op.drops = [&](node_id to, const OwnedMessage &request) {
         if (!phase.Sends(request))
-            return op.Deliver(to, replicas.Reply(to, request));
+            return false;
         vote = ReplyTo(request);
         if (voters.size() + 1 < needed)
             voters.insert(to);
-        for (int copy = 0; copy < 2 && voters.contains(to) && !op.result;
-             copy++)
-            op.Deliver(to, replicas.Reply(to, request));
-    });
-    if (vote && !op.result)
+        return !voters.contains(to);
+    };
+    op.Run(kBeforeRetryMs);
+    if (vote && !op.replied)
         op.Deliver(stranger, *vote);
-    t.Guards(op.result == DYN_OK ? Harm::Unsafe : Harm::None);
+    t.Guards(op.replied == DYN_OK ? Harm::Unsafe : Harm::None);
     t.Expect(
-        !op.result,
+        !op.replied,
         Format("the node waits until {}{} distinct replicas have replied to {}",
                phase.is_second ? "W = " : "R = ", needed, phase.Requests()),
         Format("it returned {} when at most {} had replied",
-               CodeName(op.result.value_or(DYN_OK)), needed - 1));
+               CodeName(op.replied.value_or(DYN_OK)), needed - 1));
     t.Expect(vote.has_value(),
              "the node sends " + phase.Requests() + " to the key's replicas",
              "it sent none to another node");
@@ -207,25 +199,20 @@ void ExpectRetries(Trial &t, const Phase &lost)
     const uint64_t outage_ms = 2 * setup.retry_ms + kSlackMs;
     SingleNode node(t, NonReplicaOf(setup));
     ScriptedOperation op(&node, lost.is_put);
-    Replicas replicas;
-    std::set<std::string> versions;
 
-    op.Run(BudgetMs(setup, outage_ms), [&](node_id to,
-                                           const OwnedMessage &request) {
-        if (op.IsOwnWrite(request))
-            versions.insert(VersionText(request.version));
-        if (to != down && (!lost.Sends(request) || op.age_ms >= outage_ms))
-            op.Deliver(to, replicas.Reply(to, request));
-    });
+    op.drops = [&](node_id to, const OwnedMessage &request) {
+        return to == down || (lost.Sends(request) && op.elapsed_ms < outage_ms);
+    };
+    op.Run(BudgetMs(setup, outage_ms));
     op.ExpectResult(t, DYN_OK,
                     "the node resends " + lost.Requests() +
                         " until enough replicas have replied");
     t.Guards(Harm::Unsafe);
-    t.Expect(op.age_ms >= outage_ms,
+    t.Expect(op.elapsed_ms >= outage_ms,
              "an operation waits for replies to " + lost.Requests(),
              "it succeeded before any replica had received that request");
-    t.Expect(versions.size() <= 1, "a retry repeats the put's version",
-             Format("the put used {} versions", versions.size()));
+    t.Expect(op.Versions().size() <= 1, "a retry repeats the put's version",
+             Format("the put used {} versions", op.Versions().size()));
     t.Guards(Harm::None);
     node.Close();
 }

@@ -1,8 +1,8 @@
 #include "lab2-quorum/script_fixture.h"
 
 #include "consistency/node_record.h"
-#include "simulator/peer_replies.h"
 
+#include <algorithm>
 #include <utility>
 
 namespace judge
@@ -18,74 +18,80 @@ std::string VersionText(version stamp)
     return Shown({stamp.counter, stamp.writer});
 }
 
-bool IsRegisterRequest(const OwnedMessage &message, const std::string &key)
-{
-    return message.key == key &&
-           (message.kind == MESSAGE_ASK_VERSION ||
-            message.kind == MESSAGE_READ || message.kind == MESSAGE_STORE);
-}
-
 ScriptedOperation::ScriptedOperation(SingleNode *node, bool is_put,
                                      std::string value, std::string key)
-    : node_(node), key_(std::move(key))
+    : Peers(node)
 {
-    if (is_put)
-        value_ = std::move(value);
-    Collect(is_put ? node->Put(key_, *value_) : node->Get(key_));
+    Begin(is_put, std::move(value), std::move(key));
 }
 
-void ScriptedOperation::Collect(const SentMessages &sent)
+void ScriptedOperation::Begin(bool is_put, std::string value, std::string key)
 {
-    for (const auto &[to, message] : sent) {
-        if (IsRegisterRequest(message, key_))
-            in_flight_[{to, BytesOf(message)}] = message;
-        if (IsOwnWrite(message))
-            stored = message.version;
-        if (message.kind == MESSAGE_STORE)
-            last_store_ = Copy{message.version, message.value};
-    }
-    if (!result)
-        result = node_->Replied();
+    key_ = std::move(key);
+    value_ = is_put ? std::optional(std::move(value)) : std::nullopt;
+    in_flight_.clear();
+    history.clear();
+    replied.reset();
+    elapsed_ms = 0;
+    Record(is_put ? node_.Put(key_, *value_) : node_.Get(key_));
 }
 
-void ScriptedOperation::Deliver(node_id from, const OwnedMessage &message)
+void ScriptedOperation::StoreOn(const std::vector<node_id> &peers,
+                                const Copy &copy)
 {
-    Collect(node_->Tell(from, message));
+    for (const node_id peer : peers)
+        Store(peer, copy, key_);
 }
 
-void ScriptedOperation::Drain(const Script &script)
+void ScriptedOperation::ReachOnly(const std::vector<node_id> &peers)
 {
-    constexpr int kMaxRounds = 10; // a node may answer replies with requests
-
-    for (int round = 0; !result && round < kMaxRounds; round++)
-        for (const auto &[address, request] : std::exchange(in_flight_, {}))
-            script(address.first, request);
+    drops = [peers](node_id to, const OwnedMessage &) {
+        return !std::ranges::contains(peers, to);
+    };
 }
 
-void ScriptedOperation::Run(uint64_t until_ms, const Script &script,
+void ScriptedOperation::Run(uint64_t until_ms,
                             const std::function<void()> &each_step)
 {
     constexpr uint64_t kStepMs = 10;
+    const auto done = [&] { return replied.has_value(); };
 
-    for (; !result && age_ms < until_ms; age_ms += kStepMs) {
-        for (const auto &[address, request] : std::exchange(in_flight_, {}))
-            script(address.first, request);
+    Peers::Run(/*ms=*/0, done);
+    while (!replied && elapsed_ms < until_ms) {
         each_step();
-        Collect(node_->Wait(kStepMs));
+        Peers::Run(kStepMs, done);
     }
 }
 
-bool ScriptedOperation::IsOwnWrite(const OwnedMessage &request) const
+void ScriptedOperation::Run(
+    uint64_t until_ms,
+    const std::function<void(node_id, const OwnedMessage &)> &script)
 {
-    return request.kind == MESSAGE_STORE && request.value == value_;
+    drops = [script](node_id to, const OwnedMessage &request) {
+        script(to, request);
+        return true;
+    };
+    Run(until_ms);
+}
+
+std::vector<version> ScriptedOperation::Versions() const
+{
+    std::vector<version> versions;
+
+    for (const auto &[to, sent] : history)
+        if (sent.kind == MESSAGE_STORE && sent.value == value_ &&
+            std::ranges::none_of(versions,
+                                 std::bind_front(IsSame, sent.version)))
+            versions.push_back(sent.version);
+    return versions;
 }
 
 void ScriptedOperation::ExpectResult(Trial &t, int code,
                                      const std::string &rule) const
 {
-    t.Expect(result == code, rule,
+    t.Expect(replied == code, rule,
              Format("the client got {} within {} ms; expected {}",
-                    result ? CodeName(*result) : "no reply", age_ms,
+                    replied ? CodeName(*replied) : "no reply", elapsed_ms,
                     CodeName(code)));
 }
 
@@ -94,42 +100,46 @@ void ScriptedOperation::ExpectLatest(Trial &t, const std::string &value,
 {
     ExpectResult(t, DYN_OK, "a get that reaches max(R, W) replicas succeeds");
     t.Guards(Harm::Unsafe);
-    t.Expect(node_->RepliedCount() == 1 && node_->RepliedValue() == value,
+    t.Expect(node_.RepliedCount() == 1 && node_.RepliedValue() == value,
              "a get returns the latest value, " + Quoted(value),
              Format("it returned {}. {}",
-                    node_->RepliedCount() == 0 ? "no value"
-                                               : Quoted(node_->RepliedValue()),
+                    node_.RepliedCount() == 0 ? "no value"
+                                              : Quoted(node_.RepliedValue()),
                     cause));
     t.Guards(Harm::None);
 }
 
-void ScriptedOperation::ExpectVersionAbove(Trial &t, version held) const
+void ScriptedOperation::ExpectVersionAbove(Trial &t, version other) const
 {
-    if (!stored || IsHigher(*stored, held))
-        return;
-    t.Guards(Harm::LostWrite);
-    t.Fail("the put's version is higher than " + VersionText(held) +
-               ", which a replica holds",
-           "the node chose version " + VersionText(*stored) +
-               ", so a later get can return the older value");
+    for (const version chosen : Versions()) {
+        if (IsHigher(chosen, other))
+            continue;
+        t.Guards(Harm::LostWrite);
+        t.Fail("the put's version is higher than " + VersionText(other) +
+                   ", which a replica holds",
+               "the node chose version " + VersionText(chosen) +
+                   ", so a later get can return the older value");
+    }
 }
 
-void ScriptedOperation::ExpectValueSent(Trial &t) const
+version ScriptedOperation::ExpectValueSent(Trial &t) const
 {
-    t.Expect(stored.has_value(), "a put sends its value to the replicas",
+    t.Expect(!Versions().empty(), "a put sends its value to the replicas",
              "the coordinator sent no \"store\" message with the value " +
                  Quoted(*value_));
+    return Versions().back();
 }
 
 void ScriptedOperation::ExpectWriteBackOf(Trial &t, const Copy &chosen) const
 {
-    if (!last_store_ || !IsSame(chosen.stamp, last_store_->stamp))
-        return;
-    t.Expect(last_store_->value == chosen.value,
-             "a get writes back the value that belongs to the chosen version",
-             Format("it wrote back {} as version {}, whose value is {}",
-                    Quoted(last_store_->value), VersionText(chosen.stamp),
-                    Quoted(chosen.value)));
+    for (const auto &[to, sent] : history)
+        if (sent.kind == MESSAGE_STORE && IsSame(chosen.stamp, sent.version))
+            t.Expect(sent.value == chosen.value,
+                     "a get writes back the value that belongs to the chosen "
+                     "version",
+                     Format("it wrote back {} as version {}, whose value is {}",
+                            Quoted(sent.value), VersionText(chosen.stamp),
+                            Quoted(chosen.value)));
 }
 
 version RunScriptedPut(Trial &t, SingleNode *node, const Setup &setup,
@@ -137,23 +147,18 @@ version RunScriptedPut(Trial &t, SingleNode *node, const Setup &setup,
                        const Copy &held, bool is_lost)
 {
     ScriptedOperation put(node, /*is_put=*/true, value, key);
-    Replicas replicas;
-    const auto script = [&](node_id to, const OwnedMessage &request) {
-        replicas.Store(to, held, key);
-        if (!is_lost || request.kind != MESSAGE_STORE)
-            put.Deliver(to, replicas.Reply(to, request));
-        put.ExpectVersionAbove(t, held.stamp);
-    };
 
     t.Concerns(key);
-    put.Drain(script);
-    if (is_lost && put.stored)
-        return *put.stored;
-    put.Run(BudgetMs(setup), script);
-    if (!is_lost || !put.stored)
+    put.StoreOn(IdsOf(AllNodes(setup)), held);
+    if (is_lost)
+        put.drops = kPutWrite;
+    put.Run(/*until_ms=*/0);
+    if (!is_lost || put.Versions().empty())
+        put.Run(BudgetMs(setup));
+    put.ExpectVersionAbove(t, held.stamp);
+    if (!is_lost || put.Versions().empty())
         put.ExpectResult(t, DYN_OK, kHealthyPutRule);
-    put.ExpectValueSent(t);
-    return *put.stored;
+    return put.ExpectValueSent(t);
 }
 
 void Restart(SingleNode *node)

@@ -1,14 +1,13 @@
 // script_fixture.h: runs one coordinator, while the test plays the replicas.
 //
 // register.h leaves most of a coordinator's messages to the implementation. A
-// script therefore recognizes a request by its phase, and replies through
-// Replicas (peers.h), which handles every kind of request.
+// script therefore recognizes a request by its phase, and leaves the replies to
+// the model of the peers (peers.h), which handles every kind of request.
 #pragma once
 
 #include "lab2-quorum/register_fixture.h"
 #include "simulator/peers.h"
 
-#include <map>
 #include <optional>
 #include <string>
 
@@ -17,10 +16,6 @@ namespace judge
 
 bool IsSame(version a, version b);
 std::string VersionText(version stamp);
-
-// Returns whether a replica would reply to this message about `key`.
-bool IsRegisterRequest(const OwnedMessage &message,
-                       const std::string &key = "x");
 
 // One of the two phases of a get or a put.
 struct Phase {
@@ -31,6 +26,11 @@ struct Phase {
     bool Sends(const OwnedMessage &request) const
     {
         return (request.kind == MESSAGE_STORE) == is_second;
+    }
+    // Lets a phase serve as a Peers::Filter.
+    bool operator()(node_id, const OwnedMessage &request) const
+    {
+        return Sends(request);
     }
     // Names the phase's requests in a failure report.
     std::string Requests() const
@@ -45,55 +45,48 @@ constexpr Phase kPutQuery = {/*is_put=*/true, /*is_second=*/false};
 constexpr Phase kGetWriteBack = {/*is_put=*/false, /*is_second=*/true};
 constexpr Phase kPutWrite = {/*is_put=*/true, /*is_second=*/true};
 
-// A put or a get whose replies come from a script. The script receives the
-// coordinator's requests for the key, in the order in which they are sent.
-class ScriptedOperation
+// A put or a get, and the peers that serve it. They start to reply in Run, so a
+// script can first set up their copies and their deviations.
+class ScriptedOperation : public Peers
 {
   public:
-    // Responds to a request, usually by calling Deliver.
-    using Script = std::function<void(node_id to, const OwnedMessage &request)>;
-
-    // Successive puts at one node need different values, because the node may
-    // still be sending an earlier put.
+    using Peers::Peers; // call Begin to start an operation
     ScriptedOperation(SingleNode *node, bool is_put, std::string value = "a",
                       std::string key = "x");
 
-    void Deliver(node_id from, const OwnedMessage &message);
-    // Runs until the client gets a reply or no request is in flight. No time
-    // passes, so the node does not retry. Call Run before requiring a reply.
-    void Drain(const Script &script);
+    // Starts another operation with the same peers. The requests in flight are
+    // lost. Successive puts at one node need different values, because the node
+    // may still be sending an earlier put.
+    void Begin(bool is_put, std::string value = "a", std::string key = "x");
+    // Stores a copy of the operation's key on each of the peers.
+    void StoreOn(const std::vector<node_id> &peers, const Copy &copy);
+    // Drops the requests to all other peers.
+    void ReachOnly(const std::vector<node_id> &peers);
     // Runs until the client gets a reply or the operation is `until_ms` old.
     // `each_step` is called every few milliseconds.
-    void Run(
-        uint64_t until_ms, const Script &script,
-        const std::function<void()> &each_step = [] {});
-    // Returns whether a request stores this put's value.
-    bool IsOwnWrite(const OwnedMessage &request) const;
+    void Run(uint64_t until_ms, const std::function<void()> &each_step = [] {});
+    // Like Run, but `script` receives the requests instead of the peers.
+    void Run(uint64_t until_ms,
+             const std::function<void(node_id, const OwnedMessage &)> &script);
+    // Returns the distinct versions with which the put has sent its value.
+    std::vector<version> Versions() const;
+
     void ExpectResult(Trial &t, int code, const std::string &rule) const;
     // Checks that the get has returned `value`, which has the highest version.
     // `cause` describes the situation for the report.
     void ExpectLatest(Trial &t, const std::string &value,
                       const std::string &cause) const;
-    // If the put has chosen its version, checks that it is higher than `held`.
-    void ExpectVersionAbove(Trial &t, version held) const;
-    void ExpectValueSent(Trial &t) const;
+    // If the put has chosen its version, checks that it is higher than `other`.
+    void ExpectVersionAbove(Trial &t, version other) const;
+    // Checks that the put has sent its value, and returns its version.
+    version ExpectValueSent(Trial &t) const;
     // If the get has written back the version of `chosen`, checks that the
     // write-back carried the matching value.
     void ExpectWriteBackOf(Trial &t, const Copy &chosen) const;
 
-    std::optional<int> result;     // the code of the reply to the client
-    std::optional<version> stored; // the put's version, once it has been sent
-    uint64_t age_ms = 0;
-
   private:
-    void Collect(const SentMessages &sent);
-
-    SingleNode *node_;
     std::string key_;
     std::optional<std::string> value_; // nullopt for a get
-    std::optional<Copy> last_store_;
-    // Keyed by recipient and encoding, which drops duplicates.
-    std::map<std::pair<node_id, std::string>, OwnedMessage> in_flight_;
 };
 
 // Runs a put of `key` while the replicas that it queries hold `held`, and
