@@ -88,32 +88,34 @@ void ExpectRepliesMatchedAtAnyAge(Trial &t)
     constexpr int kGets = 1030;
     const Setup setup = StoreOf("vclock", /*nodes=*/2, kN1R1W1);
     const Roles roles = RolesOf(setup, "x");
-    const node_id replica = roles.replicas[0];
     SingleNode node(t, NodeOf(setup, roles.others[0]));
+    Peers peers(&node);
     const auto begin_get = [&](const std::string &key) {
-        return RepliesToQueries(node.Get(key), replica, key);
+        peers.Hold();
+        peers.Answer(node.Get(key));
+        return std::exchange(peers.held, {});
     };
-    const auto expect_success = [&](const std::vector<OwnedMessage> &replies,
+    const auto expect_success = [&](const SentMessages &replies,
                                     const std::string &get) {
-        node.TellEach(replica, replies);
-        t.Expect(node.Replied() == DYN_OK,
-                 get + " succeeds once its replica has replied",
-                 node.Replied() ? CodeName(*node.Replied()) : "no reply");
+        peers.held = replies;
+        peers.Release();
+        const std::optional<int> code = std::exchange(peers.replied, {});
+        t.Expect(code == DYN_OK, get + " succeeds once its replica has replied",
+                 code ? CodeName(*code) : "no reply");
     };
     std::string other_key = "y";
 
     while (RolesOf(setup, other_key).replicas != roles.replicas)
         other_key += "y";
-    const std::vector<OwnedMessage> delayed = begin_get(other_key),
-                                    first = begin_get("x");
+    const SentMessages delayed = begin_get(other_key), first = begin_get("x");
     expect_success(first, "a get");
     for (int number = 2; number <= kGets; number++) {
         const std::string get = Format("get number {} of \"x\"", number);
-        const std::vector<OwnedMessage> replies = begin_get("x");
+        const SentMessages replies = begin_get("x");
 
-        node.TellEach(replica, first);
+        peers.Replay(first);
         t.Guards(Harm::Unsafe);
-        t.Expect(node.Replied() != DYN_OK,
+        t.Expect(peers.replied != DYN_OK,
                  "a duplicate reply to an earlier get does not count for a "
                  "later get",
                  "the reply to the first get also completed " + get);

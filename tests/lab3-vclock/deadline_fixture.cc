@@ -24,8 +24,18 @@ class TimedNode
           node_(t, NodeOf(setup, kind == TimedKind::Put ||
                                          kind == TimedKind::ForwardedPut
                                      ? roles_.replicas[0]
-                                     : roles_.others[0]))
+                                     : roles_.others[0])),
+          peers_(&node_)
     {
+        // Only the second replica's reply can complete a request.
+        peers_.silent = {roles_.replicas[2]};
+        if (kind != TimedKind::Get)
+            peers_.silent.insert(roles_.replicas[0]);
+        else
+            peers_.sets["x"][roles_.replicas[0]] =
+                VersionSet(setup.program)
+                    .Put({}, /*node=*/11, /*time_ms=*/5, "a")
+                    .Bytes();
     }
 
     // Runs a request whose deciding reply arrives after `ms`, which is before
@@ -38,10 +48,10 @@ class TimedNode
                    ms, setup_.give_up_ms);
 
         Begin();
-        Observe(node_.Wait(ms));
-        ExpectResults({}, rule);
-        Decide();
-        ExpectResults({DYN_OK}, rule);
+        peers_.Run(ms);
+        ExpectResult(std::nullopt, rule);
+        peers_.Release();
+        ExpectResult(DYN_OK, rule);
     }
 
     // Runs a request whose deciding reply arrives only after it has timed out.
@@ -53,18 +63,16 @@ class TimedNode
             setup_.give_up_ms);
 
         Begin();
-        Observe(node_.Wait(setup_.give_up_ms - 2));
-        ExpectResults({}, rule);
+        peers_.Run(setup_.give_up_ms - 2);
+        ExpectResult(std::nullopt, rule);
         // Like the monitors, allow a node to notice the deadline at a retry.
-        Observe(node_.Wait(2 * setup_.retry_ms + 4));
+        peers_.Run(2 * setup_.retry_ms + 4);
         // The forwarding node has its own timeout, so it needs no reply.
-        if (kind_ == TimedKind::ForwardedPut) {
-            results_.clear();
+        if (kind_ == TimedKind::ForwardedPut)
             return;
-        }
-        ExpectResults({DYN_EUNAVAILABLE}, rule);
-        Decide();
-        ExpectResults({}, "a request gets exactly one reply");
+        ExpectResult(DYN_EUNAVAILABLE, rule);
+        peers_.Release();
+        ExpectResult(std::nullopt, "a request gets exactly one reply");
     }
 
     void Close()
@@ -73,78 +81,33 @@ class TimedNode
     }
 
   private:
-    // Starts a request, and delivers the replies that are not late.
+    // Starts a request, and holds its deciding reply.
     void Begin()
     {
-        sent_.clear();
-        requests_++;
-        if (kind_ == TimedKind::Get) {
-            Observe(node_.Get("x"));
-            AnswerQueries(roles_.replicas[0],
-                          VersionSet(setup_.program)
-                              .Put({}, /*node=*/11, /*time_ms=*/5, "a")
-                              .Bytes());
-        } else if (kind_ == TimedKind::ForwardedPut) {
-            Observe(
-                node_.Tell(roles_.others[0],
-                           ForwardOf(requests_, "x", ValueName(requests_))));
-        } else {
-            Observe(node_.Put("x", ValueName(requests_)));
-        }
-        if (kind_ == TimedKind::SlowResult)
-            AnswerQueries(roles_.replicas[1]);
+        const std::string value = ValueName(++requests_);
+
+        peers_.Hold([this](node_id to, const OwnedMessage &request) {
+            return to == roles_.replicas[1] &&
+                   !(kind_ == TimedKind::SlowResult && IsQuery(request.kind));
+        });
+        peers_.Answer(
+            kind_ == TimedKind::Get ? node_.Get("x")
+            : kind_ == TimedKind::ForwardedPut
+                ? node_.Tell(roles_.others[0], ForwardOf(requests_, "x", value))
+                : node_.Put("x", value));
     }
 
-    // Delivers the replies that the current request still needs.
-    void Decide()
+    // Checks the result that the node has reported since the last call, if any.
+    void ExpectResult(std::optional<int> expected, const std::string &rule)
     {
-        const node_id peer = roles_.replicas[1];
+        std::optional<int> seen = std::exchange(peers_.replied, {});
 
-        if (kind_ == TimedKind::Get || kind_ == TimedKind::SlowProbe)
-            AnswerQueries(peer);
-        if (kind_ == TimedKind::Put || kind_ == TimedKind::ForwardedPut)
-            AcknowledgePut(peer, MESSAGE_MERGE);
-        else if (kind_ != TimedKind::Get)
-            AcknowledgePut(peer, MESSAGE_FORWARD);
-    }
-
-    void AnswerQueries(node_id from, const std::string &set = "")
-    {
-        Observe(node_.TellEach(from, RepliesToQueries(sent_, from, "x", set)));
-    }
-
-    // Replies to each distinct message that has carried the current put.
-    void AcknowledgePut(node_id from, message_kind kind)
-    {
-        std::set<uint64_t> numbers;
-
-        for (const auto &[to, request] :
-             Carrying(sent_, kind, ValueName(requests_)))
-            if (to == from && numbers.insert(request.operation).second)
-                Observe(node_.Tell(from, *EmptyReplyTo(request)));
-    }
-
-    void Observe(const SentMessages &sent)
-    {
-        Append(&sent_, sent);
-        for (const auto &[to, reply] : OfKind(sent, MESSAGE_FORWARDED))
-            if (to == roles_.others[0] && reply.operation == requests_)
-                results_.push_back(reply.code);
-        if (node_.Replied())
-            results_.push_back(*node_.Replied());
-    }
-
-    // Checks the results that the node has reported since the last call.
-    void ExpectResults(const std::vector<int> &expected,
-                       const std::string &rule)
-    {
-        std::string seen;
-
-        for (const int code : results_)
-            seen +=
-                (seen.empty() ? "the node replied " : " and ") + CodeName(code);
-        t_.Expect(results_ == expected, rule, seen.empty() ? "no reply" : seen);
-        results_.clear();
+        if (const auto reply =
+                FindReply(std::exchange(peers_.history, {}), roles_.others[0],
+                          ForwardOf(requests_, "x", "")))
+            seen = reply->code;
+        t_.Expect(seen == expected, rule,
+                  seen ? "the node replied " + CodeName(*seen) : "no reply");
     }
 
     Trial &t_;
@@ -152,9 +115,8 @@ class TimedNode
     TimedKind kind_;
     Roles roles_;
     SingleNode node_;
+    Peers peers_;
     uint64_t requests_ = 0;
-    SentMessages sent_; // since the current request began
-    std::vector<int> results_;
 };
 
 } // namespace

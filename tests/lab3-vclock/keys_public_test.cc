@@ -3,7 +3,6 @@
 #include "lab3-vclock/harm_fixture.h"
 #include "simulator/ageing.h"
 #include "simulator/colliding_keys.h"
-#include "simulator/peers.h"
 
 namespace judge
 {
@@ -96,22 +95,16 @@ void ExpectEveryKeyRepaired(Trial &t)
     const std::string set = SetOfOneValue(/*node=*/1, "a").Bytes();
     constexpr node_id kStale = 2;
     SingleNode node(t, NodeOf(setup, /*self=*/1));
-    std::vector<OwnedMessage> replies;
-    std::set<std::string> repaired;
+    Peers peers(&node);
 
     AskForEachKey(t, &node, MESSAGE_MERGE, keys, [&](size_t) { return set; });
+    peers.Hold();
     for (const std::string &key : keys)
-        for (const OwnedMessage &reply :
-             RepliesToQueries(node.Get(key), kStale, key))
-            replies.push_back(reply);
-    SentMessages sent =
-        node.DeliverMany(kStale, replies, "node 2 replies with empty sets");
-    Append(&sent, node.Wait(RepairMs(setup)));
-    for (const auto &[to, merge] : Carrying(sent, MESSAGE_MERGE, "a"))
-        if (to == kStale)
-            repaired.insert(merge.key);
+        peers.Answer(node.Get(key));
+    peers.Release();
+    peers.Run(RepairMs(setup));
     for (const std::string &key : keys)
-        t.Expect(repaired.contains(key),
+        t.Expect(ValuesOf(peers.sets[key][kStale]).contains("a"),
                  "read repair sends \"a\" to node 2 for each of the keys",
                  "node 2 was not sent the set of " + Quoted(key));
     node.Close();

@@ -74,16 +74,15 @@ void ExpectOversizedGetFails(Trial &t, const std::string &program)
 {
     const Setup setup = StoreOf(program, /*nodes=*/2, kN1R1W1);
     const Roles roles = RolesOf(setup, "x");
-    const node_id replica = roles.replicas[0];
     SingleNode node(t, NodeOf(setup, roles.others[0]));
-    const SentMessages queries = node.Get("x");
+    Peers peers(&node);
 
-    if (!node.Replied())
-        node.TellEach(
-            replica,
-            RepliesToQueries(queries, replica, "x",
-                             ManyVersions(program, REPLY_VALUES_MAX + 1)));
-    const std::optional<int> code = node.Replied();
+    peers.sets["x"][roles.replicas[0]] =
+        ManyVersions(program, REPLY_VALUES_MAX + 1);
+    peers.Answer(node.Get("x"));
+    peers.Run(RecoveryMs(setup, /*outage_ms=*/0),
+              [&] { return peers.replied.has_value(); });
+    const std::optional<int> code = peers.replied;
     t.Guards(code == DYN_OK ? Harm::Unsafe : Harm::None);
     t.Expect(
         code == DYN_ERANGE,

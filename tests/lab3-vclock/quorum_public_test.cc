@@ -226,18 +226,19 @@ void ExpectCollectedRepliesIgnored(Trial &t, const std::string &program)
     const Setup setup = StoreOf(program, /*nodes=*/4, kN3R2W2);
     const Roles roles = RolesOf(setup, "x");
     SingleNode node(t, NodeOf(setup, roles.others[0]));
-    const auto reply = [&](const SentMessages &queries, node_id replica) {
-        node.TellEach(replica, RepliesToQueries(queries, replica, "x"));
-    };
+    Peers peers(&node);
 
-    reply(node.Get("x"), roles.replicas[0]);
+    peers.silent = {roles.replicas[1], roles.replicas[2]};
+    peers.Answer(node.Get("x"));
     node.Wait(setup.give_up_ms - 2);
-    const SentMessages queries = node.Get("x");
+    peers.silent = {roles.replicas[0], roles.replicas[2]};
+    peers.Hold();
+    peers.Answer(node.Get("x"));
     // Let the first get time out, because it may use the second get's replies.
     node.Wait(3 * setup.retry_ms);
-    reply(queries, roles.replicas[1]);
+    peers.Release();
     t.Guards(Harm::Unsafe);
-    t.Expect(node.Replied() != DYN_OK,
+    t.Expect(peers.replied != DYN_OK,
              "replies to an earlier get do not count towards the quorum of a "
              "later get",
              "the second get succeeded with one reply, and R = 2");

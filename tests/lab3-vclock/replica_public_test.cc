@@ -4,6 +4,7 @@
 #include "simulator/student_program.h"
 
 #include <algorithm>
+#include <ranges>
 
 namespace judge
 {
@@ -215,9 +216,6 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     const bool is_replica = n == 5 || t.Choose(2) == 0;
     const node_id self = is_replica ? roles.replicas[0] : roles.others[0];
     const std::vector<VersionSet> sets = ChooseReplicaSets(t, program, n);
-    // The values that each other replica has replied with or has been sent.
-    std::map<node_id, std::multiset<std::string>> known;
-    SentMessages queries;
     std::vector<node_id> repliers;
     VersionSet replies(program), written(program);
     // The time left for late replies, once the client has its reply.
@@ -229,22 +227,21 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     // The time left for the first R replies.
     uint64_t until_deadline_ms = setup.give_up_ms - 2;
     SingleNode node(t, NodeOf(setup, self));
-    const auto observe = [&](const SentMessages &sent) {
-        Append(&queries, OfKind(sent, MESSAGE_ASK_VERSIONS, self));
-        for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE, self))
-            known[to].merge(ValuesOf(merge.versions));
-    };
-    const auto observe_get = [&](const SentMessages &sent) {
-        observe(sent);
-        if (node.Replied() && !left_ms)
+    Peers peers(&node);
+    const auto check_completion = [&] {
+        if (peers.replied && !left_ms)
             left_ms = setup.retry_ms - 1;
     };
 
+    for (size_t i = 0; i < n; i++)
+        peers.sets["x"][roles.replicas[i]] = sets[i].Bytes();
     if (is_replica) {
         AskMerge(t, &node, roles.replicas[1], "x", sets[0].Bytes());
         replies.Merge(sets[0]);
     }
-    observe_get(node.Get("x"));
+    peers.Hold();
+    peers.Answer(node.Get("x"));
+    check_completion();
     for (size_t i = is_replica; i < n; i++) {
         const node_id from = roles.replicas[i];
         const uint64_t ms =
@@ -252,31 +249,31 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
 
         if (left_ms && t.Choose(5) == 4)
             continue; // this replica never replies
-        observe(node.Wait(ms));
+        peers.Run(ms);
         (left_ms ? *left_ms : until_deadline_ms) -= ms;
         if (is_replica && t.Choose(3) == 2) {
             const VersionSet set = VersionSet(program).Put(
                 {}, 21 + i, /*time_ms=*/6, "new " + ValueName(i));
 
-            observe(AskMerge(t, &node, from, "x", set.Bytes()));
+            peers.Answer(AskMerge(t, &node, from, "x", set.Bytes()));
             written.Merge(set);
         }
-        known[from].merge(sets[i].Values());
         repliers.push_back(from);
         replies.Merge(sets[i]);
-        for (uint64_t copies = t.Between(1, 2); copies > 0; copies--)
-            observe_get(node.TellEach(
-                from, RepliesToQueries(queries, from, "x", sets[i].Bytes())));
+        const SentMessages released = peers.Release(from);
+        if (t.Between(1, 2) == 2)
+            peers.Replay(released);
+        check_completion();
     }
-    observe(node.Wait(RepairMs(setup)));
+    peers.Run(RepairMs(setup));
     if (is_replica) {
         const std::string set = AskVersions(t, &node, roles.replicas[1], "x");
 
-        known[self] = ValuesOf(set);
+        peers.sets["x"][self] = set;
         repliers.push_back(self);
         t.Guards(Harm::Unsafe);
         for (const std::string &value : written.Values())
-            t.Expect(known[self].contains(value),
+            t.Expect(ValuesOf(set).contains(value),
                      "read repair keeps the versions that the coordinator "
                      "stored during the get, such as " +
                          Quoted(value),
@@ -285,7 +282,7 @@ void ExpectRepliesRepaired(Trial &t, const std::string &program)
     }
     for (const node_id replica : repliers)
         for (const std::string &value : replies.Values())
-            t.Expect(known[replica].contains(value),
+            t.Expect(ValuesOf(peers.sets["x"][replica]).contains(value),
                      "every replica that replies within retry_ms of the get's "
                      "completion receives the merged set",
                      Format("node {} replied without {} and never received "
@@ -329,59 +326,49 @@ class StaleCoordinator
     void ExpectRepair(const std::string &when, bool repeats = false)
     {
         const node_id fresh = roles.replicas[1], stale = roles.replicas[2];
-        std::optional<uint64_t> done_ms;
-        bool is_sent = false;
+        Peers peers(&node);
 
-        if (!repeats)
-            set_.Put(set_.Context(), fresh, /*time_ms=*/1, NextValue());
-        const auto observe = [&](const SentMessages &sent, uint64_t ms) {
-            for (const auto &each : sent)
-                if (each.first != roles.replicas[0] && each.second.key == "x" &&
-                    ReplyKindOf(each.second.kind))
-                    in_flight_.push_back(each);
-            if (!done_ms && node.Replied() == DYN_OK &&
-                !node.RepliedValue().empty())
-                done_ms = ms;
-        };
-        observe(node.Get("x"), /*ms=*/0);
-        for (uint64_t ms = 0;
-             ms <= done_ms.value_or(setup.give_up_ms) + RepairMs(setup);
-             ms += kStepMs) {
-            // The get finds the value only if that reply is among the first R.
-            std::stable_partition(
-                in_flight_.begin(), in_flight_.end(),
-                [&](const auto &each) { return each.first == fresh; });
-            for (const auto &[to, request] : std::exchange(in_flight_, {})) {
-                const bool is_merge = request.kind == MESSAGE_MERGE;
-
-                is_sent |=
-                    is_merge && to == stale && HasValue(request.versions);
-                // The get may be queued behind the stalled operation, so stop
-                // withholding replies if it does not complete in time.
-                if ((is_merge || stalled_.contains(request.operation)) &&
-                    (done_ms || ms < 2 * setup.retry_ms))
-                    continue;
-                OwnedMessage reply = *EmptyReplyTo(request);
-
-                if (reply.kind == MESSAGE_VERSIONS && to == fresh)
-                    reply.versions = set_.Bytes();
-                observe(node.Tell(to, reply), ms);
-            }
-            observe(node.Wait(kStepMs), ms);
+        if (!repeats) {
+            value_ = Format("missed {}", ++values_);
+            set_.Put(set_.Context(), fresh, /*time_ms=*/1, value_);
         }
-        in_flight_.clear();
-        t_.Expect(done_ms.has_value(), "a get succeeds " + when,
-                  "the client got no value");
+        const SentMessages sent = node.Get("x");
+        const auto reply = [&, get = node.LatestRequest()] {
+            return node.ReplyTo(get);
+        };
+
+        peers.sets["x"][fresh] = set_.Bytes();
+        // The get may be queued behind the stalled operation, so stop dropping
+        // its requests if the get does not complete in time.
+        peers.drops = [&](node_id, const OwnedMessage &request) {
+            return request.key != "x" ||
+                   ((request.kind == MESSAGE_MERGE ||
+                     stalled_.contains(request.operation)) &&
+                    (reply() || peers.elapsed_ms < 2 * setup.retry_ms));
+        };
+        // The get finds the value only if that reply is among the first R.
+        peers.Hold(
+            [&](node_id to, const OwnedMessage &) { return to == stale; });
+        peers.Answer(sent);
+        peers.Run(setup.give_up_ms, reply);
+        t_.Expect(reply() && reply()->code == DYN_OK && reply()->count > 0,
+                  "a get succeeds " + when, "the client got no value");
+        peers.Release();
+        peers.Run(RepairMs(setup));
         const std::string rule =
             "read repair sends a value to each replica that replied without "
             "it, even " +
             when;
 
-        t_.Expect(is_sent, rule,
+        t_.Expect(std::ranges::contains(
+                      Carrying(peers.history, MESSAGE_MERGE, value_) |
+                          std::views::keys,
+                      stale),
+                  rule,
                   Format("node {} was not sent {}", stale, Quoted(value_)));
-        t_.Expect(HasValue(AskVersions(t_, &node, fresh, "x")), rule,
-                  "the coordinator's own replica still lacks " +
-                      Quoted(value_));
+        t_.Expect(
+            ValuesOf(AskVersions(t_, &node, fresh, "x")).contains(value_), rule,
+            "the coordinator's own replica still lacks " + Quoted(value_));
     }
 
     const Setup setup;
@@ -389,22 +376,10 @@ class StaleCoordinator
     SingleNode node;
 
   private:
-    static constexpr uint64_t kStepMs = 5;
-
-    const std::string &NextValue()
-    {
-        return value_ = Format("missed {}", ++values_);
-    }
-    bool HasValue(const std::string &set) const
-    {
-        return ValuesOf(set).contains(value_);
-    }
-
     Trial &t_;
     VersionSet set_{"vclock"};
     std::string value_;
     uint64_t values_ = 0;
-    SentMessages in_flight_;
     std::set<uint64_t> stalled_; // operation numbers
 };
 

@@ -101,26 +101,22 @@ void ExpectSimilarSetRepaired(Trial &t, const SimilarSets &sets)
     const std::string rule =
         "read repair updates a stale replica if the replies are " +
         sets.description;
-    stores::SetDecoder decoder("x", /*dotted=*/false);
+    const auto is_repaired = [&](const std::string &set) {
+        return stores::MergeEncoded(set, second) == set;
+    };
     SingleNode node(t, NodeOf(setup, kSelf));
+    Peers peers(&node);
 
     AskMerge(t, &node, kStale, "x", first);
-    SentMessages sent = node.Get("x");
-    Append(&sent,
-           node.TellEach(kStale, RepliesToQueries(sent, kStale, "x", first)));
-    Append(&sent,
-           node.TellEach(kFresh, RepliesToQueries(sent, kFresh, "x", second)));
-    Append(&sent, node.Wait(RepairMs(setup)));
-
-    stores::SetRef repaired = decoder.Decode(first);
-    for (const auto &[to, merge] : OfKind(sent, MESSAGE_MERGE))
-        if (const auto set = decoder.Decode(merge.versions);
-            set && to == kStale && merge.key == "x")
-            repaired = stores::Merged(repaired, set);
-    t.Expect(stores::Includes(*repaired, *decoder.Decode(second)), rule,
+    peers.sets["x"] = {{kStale, first}, {kFresh, second}};
+    peers.Hold();
+    peers.Answer(node.Get("x"));
+    peers.Release(kStale);
+    peers.Release();
+    peers.Run(RepairMs(setup));
+    t.Expect(is_repaired(peers.sets["x"][kStale]), rule,
              "node 2 was not sent the version that only node 3 has");
-    const auto own = decoder.Decode(AskVersions(t, &node, kStale, "x"));
-    t.Expect(own && stores::Includes(*own, *decoder.Decode(second)), rule,
+    t.Expect(is_repaired(AskVersions(t, &node, kStale, "x")), rule,
              "the coordinator still lacks the version that only node 3 had");
     node.Close();
 }
@@ -186,32 +182,29 @@ void ExpectRepeatedValueCoordinated(Trial &t)
     const OwnedMessage second = ForwardOf(
         /*operation=*/2, "x", "a", ContextBytes("x", {{self, {1, 1000}}}));
     SingleNode node(t, NodeOf(setup, self));
-    const auto acknowledge = [&](const SentMessages &sent, node_id replica) {
-        SentMessages results;
-
-        for (const auto &[to, merge] : Carrying(sent, MESSAGE_MERGE, "a"))
-            if (to == replica)
-                Append(&results, node.Tell(to, *EmptyReplyTo(merge)));
-        return results;
-    };
-    const auto succeeds = [&](const SentMessages &sent) {
-        const auto reply = FindReply(sent, sender, second);
+    Peers peers(&node);
+    const auto succeeded = [&] {
+        const auto reply = FindReply(peers.history, sender, second);
 
         return reply && reply->code == DYN_OK;
     };
 
-    const SentMessages earlier =
-        node.Tell(sender, ForwardOf(/*operation=*/1, "x", "a"));
-    acknowledge(earlier, roles.replicas[1]);
-    SentMessages sent = node.Tell(sender, second);
-    Append(&sent, acknowledge(earlier, roles.replicas[2]));
+    peers.Hold();
+    peers.Answer(node.Tell(sender, ForwardOf(/*operation=*/1, "x", "a")));
+    peers.Release(roles.replicas[1]);
+    const SentMessages late = std::exchange(peers.held, {});
+    peers.Hold();
+    peers.Answer(node.Tell(sender, second));
+    peers.Replay(late);
     t.Guards(Harm::Unsafe);
-    t.Expect(!succeeds(sent),
+    t.Expect(!succeeded(),
              "a forwarded put of the key's current value waits for W replicas",
              "the second put succeeded, although the other replicas had "
              "acknowledged only the first");
     t.Guards(Harm::None);
-    t.Expect(succeeds(acknowledge(sent, roles.replicas[1])),
+    peers.Release(roles.replicas[1]);
+    peers.Run(RecoveryMs(setup, /*outage_ms=*/0), succeeded);
+    t.Expect(succeeded(),
              "a forwarded put of the key's current value is replicated, and "
              "succeeds once W replicas have stored it",
              "the second put did not succeed");
@@ -319,24 +312,20 @@ GRADED_TEST(Quorums, DistinguishesSimilarNodeIds,
     setup.members.assign(std::begin(kCollidingIds), std::end(kCollidingIds));
     SingleNode node(t, setup);
     for (const bool is_put : {false, true}) {
-        const SentMessages sent = is_put ? node.Put("x", "a") : node.Get("x");
+        Peers peers(&node);
 
+        peers.Hold();
+        peers.Answer(is_put ? node.Put("x", "a") : node.Get("x"));
         for (size_t replied = 1; replied < setup.n; replied++) {
-            const node_id peer = setup.members[replied];
-            std::vector<OwnedMessage> replies;
-
-            t.Guards(node.Replied() == DYN_OK ? Harm::Unsafe : Harm::None);
-            t.Expect(!node.Replied(), "a request waits for all 4 replicas",
+            t.Guards(peers.replied == DYN_OK ? Harm::Unsafe : Harm::None);
+            t.Expect(!peers.replied, "a request waits for all 4 replicas",
                      "the node replied after " + Count(replied, "replica"));
             t.Guards(Harm::None);
-            for (const auto &[to, request] : sent)
-                if (to == peer && ReplyKindOf(request.kind))
-                    replies.push_back(*EmptyReplyTo(request));
-            node.TellEach(peer, replies);
+            peers.Release(setup.members[replied]);
         }
-        t.Expect(node.Replied() == DYN_OK,
+        t.Expect(peers.replied == DYN_OK,
                  "a request succeeds once all 4 replicas have replied",
-                 node.Replied() ? CodeName(*node.Replied()) : "no reply");
+                 peers.replied ? CodeName(*peers.replied) : "no reply");
     }
     node.Close();
 }

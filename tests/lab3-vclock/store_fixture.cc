@@ -173,22 +173,6 @@ SentMessages Carrying(const SentMessages &sent, message_kind kind,
     return found;
 }
 
-std::vector<OwnedMessage> RepliesToQueries(const SentMessages &sent,
-                                           node_id replica,
-                                           const std::string &key,
-                                           const std::string &set)
-{
-    std::vector<OwnedMessage> replies;
-    std::set<uint64_t> numbers;
-
-    for (const auto &[to, query] : OfKind(sent, MESSAGE_ASK_VERSIONS))
-        if (to == replica && query.key == key &&
-            numbers.insert(query.operation).second)
-            replies.push_back(
-                MessageOf(MESSAGE_VERSIONS, query.operation, key, set));
-    return replies;
-}
-
 Roles RolesOf(const Setup &setup, const std::string &key)
 {
     const std::vector<uint32_t> replicas = ReplicasOf(setup, key);

@@ -4,7 +4,7 @@
 
 #include "lab3-vclock/versions_model.h"
 #include "simulator/node_numbers.h"
-#include "simulator/peer_replies.h"
+#include "simulator/peers.h"
 #include "simulator/single_node.h"
 #include "simulator/test_clients.h"
 
@@ -93,12 +93,6 @@ SentMessages OfKind(const SentMessages &sent, message_kind kind,
 // still be sending those of earlier puts, and may repair a replica at any time.
 SentMessages Carrying(const SentMessages &sent, message_kind kind,
                       const std::string &value);
-// Returns the replies of a replica that holds `set`, one for each distinct
-// query for `key` in `sent`.
-std::vector<OwnedMessage> RepliesToQueries(const SentMessages &sent,
-                                           node_id replica,
-                                           const std::string &key,
-                                           const std::string &set = "");
 
 // The IDs of a key's replicas, in preference list order, and of all other
 // nodes.

@@ -304,65 +304,35 @@ GRADED_WORLD(StoreQuorums, WaitsForReadAndWriteQuorums, /*cases=*/1,
     }
 }
 
-// A get that has completed, although one replica has not replied.
-class AbandonedGet
-{
-  public:
-    explicit AbandonedGet(Trial &t)
-        : setup_(StoreOf("vclock", /*nodes=*/4, kN3R2W2)),
-          roles_(RolesOf(setup_, "x")),
-          node_(t, NodeOf(setup_, roles_.others[0])), queries_(node_.Get("x"))
-    {
-        for (const node_id replica : {roles_.replicas[0], roles_.replicas[1]})
-            Answer(queries_, replica, "x", set_);
-        node_.Wait(100 * setup_.give_up_ms);
-    }
-
-    // Runs a get to which all replicas reply.
-    void Get(const std::string &key)
-    {
-        const SentMessages queries = node_.Get(key);
-
-        for (const node_id peer : roles_.replicas)
-            Answer(queries, peer, key, set_);
-    }
-    // Returns whether the node repairs the replica when it finally replies.
-    bool IsRemembered()
-    {
-        return !Carrying(Answer(queries_, roles_.replicas[2], "x", ""),
-                         MESSAGE_MERGE, "a")
-                    .empty();
-    }
-    void Close()
-    {
-        node_.Close();
-    }
-
-  private:
-    SentMessages Answer(const SentMessages &sent, node_id from,
-                        const std::string &key, const std::string &set)
-    {
-        return node_.TellEach(from, RepliesToQueries(sent, from, key, set));
-    }
-
-    const std::string set_ =
-        VersionSet("vclock").Put({}, /*node=*/3, /*time_ms=*/5, "a").Bytes();
-    const Setup setup_;
-    const Roles roles_;
-    SingleNode node_;
-    const SentMessages queries_;
-};
-
-// Returns whether a get is remembered after `count` gets of other keys.
+// Runs a get that completes without one replica, and then `count` gets of other
+// keys. Returns whether the node repairs that replica when it finally replies.
 bool OutlastsOtherGets(Trial &t, int count)
 {
-    AbandonedGet get(t);
+    const Setup setup = StoreOf("vclock", /*nodes=*/4, kN3R2W2);
+    const Roles roles = RolesOf(setup, "x");
+    const std::string set =
+        VersionSet("vclock").Put({}, /*node=*/3, /*time_ms=*/5, "a").Bytes();
+    SingleNode node(t, NodeOf(setup, roles.others[0]));
+    Peers peers(&node);
 
-    for (int i = 0; i < count; i++)
-        get.Get(Format("key{}", i));
-    const bool is_remembered = get.IsRemembered();
-    get.Close();
-    return is_remembered;
+    peers.sets["x"] = {{roles.replicas[0], set}, {roles.replicas[1], set}};
+    peers.Hold([&](node_id to, const OwnedMessage &request) {
+        return to == roles.replicas[2] && request.key == "x";
+    });
+    peers.Answer(node.Get("x"));
+    peers.lost_keys = {"x"}; // so that the node cannot read the set again
+    node.Wait(100 * setup.give_up_ms);
+    for (int i = 0; i < count; i++) {
+        const std::string key = Format("key{}", i);
+
+        for (const node_id peer : roles.replicas)
+            peers.sets[key][peer] = set;
+        peers.Answer(node.Get(key));
+    }
+    peers.history.clear();
+    peers.Release();
+    node.Close();
+    return !Carrying(peers.history, MESSAGE_MERGE, "a").empty();
 }
 
 // Checks that a coordinator eventually frees the state of a completed get.
@@ -372,12 +342,10 @@ void ExpectGetStateFreed(Trial &t)
     // A node may keep recent sets in a cache of bounded size.
     if (!OutlastsOtherGets(t, 0) || !OutlastsOtherGets(t, 1100))
         return;
-    AbandonedGet get(t); // repeats the short run, for the failure report
-
-    t.Expect(!get.IsRemembered(),
+    // Repeat the short run, for the failure report.
+    t.Expect(!OutlastsOtherGets(t, 0),
              "a node frees the state of a get even if a replica never replies",
              "the node still had the get's set after 100 * give_up_ms");
-    get.Close();
 }
 
 // Read repair delivers the puts that a replica missed while it was unreachable.
