@@ -63,8 +63,15 @@ def test_a_random_case_shrinks_to_a_few_steps(tmp_path: Path) -> None:
     report = output("lab5", *bug, "Client.RandomOperations", tmp_path)
     calls = re.findall(r"^ +\d+  client_(\w+)", report, re.M)
     assert calls.count("answered") >= 2 and "get" in calls and len(calls) <= 10, report
-    everything = (tmp_path / "Client.RandomOperations.txt").read_text()
-    assert len(everything.splitlines()) > len(calls)
+
+
+def test_omitted_calls_are_saved_to_a_file(tmp_path: Path) -> None:
+    test = "MerkleHash.SplitsAndCollapsesLeaves"
+    bug = edit("merkle.c", "tree->count += *added;", "")
+    report = output("lab4", *bug, test, tmp_path)
+    calls = re.findall(r"^ +\d+  merkle_", report, re.M)
+    everything = (tmp_path / f"{test}.txt").read_text()
+    assert 0 < len(calls) < len(everything.splitlines()), report
 
 
 def test_a_long_case_shrinks_to_small_values(tmp_path: Path) -> None:
