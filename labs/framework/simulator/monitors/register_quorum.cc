@@ -262,13 +262,14 @@ class RegisterQuorum : public Monitor
         KeyState &key = keys_[put.key];
         std::vector<TraceVersion> versions = key.versions.VersionsOf(put.value);
 
-        // With W = 1, a replica can complete a put before it sends a message.
-        // Any known versions then belong to other puts of the same value.
-        if (config_.w == 1 && PutsOfValue(put.key, put.value) > versions.size())
-            return;
-        // A put need not be sent if a concurrent put overwrites it.
-        if (versions.empty())
+        // The known versions may all belong to other puts of the same value.
+        if (PutsOfValue(put.key, put.value) > versions.size()) {
+            // With W = 1, a replica can complete a put without any message.
+            if (config_.w == 1)
+                return;
+            // A put need not be sent if a concurrent put overwrites it.
             versions = ConcurrentVersions(put);
+        }
         CheckHolders(put, versions.empty() ? kHighestVersion : versions.front(),
                      config_.w,
                      "a put succeeds only after W distinct replicas have "

@@ -89,8 +89,7 @@ Put *MatchVersion(StoreState &state, node_id node, Key &key,
     for (Put &put : key.puts) {
         if (put.value != version->value || !HasReceived(node, put))
             continue;
-        const bool handed_on =
-            put.forward ? put.forward->to != node : put.queried;
+        const bool handed_on = put.forward && put.forward->to != node;
         best.Offer(&put, put.version != nullptr                  ? Executed
                          : put.rejection != 0                    ? Rejected
                          : !ActorOf(*version, put, state.dotted) ? WrongClock

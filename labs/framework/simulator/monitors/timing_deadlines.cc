@@ -30,7 +30,7 @@ class Deadlines : public Monitor
         may_fail_early_ = message.kind == MESSAGE_FORWARDED ||
                           message.kind == MESSAGE_FORWARD ||
                           message.kind == MESSAGE_STAND_IN;
-        if (MustCoordinate(cluster_, node, message))
+        if (MustCoordinate(cluster_, node, from, message))
             Begin({node, -1, from, message.operation});
     }
 

@@ -16,10 +16,14 @@ constexpr uint64_t kTimingSlackMs = 20;
 MonitorKind DeadlineMonitor(); // in timing_deadlines.cc
 MonitorKind RetryMonitor();    // in timing_retries.cc
 
-// Returns whether `node` must coordinate the put in a message that it received.
+// Returns whether `node` must coordinate the put in a message that it received,
+// and reply to the sender. A put that a node forwards to itself is already
+// checked as a client's request.
 inline bool MustCoordinate(MonitoredCluster &cluster, node_id node,
-                           const message &message)
+                           node_id from, const message &message)
 {
+    if (from == node)
+        return false;
     if (message.kind != MESSAGE_FORWARD)
         return message.kind == MESSAGE_STAND_IN;
     for (const node_id owner : cluster.OwnersOf(View(message.key)))

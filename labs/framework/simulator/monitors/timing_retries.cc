@@ -48,7 +48,7 @@ class Retries : public Monitor
 
     void OnReceive(node_id node, node_id from, const message &message) override
     {
-        if (MustCoordinate(cluster_, node, message))
+        if (MustCoordinate(cluster_, node, from, message))
             Begin(node, std::string(View(message.key)),
                   {from, message.operation});
         for (auto &[name, each] : nodes_[node])
