@@ -71,9 +71,14 @@ GRADED_PROPERTY(CartReconcile, MergesAllSiblings, /*cases=*/60,
     std::vector<std::string> values;
     std::optional<StudentCart> cart, back;
     Cart merged;
+    // Small carts have encodings that are prefixes and suffixes of each other.
+    const Cart small[] = {
+        {{"a", 1}},  {{"a", 11}},           {{"b", 1}},
+        {{"ab", 1}}, {{"ab", 1}, {"c", 1}}, {{"b", 1}, {"c", 1}}};
+    const bool are_small = t.Choose(2) == 0;
 
     for (uint64_t siblings = t.Choose(5); siblings > 0; siblings--) {
-        const Cart one = ChooseCart(t);
+        const Cart one = are_small ? ChooseFrom(t, small) : ChooseCart(t);
 
         values.push_back(BytesOf(one));
         merged = MergedCarts(merged, one);

@@ -207,7 +207,8 @@ GRADED_PROPERTY(BufferCrash, PreservesDurablePuts, 60,
     const auto put = [&](bool durable) {
         const std::string &key = ChooseFrom(t, keys);
 
-        node.Put(key, ChooseValue(t, ++puts), durable);
+        puts += t.Choose(2); // a client may retry its put
+        node.Put(key, ChooseValue(t, puts), durable);
     };
     const auto start = [&] { node.StartWrite(); };
     const auto read = [&] { node.Read(ChooseFrom(t, keys)); };

@@ -1,5 +1,6 @@
 // strategies_test.cc: hidden tests of part B (strategies 2 and 3, and
 // the encoded partition table).
+#include "judge/api/step_mix.h"
 #include "judge/support/bytes.h"
 #include "lab1-ring/twin_fixture.h"
 
@@ -28,29 +29,25 @@ GRADED_PROPERTY(Table, DecodedRingRebalancesIdentically, 25,
                 "joins and leaves, the two rings are still equal.")
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
-
-    JoinSome(t, twin, /*min=*/0, /*max=*/6, /*max_weight=*/2);
-    // Former members are not part of the encoding, so they must not influence
-    // later changes.
-    for (uint64_t i = t.Choose(3); i > 0 && twin.model.Size() > 0; i--)
-        twin.Leave(twin.model.Members()[t.Choose(twin.model.Size())]);
     StudentRing copy(t, twin.ring.Encode());
-    const uint64_t changes = t.Between(1, 4);
-    for (uint64_t i = 0; i < changes; i++) {
-        if (t.Choose(3) > 0 || twin.model.Size() == 0) {
-            const node_id node = ChooseNode(t);
+    // Few IDs occur, so former members often return. They are not part of the
+    // encoding, and must not influence later changes.
+    const auto change = [&] {
+        const auto node = static_cast<node_id>(t.Choose(6));
+
+        if (std::ranges::contains(twin.model.Members(), node)) {
+            twin.Leave(node);
+            copy.Leave(node);
+        } else {
             const auto weight = static_cast<uint32_t>(t.Between(1, 3));
 
             twin.Join(node, weight);
             copy.Join(node, weight);
-        } else {
-            const node_id node =
-                twin.model.Members()[t.Choose(twin.model.Size())];
-
-            twin.Leave(node);
-            copy.Leave(node);
         }
-    }
+    };
+    const auto decode = [&] { copy = StudentRing(t, copy.Encode()); };
+
+    RunRandomSteps(t, 24, {change, change, change, decode});
     const std::string seen = copy.Encode();
     CompareEncodings(t, twin.model, twin.ring.Encode(), seen);
 }
