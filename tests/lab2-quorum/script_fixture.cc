@@ -63,17 +63,6 @@ void ScriptedOperation::Run(uint64_t until_ms,
     }
 }
 
-void ScriptedOperation::Run(
-    uint64_t until_ms,
-    const std::function<void(node_id, const OwnedMessage &)> &script)
-{
-    drops = [script](node_id to, const OwnedMessage &request) {
-        script(to, request);
-        return true;
-    };
-    Run(until_ms);
-}
-
 std::vector<version> ScriptedOperation::Versions() const
 {
     std::vector<version> versions;

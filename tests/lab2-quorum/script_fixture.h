@@ -65,9 +65,6 @@ class ScriptedOperation : public Peers
     // Runs until the client gets a reply or the operation is `until_ms` old.
     // `each_step` is called every few milliseconds.
     void Run(uint64_t until_ms, const std::function<void()> &each_step = [] {});
-    // Like Run, but `script` receives the requests instead of the peers.
-    void Run(uint64_t until_ms,
-             const std::function<void(node_id, const OwnedMessage &)> &script);
     // Returns the distinct versions with which the put has sent its value.
     std::vector<version> Versions() const;
 

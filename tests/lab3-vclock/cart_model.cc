@@ -8,8 +8,6 @@ namespace judge
 namespace
 {
 
-const char kKey[] = "cart";
-
 // The items that one put adds to and removes from the cart.
 struct Change {
     std::string added, removed;
@@ -150,30 +148,22 @@ std::vector<Cart> CartsOf(Trial &t, const cart_history &history)
     return carts;
 }
 
-void ExpectNoItemIsLost(Trial &t, const Setup &setup,
-                        const CartClients &clients)
+void ExpectNoItemIsLost(Trial &t, const Faults &faults)
 {
-    World world(t, setup);
+    RandomCase drawn =
+        DrawCase(t, {.setup = StoreOf("dvv", /*nodes=*/3, kN3R2W2),
+                     .faults = faults,
+                     .features = kSpareNodes | kBursts | kForwarding});
     std::vector<Change> changes; // one per put, in the order issued
-    uint64_t items = 0;
 
-    for (int client = 0; client < clients.clients; client++) {
-        std::vector<ClientOperation> operations;
-
-        for (uint64_t rounds = t.Choose(clients.rounds + 1); rounds > 0;
-             rounds--) {
-            const std::string item = "item-" + ValueName(items++);
+    for (std::vector<ClientOperation> &client : drawn.clients)
+        for (ClientOperation &next : client) {
+            if (!next.is_put)
+                continue;
+            const std::string item = "item-" + next.value;
             const bool removes = t.Choose(3) == 2;
             const uint64_t which = t.Choose(8);
-            ClientOperation next;
 
-            next.key = kKey;
-            next.node = DrawNode(t, setup);
-            next.after_ms = static_cast<uint32_t>(t.Choose(clients.pause_ms));
-            operations.push_back(next);
-            next.is_put = next.with_context = next.requires_read = true;
-            next.node = DrawNode(t, setup);
-            next.after_ms = static_cast<uint32_t>(t.Choose(clients.pause_ms));
             next.value_of = [&t, &changes, item, removes,
                              which](const std::vector<std::string> &found) {
                 std::optional<StudentCart> cart;
@@ -203,12 +193,10 @@ void ExpectNoItemIsLost(Trial &t, const Setup &setup,
                 changes.push_back(change);
                 return bytes;
             };
-            operations.push_back(next);
         }
-        world.Client(operations);
-    }
-    world.Run();
-    world.Expect(NothingIsLost(world.Operations(), {}));
+    World world(t, drawn.setup);
+    drawn.Run(&world);
+    world.Expect(drawn.Check(world.Operations()));
 
     const History &history = world.Operations();
     const std::vector<int> puts = PutsOf(history);

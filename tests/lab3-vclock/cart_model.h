@@ -4,6 +4,7 @@
 
 #include "lab3-vclock/store_fixture.h"
 #include "lab3-vclock/student_cart.h"
+#include "simulator/generator.h"
 
 #include <string>
 #include <vector>
@@ -27,19 +28,11 @@ void ExpectCart(Trial &t, const Cart &seen, const Cart &expected,
 // history is invalid.
 std::vector<Cart> CartsOf(Trial &t, const cart_history &history);
 
-// A workload in which several clients share one cart. In each round, a client
-// gets the cart and merges the siblings with the student's cart.c. It adds a
-// unique item, sometimes removes an existing item, and puts the result with the
-// context from its get.
-struct CartClients {
-    int clients = 3;
-    uint64_t rounds = 3;   // maximum per client
-    uint64_t pause_ms = 8; // exclusive upper bound on a client's think time
-};
-
-// Runs the workload on dvv_program. Checks that no version is lost, and that
-// every item that was added and never removed is still in the cart.
-void ExpectNoItemIsLost(Trial &t, const Setup &setup,
-                        const CartClients &clients);
+// Runs a random case on dvv_program, in which several clients share one cart.
+// For each put, a client gets the cart and merges the siblings with the
+// student's cart.c. It adds a unique item, and sometimes removes another.
+// Checks that no version is lost, and that every item that was added and never
+// removed is still in the cart.
+void ExpectNoItemIsLost(Trial &t, const Faults &faults);
 
 } // namespace judge

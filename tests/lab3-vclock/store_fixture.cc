@@ -239,13 +239,6 @@ uint64_t RepairMs(const Setup &setup)
     return 2 * setup.retry_ms + kSlackMs;
 }
 
-void DrawTimeout(Trial &t, Setup *setup)
-{
-    if (t.Choose(2) == 1)
-        setup->give_up_ms = static_cast<uint32_t>(
-            t.Between(3 * setup->retry_ms, 5 * setup->retry_ms));
-}
-
 std::string ManyVersions(const std::string &program, uint32_t count)
 {
     if (program == "dvv") {

@@ -120,10 +120,6 @@ uint64_t RecoveryMs(const Setup &setup, uint64_t outage_ms);
 // Returns how long read repair may take after a get has completed.
 uint64_t RepairMs(const Setup &setup);
 
-// Shortens give_up_ms to a few retry intervals in half of all runs, so that
-// delayed messages arrive around the deadlines of their requests.
-void DrawTimeout(Trial &t, Setup *setup);
-
 // Encodes a set of `count` concurrent versions. A context with the counter 1
 // for node 100 covers exactly one of them.
 std::string ManyVersions(const std::string &program, uint32_t count);

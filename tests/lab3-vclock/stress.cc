@@ -16,6 +16,7 @@
 #include "judge/cases/case_sequence.h"
 #include "judge/support/options.h"
 #include "lab3-vclock/store_fixture.h"
+#include "simulator/generator.h"
 
 #include <chrono>
 #include <cstdio>
@@ -87,36 +88,14 @@ bool Explore(const Bounds &bounds, Expected expected)
 
 // ---- Random workloads and faults ----
 
-constexpr uint32_t kNodes = 5;
-constexpr int kClients = 4, kOperations = 50; // operations per client
+constexpr uint32_t kSteps = 200;
 
-void RunSwarm(Trial &t)
+void RunRandomCase(Trial &t)
 {
-    Setup setup = StoreOf("dvv", kNodes, /*n=*/3, /*r=*/2, /*w=*/2);
-    uint64_t number = 0;
-
-    setup.faults = DrawFaults(t, Everything());
-    World world(t, setup);
-    for (int client = 0; client < kClients; client++) {
-        std::vector<ClientOperation> operations;
-
-        for (int i = 0; i < kOperations; i++) {
-            ClientOperation next;
-
-            next.is_put = t.Choose(2) == 1;
-            next.key = "x" + std::to_string(t.Choose(3));
-            next.node = DrawNode(t, setup);
-            next.after_ms = static_cast<uint32_t>(t.Choose(30));
-            next.with_context = true;
-            if (next.is_put)
-                next.value = ValueName(number++);
-            operations.push_back(next);
-        }
-        world.Client(operations);
-    }
-    world.Run();
-    world.Expect(NothingIsLost(world.Operations(), {}));
-    world.Close();
+    ExpectGuarantees(t, {.setup = StoreOf("dvv", /*nodes=*/3, kN3R2W2),
+                         .faults = Everything(),
+                         .features = kAllFeatures,
+                         .steps = kSteps});
 }
 
 } // namespace
@@ -142,10 +121,8 @@ int main(int argc, char **argv)
     good &= Explore(
         {"dvv", "one node is isolated", /*crashes=*/0, /*cuts=*/1, /*turns=*/2},
         Expected::NoLoss);
-    good = RunSeeds("dvv, " + std::to_string(kNodes) + " nodes, " +
-                        std::to_string(kClients) + " clients, " +
-                        std::to_string(kClients * kOperations) + " operations",
-                    RunSwarm) &&
-           good;
+    good &= RunSeeds(
+        Format("dvv, any cluster, about {} requests and faults", kSteps),
+        RunRandomCase);
     return good ? 0 : 1;
 }

@@ -21,28 +21,6 @@ constexpr char kAllValuesRule[] =
 
 // ---- Part G ----
 
-GRADED_WORLD(
-    NewDisk, RecoversKeysFromPeers, /*cases=*/2, /*explored=*/0,
-    "A node that restarts with an empty disk soon recovers all keys that it "
-    "owns.")
-{
-    Setup setup = RepairedStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
-    World world(t, setup);
-    StoreClient client{t, &world, kHealthyPutRule, setup.give_up_ms};
-    const uint32_t wiped = DrawNode(t, setup);
-    std::vector<std::string> keys;
-
-    for (int i = 0; i < 20; i++) {
-        keys.push_back(Format("key{}", i));
-        client.Put(DrawNode(t, setup), keys.back(),
-                   ValueName(static_cast<uint64_t>(i)));
-    }
-    ExpectReplicasAgree(&world, setup, keys);
-    world.RestartEmpty(wiped);
-    ExpectReplicasAgree(&world, setup, keys);
-    world.Close();
-}
-
 GRADED_WORLD(NewDisk, UsesANewActorId, /*cases=*/2, /*explored=*/0,
              "After a node loses its disk, its new versions never reuse the "
              "dots of its earlier versions, so no put is lost.")

@@ -2,6 +2,9 @@
 
 #include "lab4-failure/gossip_fixture.h"
 
+#include <algorithm>
+#include <set>
+
 namespace judge
 {
 
@@ -22,18 +25,21 @@ std::vector<std::string> KeysPut(const World &world)
     return {keys.begin(), keys.end()};
 }
 
-// Reads every key through every node. Returns the start time of the first get.
+// Reads every key. Returns the start time of the first get.
 uint64_t ReadAll(World *world, const Setup &setup)
 {
     uint64_t began = kNever;
+    uint32_t node = 0;
     std::set<std::string> keys;
 
     for (const Operation &operation : world->Operations())
         keys.insert(operation.key);
     for (const std::string &key : keys)
-        for (const uint32_t node : AllNodes(setup)) {
+        for (uint32_t i = std::min(setup.nodes, setup.final_readers); i > 0;
+             i--) {
             const int get = world->BeginGet(node, key);
 
+            node = NodeAfter(setup, node);
             Await(world, get, FailoverMs(setup, setup.nodes));
             ExpectReplyCode(world, get, DYN_OK, kHealedRule);
             began = std::min(began, OperationOf(*world, get).invoked);
@@ -41,33 +47,55 @@ uint64_t ReadAll(World *world, const Setup &setup)
     return began;
 }
 
+// Waits until the nodes have stopped suspecting each other. Otherwise they
+// would read from fallback nodes.
+void AwaitDetectors(World *world, const Setup &setup)
+{
+    // A clock that is set back delays probes by up to this much.
+    constexpr uint64_t kSetBackMs = 3000;
+    const Faults &faults = setup.faults;
+    const bool skews = std::ranges::any_of(
+        (faults.script ? faults.script : faults.planned)->lines,
+        [](const NemesisLine &line) { return line.Has("skew"); });
+
+    world->Quiet((skews ? kSetBackMs : 0) + RecoveryDetectionMs(setup));
+}
+
+void ExpectRepairsWithout(World *world, const Setup &setup, uint32_t down)
+{
+    const std::vector<std::string> keys = KeysPut(*world);
+
+    CutFromAll(world, down);
+    AwaitDetectors(world, setup);
+    if (setup.sloppy)
+        ExpectRepairedWithin(world, 30 * setup.handoff_ms, 0,
+                             [&] { return NoHintsRemain(*world, down); });
+    if (setup.sync_ms > 0)
+        ExpectReplicasAgree(world, setup, keys, down);
+    JoinAll(world);
+}
+
 } // namespace
 
-void ExpectFinalReadsLoseNothing(World *world, const Setup &setup)
+uint64_t RunFinalReads(World *world, const Setup &setup)
 {
     if (setup.sync_ms == 0 && setup.gossip_ms == 0)
         (void)ReadAll(world, setup);
-    const uint64_t agreed = ReadAll(world, setup);
-    world->Expect(NothingIsLost(world->Operations(), {agreed}));
+    return ReadAll(world, setup);
 }
 
-void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
-                                 const ReadModifyWriteLoad &shoppers,
-                                 const std::vector<AdminCommand> &commands)
+void ExpectNothingIsLostInTheEnd(Trial &t, Preset preset)
 {
     constexpr uint64_t kHandoffTimeoutMs = 60 * 1000;
-    // The maximum amount by which a clock can be set back (see StrikeSkew).
-    // Setting a clock back delays probes by the same amount.
-    constexpr uint64_t kSetBackMs = 3000;
 
-    setup.read_at_the_end = false;
+    preset.setup.read_at_the_end = false;
+    const RandomCase drawn = DrawCase(t, preset);
+    const Setup &setup = drawn.setup;
     World world(t, setup);
-    AddReadModifyWriteClients(t, &world, setup, shoppers);
-    world.Administrator(commands);
-    world.Run();
-    // A node that was partitioned for a long time still suspects other nodes,
-    // and would read from their fallback nodes.
-    world.Quiet(kSetBackMs + RecoveryDetectionMs(setup));
+    drawn.Run(&world);
+    if (drawn.cut_off && setup.gossip_ms == 0)
+        ExpectRepairsWithout(&world, setup, *drawn.cut_off);
+    AwaitDetectors(&world, setup);
     PutValue(&world, Node(1), kFinalWriteKey, "new", kWithoutContext,
              FailoverMs(setup, setup.nodes), kHealedRule);
     if (setup.gossip_ms > 0) {
@@ -77,7 +105,8 @@ void ExpectNothingIsLostInTheEnd(Trial &t, Setup setup,
         if (setup.sync_ms > 0)
             ExpectReplicasAgree(&world, setup, KeysPut(world));
     }
-    ExpectFinalReadsLoseNothing(&world, setup);
+    const uint64_t converged = RunFinalReads(&world, setup);
+    world.Expect(drawn.Check(world.Operations(), converged));
     world.Close();
 }
 

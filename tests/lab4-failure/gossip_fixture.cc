@@ -318,26 +318,6 @@ Finding ViewsAgree(const World &world, const Setup &setup)
 
 } // namespace
 
-AdminCommand DrawJoin(Trial &t, const Setup &setup, node_id who,
-                      uint64_t until_ms)
-{
-    AdminCommand join;
-
-    join.after_ms = t.Choose(until_ms);
-    join.node = DrawNode(t, setup);
-    join.who = who;
-    return join;
-}
-
-AdminCommand DrawLeave(Trial &t, const Setup &setup, node_id who,
-                       uint64_t until_ms)
-{
-    AdminCommand leave = DrawJoin(t, setup, who, until_ms);
-
-    leave.weight = 0;
-    return leave;
-}
-
 void AdminJoin(World *world, uint32_t receiver, node_id who)
 {
     ExpectCommandAccepted(world, world->AdminJoin(receiver, who));

@@ -87,12 +87,6 @@ struct GossipNode {
 std::string ViewStoreKey();
 // Returns the number of gossip rounds allowed for a change to reach all nodes.
 uint64_t MaxGossipRounds(uint32_t nodes);
-// These return a command that goes to a random node at a random time before
-// `until_ms`.
-AdminCommand DrawJoin(Trial &t, const Setup &setup, node_id who,
-                      uint64_t until_ms);
-AdminCommand DrawLeave(Trial &t, const Setup &setup, node_id who,
-                       uint64_t until_ms);
 // These functions submit a command to the node `receiver` in a healthy cluster,
 // and check that the command succeeds.
 void AdminJoin(World *world, uint32_t receiver, node_id who);

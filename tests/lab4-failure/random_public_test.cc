@@ -1,43 +1,57 @@
-// random_public_test.cc: tests that run random workloads on simulated clusters.
-#include "judge/api/contract_checks.h"
-#include "judge/api/step_mix.h"
-#include "judge/support/bytes.h"
-#include "lab4-failure/antientropy_fixture.h"
-#include "lab4-failure/coordinator_fixture.h"
+// random_public_test.cc: public tests that run whole clusters on random cases.
 #include "lab4-failure/final_reads_fixture.h"
 #include "lab4-failure/gossip_fixture.h"
-#include "lab4-failure/handoff_fixture.h"
-#include "lab4-failure/peers_fixture.h"
-#include "lab4-failure/similar_inputs_fixture.h"
-#include "lab4-failure/sloppy_model.h"
-#include "lab4-failure/store_fixture.h"
-#include "simulator/peer_replies.h"
-#include "simulator/retries_under_load.h"
-#include "simulator/single_node.h"
-#include "wire/wire.h"
 
 namespace judge
 {
 namespace
 {
 
+GRADED_WORLD(StrictStore, NoLostWritesUnderRandomFaults, /*cases=*/6,
+             /*explored=*/15,
+             "Without sloppy quorums, a get reflects every put that was "
+             "acknowledged before the get began, as in lab 3.")
+{
+    Setup setup = HintlessStoreOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
+
+    setup.sloppy = 0;
+    ExpectGuarantees(
+        t, {.setup = setup, .faults = Everything(), .features = kAllFeatures});
+}
+
+GRADED_WORLD(SloppyStore, NoLostWritesUnderRandomFaults, /*cases=*/24,
+             /*explored=*/20,
+             "Once all faults have ended and every hint is delivered, every "
+             "acknowledged put is present and no overwritten value reappears.")
+{
+    ExpectNothingIsLostInTheEnd(
+        t, {.setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2),
+            .faults = Everything(),
+            .features = kAllFeatures | kWeakQuorums,
+            .steps = 32});
+}
+
 // Without anti-entropy, a replica can stay stale forever.
 GRADED_WORLD(
-    Replicas, ConvergeAfterRandomFaults, /*cases=*/4, /*explored=*/10,
+    Replicas, ConvergeAfterRandomFaults, /*cases=*/12, /*explored=*/10,
     "Soon after all faults have ended, all replicas of every key hold the "
     "same versions (eventual consistency), and no acknowledged put is lost.")
 {
-    Setup setup =
-        SyncedStoreOf(/*nodes=*/static_cast<uint32_t>(t.Between(3, 6)), /*n=*/3,
-                      /*r=*/1, /*w=*/1);
-
-    VaryQuorums(t, &setup);
-    setup.faults = DrawFaults(t, Everything());
-    // Drop at least one message in four, so that some replica always misses a
-    // write.
-    setup.faults.loss = std::max(setup.faults.loss, 250u);
     ExpectNothingIsLostInTheEnd(
-        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/3));
+        t, {.setup = SyncedStoreOf(/*nodes=*/3, /*n=*/3, /*r=*/1, /*w=*/1),
+            .faults = Everything(),
+            .features = kAllFeatures | kWeakQuorums});
+}
+
+GRADED_WORLD(
+    NewDisk, RecoversKeysFromPeers, /*cases=*/12, /*explored=*/10,
+    "A node that restarts with an empty disk soon recovers all keys that it "
+    "owns, and no put is lost as long as another node holds a copy.")
+{
+    ExpectNothingIsLostInTheEnd(
+        t, {.setup = RepairedStoreOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2),
+            .faults = EverythingAndDisks(),
+            .features = kAllFeatures | kWeakQuorums});
 }
 
 GRADED_WORLD(Membership, NoLostWritesUnderRandomFaults, /*cases=*/6,
@@ -46,56 +60,10 @@ GRADED_WORLD(Membership, NoLostWritesUnderRandomFaults, /*cases=*/6,
              "healed, all nodes have the same view, every key is on its "
              "owners, and no acknowledged put is lost.")
 {
-    const uint32_t first = static_cast<uint32_t>(t.Between(4, 5));
-    Setup setup = GossipStoreOf(/*nodes=*/first + 2, first);
-    std::vector<AdminCommand> commands;
-
-    setup.r = setup.w = 1;
-    setup.faults = DrawFaults(t, EverythingAndJoins());
-    // Only one node leaves, so that a key does not lose all of its owners at
-    // once.
-    for (node_id who = first + 1; who <= first + 2; who++)
-        commands.push_back(DrawJoin(t, setup, who, /*until_ms=*/500));
-    AdminCommand leave;
-    leave.after_ms = t.Choose(500);
-    leave.node = DrawNode(t, setup);
-    leave.who = static_cast<node_id>(t.Between(1, first));
-    leave.weight = 0; // the node leaves
-    commands.push_back(leave);
     ExpectNothingIsLostInTheEnd(
-        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/3), commands);
-}
-
-GRADED_WORLD(SloppyStore, NoLostWritesUnderRandomFaults, /*cases=*/7,
-             /*explored=*/15,
-             "Once all faults have ended and every hint is delivered, every "
-             "acknowledged put is present and no overwritten value reappears.")
-{
-    Setup setup =
-        SloppyStoreOf(/*nodes=*/static_cast<uint32_t>(t.Between(4, 7)), /*n=*/3,
-                      /*r=*/2, /*w=*/2);
-
-    VaryQuorums(t, &setup);
-    setup.faults = DrawFaults(t, Everything());
-    ExpectNothingIsLostInTheEnd(
-        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/2));
-}
-
-GRADED_WORLD(StrictStore, NoLostWritesUnderRandomFaults, /*cases=*/6,
-             /*explored=*/15,
-             "Without sloppy quorums, a get reflects every put that was "
-             "acknowledged before the get began, as in lab 3.")
-{
-    Setup setup =
-        HintlessStoreOf(/*nodes=*/static_cast<uint32_t>(t.Between(3, 6)),
-                        /*n=*/3, /*r=*/2, /*w=*/2);
-
-    VaryQuorums(t, &setup);
-    setup.r = std::max(setup.r, setup.n + 1 - setup.w);
-    setup.sloppy = 0;
-    setup.faults = DrawFaults(t, Everything());
-    ExpectWorkloadLosesNothing(
-        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/2));
+        t, {.setup = GossipStoreOf(/*nodes=*/6, /*first=*/4),
+            .faults = EverythingAndJoins(),
+            .features = (kAllFeatures | kWeakQuorums) & ~kSpareNodes});
 }
 
 } // namespace

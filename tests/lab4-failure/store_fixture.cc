@@ -90,23 +90,6 @@ std::vector<node_id> FullPreferenceList(Setup setup, const std::string &key)
     return IdsOf(ReplicasOf(setup, key));
 }
 
-ReadModifyWriteLoad Shoppers(int clients, uint64_t rounds, uint64_t keys,
-                             uint64_t pause_ms)
-{
-    return {clients, rounds, keys, pause_ms};
-}
-
-void VaryQuorums(Trial &t, Setup *setup)
-{
-    if (t.Choose(2) == 0)
-        return;
-    setup->n = static_cast<uint32_t>(t.Between(1, 5));
-    // Never remove nodes, because a fault script may refer to them.
-    setup->nodes = std::max(setup->nodes, setup->n);
-    setup->r = static_cast<uint32_t>(t.Between(1, setup->n));
-    setup->w = static_cast<uint32_t>(t.Between(1, setup->n));
-}
-
 uint64_t ConvergenceMs(const Setup &setup, uint64_t keys)
 {
     // The time budget of antientropy.h. A round trip takes 2 ms.
@@ -139,18 +122,20 @@ void ExpectRepairedWithin(World *world, uint64_t ms, uint64_t pause_ms,
 }
 
 void ExpectReplicasAgree(World *world, const Setup &setup,
-                         const std::vector<std::string> &keys)
+                         const std::vector<std::string> &keys,
+                         std::optional<uint32_t> down)
 {
     const uint64_t ms = ConvergenceMs(setup, keys.size());
 
     ExpectRepairedWithin(world, ms, 5 * setup.sync_ms, [&] {
-        return ReplicasAgree(*world, setup, AllNodes(setup), keys);
+        return ReplicasAgree(*world, setup, AllNodes(setup), keys, down);
     });
 }
 
 RepairFinding ReplicasAgree(const World &world, const Setup &setup,
                             const std::vector<uint32_t> &members,
-                            const std::vector<std::string> &keys)
+                            const std::vector<std::string> &keys,
+                            std::optional<uint32_t> down)
 {
     const std::string rule =
         "once the faults have ended, all replicas of a key soon hold the "
@@ -165,8 +150,11 @@ RepairFinding ReplicasAgree(const World &world, const Setup &setup,
         held.push_back(StoredSetsOf(reader, world.Stored(node), keys));
     }
     for (size_t i = 0; i < keys.size(); i++) {
-        const std::vector<uint32_t> owners =
-            ReplicasAmong(setup, members, keys[i]);
+        std::vector<uint32_t> owners = ReplicasAmong(setup, members, keys[i]);
+
+        std::erase(owners, down);
+        if (owners.empty())
+            continue;
         const std::string &first = held[owners[0]][i];
         std::map<node_id, std::string> sets;
         std::vector<std::string> names;
@@ -188,7 +176,7 @@ RepairFinding ReplicasAgree(const World &world, const Setup &setup,
                         IdOf(other)};
 
         for (const auto &[owner, set] : sets)
-            if (set.empty() || set != first) {
+            if (IsEmptySet(set) && IsEmptySet(first) ? !down : set != first) {
                 const StaleReplica stale =
                     DescribeStaleReplica(keys[i], /*dotted=*/true, sets, owner);
                 RepairFinding finding = {Broken(rule, stale.text, keys[i]),
@@ -277,8 +265,7 @@ namespace
 RepairFinding RemainingHint(node_id holder, const Entries &stored)
 {
     const char *const rule =
-        "once all nodes are up and the network has healed, every hint "
-        "is delivered to its owner and then deleted";
+        "once its owner is reachable, every hint is delivered and then deleted";
     const std::string &store_key =
         stored.lower_bound(std::string(1, static_cast<char>(HINT_PREFIX)))
             ->first;
@@ -333,11 +320,20 @@ bool IsAnyHintUndelivered(const World &world, const Setup &setup)
 
 } // namespace
 
-RepairFinding NoHintsRemain(const World &world)
+RepairFinding NoHintsRemain(const World &world, std::optional<uint32_t> down)
 {
-    for (const uint32_t node : NodeRange(1, world.Nodes().size()))
-        if (CountHints(world.Stored(node)) > 0)
-            return RemainingHint(IdOf(node), world.Stored(node));
+    for (const uint32_t node : NodeRange(1, world.Nodes().size())) {
+        if (node == down || CountHints(world.Stored(node)) == 0)
+            continue;
+        Entries stored = world.Stored(node);
+
+        std::erase_if(stored, [&](const auto &entry) {
+            return down &&
+                   entry.first.starts_with(HintStoreKey(IdOf(*down), ""));
+        });
+        if (CountHints(stored) > 0)
+            return RemainingHint(IdOf(node), stored);
+    }
     return {};
 }
 

@@ -43,12 +43,6 @@ Setup SyncedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 Setup RepairedStoreOf(uint32_t nodes, uint32_t n, uint32_t r, uint32_t w);
 // Returns the IDs of all nodes, in the order of the key's preference list.
 std::vector<node_id> FullPreferenceList(Setup setup, const std::string &key);
-// Returns a workload with the given size (see ReadModifyWriteLoad).
-ReadModifyWriteLoad Shoppers(int clients, uint64_t rounds, uint64_t keys,
-                             uint64_t pause_ms = 60);
-// Gives half of all cases another legal combination of N, R and W, with N at
-// most five.
-void VaryQuorums(Trial &t, Setup *setup);
 // Returns the time allowed for all replicas to converge once the faults have
 // ended, if `keys` keys differ.
 uint64_t ConvergenceMs(const Setup &setup, uint64_t keys = 1);
@@ -62,14 +56,16 @@ void ExpectRepairedWithin(World *world, uint64_t ms, uint64_t pause_ms,
                           const std::function<RepairFinding()> &check);
 // Checks that all owners of each key hold the same non-empty encoded set.
 // If the membership can change (gossip_ms > 0), also checks that only a key's
-// owners among `members` hold the key.
+// owners among `members` hold the key. If a node is `down`, it is ignored, and it may hold the only copy of a key.
 RepairFinding ReplicasAgree(const World &world, const Setup &setup,
                             const std::vector<uint32_t> &members,
-                            const std::vector<std::string> &keys);
+                            const std::vector<std::string> &keys,
+                            std::optional<uint32_t> down = {});
 // Runs the simulation until all replicas agree. Fails the test if that takes
 // longer than ConvergenceMs.
 void ExpectReplicasAgree(World *world, const Setup &setup,
-                         const std::vector<std::string> &keys);
+                         const std::vector<std::string> &keys,
+                         std::optional<uint32_t> down = {});
 
 // Returns the time allowed for fallback nodes to take over from `down` failed
 // nodes. The failures may be detected one after another.
@@ -94,7 +90,9 @@ std::string DescribeSent(const SentMessages &sent);
 // Returns the hint for an owner and key, or an empty string if there is none.
 std::string StoredHint(const Entries &stored, node_id owner,
                        const std::string &key);
-RepairFinding NoHintsRemain(const World &world);
+// Ignores the hints that the node `down` holds or is waiting for.
+RepairFinding NoHintsRemain(const World &world,
+                            std::optional<uint32_t> down = {});
 // Runs the simulation until no node has any hints. Fails the test if that takes
 // longer than `ms`.
 void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms);

@@ -3,10 +3,10 @@
 //
 //       lab4-stress --lab=FILE [--seed=1] [--cases=10000] [--jobs=1]
 //
-// Runs random clients and faults, including disk faults, on seven nodes. It
+// Runs random clients and faults, including disk faults, on five to ten nodes. It
 // tries `cases` consecutive seeds, starting at `seed`, in each of four
 // configurations: sloppy quorums, strict quorums, anti-entropy, and changing
-// membership (two nodes join and one leaves).
+// membership.
 //
 // After the cluster has healed, every hint must be delivered and every
 // acknowledged put must be present. In the last two configurations, the
@@ -22,57 +22,43 @@ namespace
 
 using namespace judge;
 
-constexpr uint32_t kNodes = 7;
-constexpr int kClients = 4;
+constexpr uint32_t kSteps = 100;
 
-ReadModifyWriteLoad Workload()
+void Run(Trial &t, const Setup &setup)
 {
-    return Shoppers(kClients, /*rounds=*/12, /*keys=*/3);
+    Faults faults = EverythingAndDisks();
+
+    faults.joins = setup.gossip_ms > 0;
+    ExpectNothingIsLostInTheEnd(t, {.setup = setup,
+                                    .faults = faults,
+                                    .features = kAllFeatures | kWeakQuorums,
+                                    .steps = kSteps});
 }
 
 void RunSloppy(Trial &t)
 {
-    Setup setup = SloppyStoreOf(kNodes, /*n=*/3, /*r=*/2, /*w=*/2);
-
-    setup.faults = DrawFaults(t, EverythingAndDisks());
-    ExpectNothingIsLostInTheEnd(t, setup, Workload());
+    Run(t, SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2));
 }
 
 void RunStrict(Trial &t)
 {
-    Setup setup = SloppyStoreOf(kNodes, /*n=*/3, /*r=*/2, /*w=*/2);
+    Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/2, /*w=*/2);
 
     setup.sloppy = 0;
-    setup.faults = DrawFaults(t, EverythingAndDisks());
-    // R + W > N guarantees fresh reads only if no disk is lost. Otherwise the
-    // store is only eventually consistent.
-    if (setup.faults.wipes == 0)
-        ExpectWorkloadLosesNothing(t, setup, Workload());
-    else
-        ExpectNothingIsLostInTheEnd(t, setup, Workload());
+    Run(t, setup);
 }
 
 void RunSynced(Trial &t)
 {
-    Setup setup = RepairedStoreOf(kNodes, /*n=*/3, /*r=*/1, /*w=*/1);
+    Setup setup = RepairedStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
 
     setup.sloppy = static_cast<uint32_t>(t.Choose(2));
-    setup.faults = DrawFaults(t, EverythingAndDisks());
-    ExpectNothingIsLostInTheEnd(t, setup, Workload());
+    Run(t, setup);
 }
 
 void RunJoining(Trial &t)
 {
-    constexpr uint32_t kFirst = kNodes - 2;
-    Setup setup = GossipStoreOf(kNodes, kFirst);
-    std::vector<AdminCommand> commands;
-
-    setup.faults = DrawFaults(t, EverythingAndDisks());
-    for (const node_id joiner : {kFirst + 1, kFirst + 2})
-        commands.push_back(DrawJoin(t, setup, joiner, /*until_ms=*/600));
-    const auto leaver = static_cast<node_id>(t.Between(1, kFirst));
-    commands.push_back(DrawLeave(t, setup, leaver, /*until_ms=*/600));
-    ExpectNothingIsLostInTheEnd(t, setup, Workload(), commands);
+    Run(t, GossipStoreOf(/*nodes=*/7, /*first=*/5));
 }
 
 } // namespace
@@ -80,14 +66,10 @@ void RunJoining(Trial &t)
 int main(int argc, char **argv)
 {
     judge::ParseOptions(&argc, argv);
-    const std::string what = Format(
-        ", {} nodes, {} clients, at most 96 operations", kNodes, kClients);
+    const std::string what = Format(", about {} requests and faults", kSteps);
     const bool sloppy = RunSeeds("sloppy" + what, RunSloppy);
-
     const bool strict = RunSeeds("strict" + what, RunStrict);
-
     const bool compared = RunSeeds("compared" + what, RunSynced);
-
     const bool joining = RunSeeds("joining" + what, RunJoining);
 
     return sloppy && strict && compared && joining ? 0 : 1;

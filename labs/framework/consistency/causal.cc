@@ -123,6 +123,16 @@ std::string ContextText(const Operation &put,
                   Name(put), Numbered(get), Outcome(get));
 }
 
+std::string DescribeLoss(const Operation &put, const Operation &get)
+{
+    return Format("{} was acknowledged at {}, and {}, invoked later at {}, "
+                  "returned {} at {}. The result contains neither {} nor a "
+                  "value that descends from it",
+                  DescribeOperation(put), At(put.returned),
+                  DescribeOperation(get), At(get.invoked), Outcome(get),
+                  At(get.returned), Quoted(put.value));
+}
+
 class CausalChecker
 {
   public:
@@ -276,20 +286,14 @@ class CausalChecker
 
             if (!Misses(get, i) || MissesSuccessor(get, i))
                 continue;
-            Finding finding = {
-                Verdict::Broken,
-                kNoLostWrites,
-                DescribeOperation(put) + " was acknowledged at " +
-                    At(put.returned) + ", and " + DescribeOperation(get) +
-                    ", invoked later at " + At(get.invoked) + ", returned " +
-                    Outcome(get) + " at " + At(get.returned) +
-                    ". The result contains neither " + Quoted(put.value) +
-                    " nor a value that descends from it. " +
-                    ContextText(put, gets_),
-                {get.id, put.id},
-                get.returned,
-                SeenAgain(get, i) ? "stale read" : "lost write",
-                put.id};
+            Finding finding = {Verdict::Broken,
+                               kNoLostWrites,
+                               DescribeLoss(put, get) + ". " +
+                                   ContextText(put, gets_),
+                               {get.id, put.id},
+                               get.returned,
+                               SeenAgain(get, i) ? "stale read" : "lost write",
+                               put.id};
             size_t count = 0;
             for (const std::string &value : get.values) {
                 const Operation &other =
@@ -333,6 +337,65 @@ class CausalChecker
     const Ancestry ancestry_;
 };
 
+bool RepeatsAValue(const KeyHistory &key)
+{
+    std::set<std::string_view> values;
+
+    return !std::ranges::all_of(key.Puts(), [&](const Operation *put) {
+        return values.insert(put->value).second;
+    });
+}
+
+// Implements CausalRules::allows_repeats for one key.
+std::optional<Finding> BrokenWithRepeats(const History &history,
+                                         const KeyHistory &key,
+                                         const CausalRules &rules)
+{
+    std::set<std::string> read; // by the client of some put
+
+    for (const Operation *put : key.Puts())
+        for (const Operation *get : key.Gets())
+            if (put->context_of == get->id)
+                read.insert_range(get->values);
+    for (const Operation *get : key.Gets()) {
+        for (const std::string &value : get->values)
+            if (auto finding = Invented(kOnlyWrittenValues, key, *get, value))
+                return finding;
+        if (!Succeeded(*get) || get->invoked < rules.sees_all_from)
+            continue;
+        std::vector<std::string> unmatched = get->values;
+
+        for (const Operation *put : key.Puts()) {
+            if (!Precedes(*put, *get))
+                continue;
+            const auto found = std::ranges::find(unmatched, put->value);
+
+            // A put that nothing can have replaced needs a value of its own.
+            if (!read.contains(put->value) && found != unmatched.end())
+                unmatched.erase(found);
+            else if (!read.contains(put->value) ||
+                     std::ranges::find_first_of(
+                         get->values, DescendantValues(history, *put)) ==
+                         get->values.end())
+                return Finding{
+                    Verdict::Broken,
+                    kNoLostWrites,
+                    std::ranges::contains(get->values, put->value)
+                        ? Format("{} returned {}, but more puts of {} were "
+                                 "acknowledged earlier, and no client has "
+                                 "replaced any of them",
+                                 DescribeOperation(*get), Outcome(*get),
+                                 Quoted(put->value))
+                        : DescribeLoss(*put, *get),
+                    {get->id, put->id},
+                    get->returned,
+                    "lost write",
+                    put->id};
+        }
+    }
+    return std::nullopt;
+}
+
 } // namespace
 
 Finding NothingIsLost(const History &history, const CausalRules &rules)
@@ -345,13 +408,17 @@ Finding NothingIsLost(const History &history, const CausalRules &rules)
         if (!operation.is_put)
             gets.emplace(operation.id, &operation);
     for (const auto &[name, key] : SplitByKey(history)) {
-        CausalChecker checker(key, gets, rules);
-        const auto finding = checker.Broken();
+        std::optional<CausalChecker> checker;
+
+        if (!rules.allows_repeats || !RepeatsAValue(key))
+            checker.emplace(key, gets, rules);
+        const auto finding = checker ? checker->Broken()
+                                     : BrokenWithRepeats(history, key, rules);
 
         if (finding && (!first.at || *finding->at < *first.at))
             first = *finding;
         if (rules.sees_all_from != kNever && rules.sees_all_from > 0 &&
-            checker.HasUncheckedPut())
+            checker && checker->HasUncheckedPut())
             unchecked.push_back(Quoted(name));
     }
     if (first.verdict == Verdict::Holds && !unchecked.empty())

@@ -19,6 +19,10 @@ struct CausalRules {
     //   only to the final reads.
     // - Use kNever to disable the check for lost writes.
     uint64_t sees_all_from = 0;
+    // Whether several puts of a key may write the same value. For such a key,
+    // the checker reports only values that no put can explain, and puts that no
+    // returned value can have replaced.
+    bool allows_repeats = false;
 };
 
 // A put carries the context of an earlier get. The put descends from the values
@@ -40,7 +44,7 @@ struct CausalRules {
 // is an acknowledged put that no successful get was required to see.
 //
 // Puts are identified by their values. Throws InfraError if two puts of a key
-// have the same value, or if a put's context does not come from a successful
+// have the same value although the rules forbid it, or if a put's context does not come from a successful
 // get of the same key that returned before the put was invoked.
 Finding NothingIsLost(const History &history, const CausalRules &rules);
 

@@ -49,11 +49,11 @@ void ReportToJudge(const std::string &line)
     }
 }
 
-// Runs one case and returns its violation, if any. Stores the choices that were
-// made in *taken.
+// Runs one case and returns its violation, if any. Stores its choices and steps
+// in *taken.
 std::optional<Violation> RunOnce(TrialBody body, Choices choices,
-                                 SeenEndStates *ends,
-                                 std::vector<uint64_t> *taken, uint64_t *events,
+                                 SeenEndStates *ends, SteppedCase *taken,
+                                 uint64_t *events,
                                  uint64_t event_budget = UINT64_MAX)
 {
     Trial trial(nullptr, std::move(choices));
@@ -68,7 +68,7 @@ std::optional<Violation> RunOnce(TrialBody body, Choices choices,
     } catch (const DuplicateState &) {
         // Another run already covers the rest of this schedule.
     }
-    *taken = trial.TheChoices().Taken();
+    *taken = {trial.TheChoices().Taken(), trial.StepStarts()};
     *events += trial.Events();
     return violation;
 }
@@ -324,7 +324,7 @@ std::string TraceInProcess(TrialBody body, Choices choices,
 
 void ExploreInProcess(TrialBody body, Cases *cases)
 {
-    std::vector<uint64_t> taken;
+    SteppedCase taken;
     uint64_t events = 0;
     SeenEndStates ends;
 
@@ -342,14 +342,15 @@ void ExploreInProcess(TrialBody body, Cases *cases)
             return std::chrono::duration_cast<std::chrono::milliseconds>(
                 std::chrono::steady_clock::now() - start);
         };
-        const std::vector<uint64_t> best = Shrink(
-            taken, TheOptions().shrink_s == 0 ? 0 : kShrinkAttempts, &steps,
-            [&](std::vector<uint64_t> &candidate) {
+        const int attempts = TheOptions().shrink_s == 0 ? 0 : kShrinkAttempts;
+        const SteppedCase best =
+            ShrinkCase(taken, attempts, &steps, [&](SteppedCase &candidate) {
                 if (elapsed() > std::chrono::seconds(TheOptions().shrink_s))
                     return false;
                 ReportToJudge(Format("at {}\n", cases->Number()));
-                const auto again = RunOnce(body, Choices(candidate), nullptr,
-                                           &candidate, &events, budget);
+                const auto again =
+                    RunOnce(body, Choices(candidate.choices), nullptr,
+                            &candidate, &events, budget);
 
                 return again && again->kind == failure->kind &&
                        again->harm == failure->harm &&
@@ -357,7 +358,7 @@ void ExploreInProcess(TrialBody body, Cases *cases)
             });
         std::string line =
             Format("found {} {} {}", cases->Number(), steps, elapsed().count());
-        for (const uint64_t choice : best)
+        for (const uint64_t choice : best.choices)
             line += Format(" {}", choice);
         ReportToJudge(line + "\n");
         return;

@@ -58,28 +58,15 @@ ShrinkFailure(const Outcome &failure, bool has_steps,
         candidate = {outcome.taken, outcome.step_starts};
         return IsSameFailure(outcome, failure);
     };
-    const auto choices_fail = [&](std::vector<uint64_t> &choices) {
-        SteppedCase candidate = {choices, {}};
-        const bool failed = fails(candidate);
+    SteppedCase best = {failure.taken, {}};
+    int reductions = 0;
 
-        choices = candidate.choices;
-        return failed;
-    };
-    SteppedCase best = {failure.taken, failure.step_starts};
-    int deletions = 0, others = 0;
-
+    if (has_steps)
+        best.starts = failure.step_starts;
     EnableSymbolizer(false);
-    if (has_steps)
-        best = DropSteps(best, attempts / 2, &deletions, fails);
-    best.choices = Shrink(best.choices, attempts, &others, choices_fail);
-    if (has_steps)
-        best.choices =
-            LowerChoices(best.choices, attempts / 2, &others, choices_fail);
-    // Simpler inputs may have made more steps unnecessary.
-    if (has_steps && others > 0 && fails(best))
-        best = DropSteps(best, attempts / 4, &deletions, fails);
+    best = ShrinkCase(best, attempts, &reductions, fails);
     EnableSymbolizer(true);
-    return {best.choices, deletions + others};
+    return {best.choices, reductions};
 }
 
 } // namespace judge

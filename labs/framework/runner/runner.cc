@@ -528,6 +528,7 @@ class Runner
         outcome.measures = trial.Measures();
         outcome.draws_faults = trial.DrawsFaults();
         outcome.faults = trial.TheFaults();
+        outcome.has_scripted_faults = trial.HasScriptedFaults();
         outcome.refusal = trial.Refusal();
         outcome.drawn = trial.DrawnBeforeRun();
         // After a violation, the host's state is unknown, so it cannot be
@@ -672,8 +673,9 @@ class Runner
     std::vector<uint64_t> ShrinkChoices(uint64_t number, const Outcome &failure,
                                         int *shrink_steps)
     {
-        const bool has_steps =
-            !failure.draws_faults && info_.explored == 0 && info_.turns == 0;
+        const bool has_steps = failure.draws_faults
+                                   ? !failure.step_starts.empty()
+                                   : info_.explored == 0 && info_.turns == 0;
         const auto run = [this](const std::vector<uint64_t> &choices) {
             return Attempt(Choices(choices), HostChoice::Reuse);
         };

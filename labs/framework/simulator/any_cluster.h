@@ -1,5 +1,5 @@
-// any_cluster.h: draws clusters from the whole range that config.def allows,
-// and checks the liveness budget that labs 2 and 3 share.
+// any_cluster.h: checks the liveness budget that labs 2 and 3 share, with
+// extreme timers and in clusters of any size.
 #pragma once
 
 #include "simulator/sibling_workloads.h"
@@ -10,24 +10,9 @@
 namespace judge
 {
 
-constexpr uint32_t kMaxDrawnReplicas = 7;
-
 inline uint32_t DrawOneOf(Trial &t, std::initializer_list<uint32_t> values)
 {
     return values.begin()[t.Choose(values.size())];
-}
-
-// Draws the size, ring and timers of a cluster, and quorums with R + W > N.
-inline Setup DrawCluster(Trial &t, const std::string &program, uint32_t n)
-{
-    const auto r = static_cast<uint32_t>(t.Between(1, n));
-    const auto w = static_cast<uint32_t>(t.Between(n + 1 - r, n));
-    Setup setup = StoreOf(program, n + DrawOneOf(t, {0, 1, 2}), n, r, w);
-
-    setup.ring.tokens = DrawOneOf(t, {8, 1, 32});
-    setup.retry_ms = DrawOneOf(t, {50, 20, 200});
-    setup.give_up_ms = setup.retry_ms * DrawOneOf(t, {20, 6});
-    return setup;
 }
 
 // Runs a put and a get with as few replicas as possible. Their node is first
@@ -76,11 +61,14 @@ inline void ExpectLivenessBudget(Trial &t, Setup setup, uint32_t outage_ms,
 inline void ExpectLivenessInAnyCluster(Trial &t, const std::string &program)
 {
     const auto cluster = [&](uint32_t n, uint32_t retry_ms) {
-        Setup setup = DrawCluster(t, program, n);
-
         // Smaller quorums would not need the network.
-        setup.r = std::max(setup.r, std::min(n, 2u));
-        setup.w = std::max(setup.w, std::min(n, 2u));
+        const uint32_t min = std::min(n, 2u);
+        const auto r = static_cast<uint32_t>(t.Between(min, n));
+        const auto w =
+            static_cast<uint32_t>(t.Between(std::max(min, n + 1 - r), n));
+        Setup setup = StoreOf(program, n + DrawOneOf(t, {0, 1, 2}), n, r, w);
+
+        setup.ring.tokens = DrawOneOf(t, {8, 1, 32});
         setup.retry_ms = retry_ms;
         return setup;
     };

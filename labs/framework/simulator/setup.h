@@ -7,6 +7,23 @@
 namespace judge
 {
 
+// Returns the bit that selects a kind of message in a MessageRule. Several kinds
+// share each bit, so that the same rules apply to any protocol.
+constexpr uint32_t KindBit(uint32_t kind)
+{
+    return 1u << kind % 8;
+}
+
+// A fault that affects all matching messages that are sent within an interval.
+struct MessageRule {
+    // Held messages arrive when the interval ends. Delayed messages and copies
+    // arrive `delay_ms` late.
+    enum { Lost, Held, Delayed, Copied } fate;
+    uint32_t senders, receivers; // bit sets of node indexes
+    uint32_t kinds;              // see KindBit; 0 matches all kinds
+    uint64_t from_ms, until_ms, delay_ms;
+};
+
 // The random faults to inject into a run. Probabilities are in parts per
 // thousand.
 struct Faults {
@@ -33,8 +50,12 @@ struct Faults {
     // A selector such as "role=leader" (judge/support/reported_values.h). Three
     // in four faults hit a matching node, if there is one. A cut isolates it.
     std::string prefer = {};
+    // The faults of a generated case (generator.h). A wipe in `planned` is
+    // skipped unless it is safe.
+    std::shared_ptr<const Nemesis> planned = {};
+    std::vector<MessageRule> rules = {};
     // If set, this fault script is used instead of all the settings above.
-    std::shared_ptr<const Nemesis> script;
+    std::shared_ptr<const Nemesis> script = {};
 };
 
 // How the simulator picks the next event.
@@ -92,6 +113,11 @@ struct Setup : ConfigValues {
     // Order::Chosen, an explorer skips these reads once several runs have ended
     // with the same results and the same stores.
     bool read_at_the_end = true;
+    // The maximum number of nodes through which each key is read.
+    uint32_t final_readers = UINT32_MAX;
+    // Whether a monitor checks the liveness budget of labs 2 and 3. The other
+    // monitors are always on, but this one assumes that messages take 1 ms.
+    bool checks_latency = false;
     // The value that is written to kFinalWriteKey and read back after the final
     // reads. An empty string disables this step.
     std::string afterwards = "new";

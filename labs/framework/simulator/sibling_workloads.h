@@ -15,32 +15,6 @@ namespace judge
 Setup StoreOf(const std::string &program, uint32_t nodes, uint32_t n,
               uint32_t r, uint32_t w);
 
-// A random read-modify-write workload. Each client repeatedly gets a key and
-// then puts a new value.
-struct ReadModifyWriteLoad {
-    int clients = 3;
-    uint64_t rounds = 3; // maximum number of get/put pairs per client
-    uint64_t keys = 1;
-    // Exclusive upper bound on the delay between a client's operations.
-    uint64_t pause_ms = 60;
-    // If true, each client always reads before it writes, and no two clients
-    // write a key through the same replica, as vclock_program requires. There
-    // must be no more clients than replicas.
-    bool apart = false;
-    // If true, each client has a key of its own and always reads before it
-    // writes, which also satisfies vclock_program. `keys` is then ignored.
-    bool own_keys = false;
-    // If set, all clients contact this node. Not for use with `apart`.
-    std::optional<uint32_t> node = {};
-};
-void AddReadModifyWriteClients(Trial &t, World *world, const Setup &setup,
-                               const ReadModifyWriteLoad &shoppers);
-
-// Runs a complete simulation of this workload, and checks that no write is
-// lost. `rules` specifies which gets must see every acknowledged write.
-void ExpectWorkloadLosesNothing(Trial &t, const Setup &setup,
-                                const ReadModifyWriteLoad &shoppers,
-                                const CausalRules &rules = {});
 // Checks that no write is lost when two clients each read and write a key
 // `rounds` times, with all puts going through the same coordinator.
 void ExpectRacingPutsLoseNothing(Trial &t, const Setup &setup,
@@ -82,11 +56,5 @@ constexpr int kWithoutContext = -1;
 int PutValue(World *world, uint32_t node, const std::string &key,
              const std::string &value, int get, uint64_t ms,
              const std::string &rule);
-
-// With plain vector clocks, a put that timed out can still execute after the
-// same client's later puts, and overwrite them (coordinator.h). Returns a
-// history in which those later puts have an unknown outcome, so that they may
-// be lost.
-History ExcuseLatePuts(const History &history);
 
 } // namespace judge

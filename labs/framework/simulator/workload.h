@@ -17,9 +17,13 @@ struct ClientOperation {
     std::string key, value;
     uint32_t node = 0;     // index of the node that the client tries first
     uint32_t after_ms = 0; // delay before the operation starts
+    // The earliest start, measured from the start of the run.
+    uint32_t not_before_ms = 0;
     // Whether a put carries the context of the client's last successful get of
     // the key, if there was one.
     bool with_context = false;
+    // The bytes that a put carries as its context otherwise.
+    std::string context = {};
     // If `node` is down, wait for it instead of trying another node.
     bool no_failover = false;
     // Skip this operation unless the client has read the key since it last

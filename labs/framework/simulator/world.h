@@ -91,6 +91,9 @@ class World
     // ID, not an index. A put carries the context of `operation.context_of` if
     // that field is set, and `context` otherwise.
     int Invoke(const Operation &operation, const std::string &context);
+    // Sends the replicas of a register's key a version with this counter, as if
+    // an earlier put with an unknown outcome were still in flight.
+    void InjectOldVersion(const std::string &key, uint64_t counter);
     bool IsPending(int op) const;
     // Advances virtual time by `ms`, running all events that are due.
     void Quiet(uint64_t ms);

@@ -136,7 +136,7 @@ def test_an_unknown_node_is_reported(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("test", "why"),
     [
-        ("Store.NoLostWritesWithoutFaults", "does not inject faults"),
+        ("Store.KeepsEveryKeyWhenAllNodesCrash", "does not inject faults"),
         (
             "Store.NoLostWritesUnderMessageLoss",
             "does not support cuts, which {}:1 requires",

@@ -5,11 +5,11 @@
 // The reference register must be linearizable in every run. Coverage feedback,
 // which includes the register's code, guides the fuzzer to combinations of
 // faults that random testing rarely finds.
-#include "consistency/linearizable.h"
 #include "judge/api/graded_test.h"
 #include "judge/cases/schedule_enumerator.h"
 #include "judge/support/options.h"
 #include "lab2-quorum/register_fixture.h"
+#include "simulator/generator.h"
 
 #include <cstdio>
 #include <cstdlib>
@@ -23,24 +23,17 @@ namespace
 
 void RunWorld(Trial &t)
 {
-    const bool chosen = t.Choose(2) == 1;
-    Setup setup = RegisterOf(
-        chosen ? 3 : static_cast<uint32_t>(t.Between(3, 5)), 3, 2, 2);
-    Load load;
+    Preset preset = {.setup = RegisterOf(/*nodes=*/3),
+                     .features = kSeveralKeys};
 
-    if (chosen) {
-        setup.order = Order::Chosen;
-        setup.max_losses = setup.max_crashes = 2;
-        load.operations = 2;
+    if (t.Choose(2) == 1) {
+        preset.setup.order = Order::Chosen;
+        preset.setup.max_losses = preset.setup.max_crashes = 2;
     } else {
-        setup.faults = DrawFaults(t, Everything());
-        load.keys = 2;
+        preset.faults = Everything();
+        preset.features = kAllFeatures;
     }
-    World world(t, setup);
-    AddClients(t, &world, load);
-    world.Run();
-    world.Expect(Linearizable(world.Operations()));
-    world.Close();
+    ExpectGuarantees(t, preset);
 }
 
 } // namespace

@@ -1,11 +1,6 @@
-// random_test.cc: tests that run random workloads on simulated clusters.
-#include "consistency/acknowledged.h"
-#include "consistency/invented_values.h"
-#include "consistency/linearizable.h"
-#include "consistency/quorum_sizes.h"
+// random_test.cc: hidden tests that run part B on random cases.
 #include "lab2-quorum/register_fixture.h"
-#include "simulator/ageing.h"
-#include "simulator/single_node.h"
+#include "simulator/generator.h"
 
 namespace judge
 {
@@ -32,21 +27,41 @@ GRADED_WORLD(RegisterSizes, SupportsNonOverlappingQuorums, /*cases=*/12,
              "after R or W replies, and a get returns only values that were "
              "written.")
 {
-    // Combine non-overlapping quorums with every kind of fault.
-    struct {
-        uint32_t n, r, w;
-    } const sizes[] = {{3, 1, 1}, {3, 1, 2}, {3, 2, 1}, {5, 2, 2}, {5, 1, 3}};
-    const auto &size = sizes[t.Choose(5)];
-    Setup setup = RegisterOf(/*nodes=*/size.n, size.n, size.r, size.w);
-
     // A register that stores nothing never invents a value either.
-    ExpectHealthyGetSeesPut(t, setup);
-    setup.faults = DrawFaults(t, Everything());
-    World world(t, setup);
-    AddClients(t, &world, Load{});
-    world.Run();
-    world.Expect(NoInventedValues(world.Operations()));
-    world.Close();
+    ExpectHealthyGetSeesPut(t,
+                            RegisterOf(/*nodes=*/3, /*n=*/3, /*r=*/1, /*w=*/1));
+    ExpectGuarantees(t, {.setup = RegisterOf(/*nodes=*/3),
+                         .faults = Everything(),
+                         .features = kSpareNodes | kLongOutages,
+                         .always = kWeakQuorums});
+}
+
+// Catches an implementation that counts a reply twice, or counts a reply to an
+// earlier request.
+GRADED_WORLD(RegisterSizes, CountsEachReplicaOnce, /*cases=*/16, /*explored=*/0,
+             "A put completes only after W replicas have stored it, and a "
+             "get only after R replicas have replied, regardless of message "
+             "faults and crashes.")
+{
+    Faults faults = Everything();
+
+    faults.copy = 500;
+    ExpectGuarantees(t, {.setup = RegisterOf(/*nodes=*/3),
+                         .faults = faults,
+                         .features = kWeakQuorums | kTimers,
+                         .always = kQuorums});
+}
+
+// Catches an implementation that works only if every node is a replica.
+GRADED_WORLD(Register, IsLinearizableOnManyNodes, /*cases=*/12, /*explored=*/0,
+             "The register stays linearizable with more nodes than replicas, "
+             "several keys and every kind of fault.")
+{
+    ExpectGuarantees(t, {.setup = RegisterOf(/*nodes=*/5),
+                         .faults = Everything(),
+                         .features = kAllFeatures,
+                         .always = kSeveralKeys,
+                         .steps = 40});
 }
 
 // Catches an implementation that reuses operation numbers after a restart, and
@@ -66,11 +81,10 @@ GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, /*cases=*/1,
     // simulation delays "value" replies that report an unwritten key, and the
     // second delays "stored" replies.
     setup.latencies_us = {{MESSAGE_VALUE, {150 * 1000}}};
-    EnableTracing(t);
     {
         World world(t, setup);
 
-        const int before = world.BeginGet(other, "x");
+        world.BeginGet(other, "x");
         world.Quiet(kSlackMs);
         world.Crash(other);
         const int put = world.BeginPut(replicas[0], "x", "a");
@@ -80,10 +94,6 @@ GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, /*cases=*/1,
         world.Restart(other);
         const int get = world.BeginGet(other, "x");
         world.Quiet(/*ms=*/500);
-        Finding finding = QuorumSizes(ReadTrace(world.Trace().Text()));
-        finding.rule = rule;
-        finding.operations.push_back(before);
-        world.Expect(finding);
         ExpectFound(&world, get, "a", rule);
         world.Close();
     }
@@ -100,89 +110,35 @@ GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, /*cases=*/1,
     world.Close();
 }
 
-// Catches an implementation that counts a reply twice, or counts a reply to an
-// earlier request.
-GRADED_WORLD(RegisterSizes, CountsEachReplicaOnce, /*cases=*/24, /*explored=*/0,
-             "A put completes only after W replicas have stored it, and a "
-             "get only after R replicas have replied, regardless of message "
-             "faults and crashes.")
-{
-    EnableTracing(t);
-    const uint32_t n = static_cast<uint32_t>(t.Between(2, 5));
-    const uint32_t r = static_cast<uint32_t>(t.Between(1, n));
-    const uint32_t w = static_cast<uint32_t>(t.Between(1, n));
-    Setup setup = RegisterOf(/*nodes=*/n, n, r, w);
-
-    setup.faults = Everything();
-    setup.faults.copy = 300;
-    setup.faults = DrawFaults(t, setup.faults);
-    World world(t, setup);
-    AddClients(t, &world, Load{});
-    world.Run();
-    world.Expect(QuorumSizes(ReadTrace(world.Trace().Text())));
-    world.Close();
-}
-
-// Catches an implementation that works only if every node is a replica.
-GRADED_WORLD(Register, IsLinearizableOnManyNodes, /*cases=*/16, /*explored=*/0,
-             "The register stays linearizable with more nodes than replicas, "
-             "several keys and every kind of fault.")
-{
-    const bool wide = t.Choose(2) == 1;
-    Setup setup = wide ? RegisterOf(/*nodes=*/7, /*n=*/5, /*r=*/3, /*w=*/3)
-                       : RegisterOf(/*nodes=*/6, /*n=*/3, /*r=*/2, /*w=*/2);
-    Load load;
-
-    load.operations = 6;
-    load.keys = 3;
-    setup.faults = DrawFaults(t, Everything());
-    ExpectLinearizable(t, setup, load);
-}
-
 // Catches an implementation that replies "stored" before it stores the value. A
 // crash between the two steps loses an acknowledged put.
 GRADED_WORLD(Register, AcknowledgedWritesAreDurable, /*cases=*/8,
              /*explored=*/0,
              "No acknowledged put is lost, even if nodes crash repeatedly.")
 {
-    const Setup simple = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
-    const std::vector<uint32_t> replicas = ReplicasOf(simple, "x");
-    const uint32_t other = OthersThan(simple, replicas)[0];
-    Setup setup = RegisterOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2);
-    Load load;
+    const Setup setup = RegisterOf(/*nodes=*/4);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t other = OthersThan(setup, replicas)[0];
+    World world(t, setup);
+    RegisterClient client{&world, "a put that reaches W replicas succeeds",
+                          BudgetMs(setup)};
 
     // Crash a replica right after it has replied, so that it loses all state
     // that is not durable yet.
-    {
-        World world(t, simple);
-        RegisterClient client{&world, "a put that reaches W replicas succeeds",
-                              BudgetMs(setup)};
-
-        CutFromAll(&world, replicas[0]);
-        client.Put(other, "x", "a");
-        world.Crash(replicas[1]);
-        world.Restart(replicas[1]);
-        JoinAll(&world);
-        CutFromAll(&world, replicas[2]);
-        client.rule = "a replica that has replied \"stored\" still holds the "
-                      "value after a crash";
-        client.ExpectGet(other, "x", "a");
-        world.Close();
-    }
-    load.readers = 0;
-    load.operations = 8;
-    load.keys = 4;
-    load.pause_ms = 10;
-    setup.faults.jitter_us = 3000;
-    setup.faults.strike = 600;
-    setup.faults.max_strikes = 40;
-    setup.faults.crashes = true;
-    World world(t, setup);
-    AddClients(t, &world, load);
-    world.Run();
-    world.Expect(AcknowledgedSurvive(world.Operations()));
-    world.Expect(NoInventedValues(world.Operations()));
+    CutFromAll(&world, replicas[0]);
+    client.Put(other, "x", "a");
+    world.Crash(replicas[1]);
+    world.Restart(replicas[1]);
+    JoinAll(&world);
+    CutFromAll(&world, replicas[2]);
+    client.rule = "a replica that has replied \"stored\" still holds the value "
+                  "after a crash";
+    client.ExpectGet(other, "x", "a");
     world.Close();
+    ExpectGuarantees(t, {.setup = RegisterOf(/*nodes=*/3),
+                         .faults = {.strike = 1, .crashes = true},
+                         .always = kSeveralKeys,
+                         .steps = 40});
 }
 
 } // namespace

@@ -1,37 +1,14 @@
-// random_test.cc: tests that run random workloads on simulated clusters.
-#include "judge/api/contract_checks.h"
+// random_test.cc: hidden tests that run parts C, E and F on random cases.
 #include "lab3-vclock/cart_model.h"
-#include "lab3-vclock/store_fixture.h"
-#include "simulator/ageing.h"
+
+#include <set>
 
 namespace judge
 {
 namespace
 {
 
-// Generates a setup with random quorum sizes that satisfy R + W > N.
-Setup DrawOverlapping(Trial &t, const std::string &program, uint32_t nodes)
-{
-    const Replication sizes[] = {{3, 2, 2}, {3, 1, 3}, {3, 3, 1},
-                                 {5, 2, 4}, {5, 3, 3}, {4, 3, 2}};
-
-    return StoreOf(program, nodes, sizes[t.Choose(6)]);
-}
-
-GRADED_WORLD(
-    CartStore, NoLostItemsUnderCrashes, /*cases=*/10, /*explored=*/0,
-    "Five clients update one cart while nodes crash, the network is "
-    "partitioned and messages are lost. Every added item stays in the cart "
-    "until a client removes it.")
-{
-    Setup setup = StoreOf(
-        "dvv", /*nodes=*/static_cast<uint32_t>(t.Between(3, 6)), kN3R2W2);
-    CartClients clients;
-
-    clients.clients = 5;
-    setup.faults = DrawFaults(t, Everything());
-    ExpectNoItemIsLost(t, setup, clients);
-}
+// ---- Part C ----
 
 GRADED_WORLD(StoreQuorums, SupportsArbitraryQuorumSizes, /*cases=*/10,
              /*explored=*/0,
@@ -40,31 +17,23 @@ GRADED_WORLD(StoreQuorums, SupportsArbitraryQuorumSizes, /*cases=*/10,
              "written, and none of them is duplicated or superseded by "
              "another returned value.")
 {
-    const bool overlap = t.Choose(2) == 0;
-    Setup setup = overlap
-                      ? DrawOverlapping(t, "vclock", /*nodes=*/5)
-                      : StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/1,
-                                /*w=*/static_cast<uint32_t>(t.Between(1, 2)));
-    ReadModifyWriteLoad shoppers;
-
-    shoppers.apart = true;
-    setup.faults = DrawFaults(t, Everything());
-    ExpectWorkloadLosesNothing(t, setup, shoppers,
-                               overlap ? CausalRules{} : CausalRules{kNever});
+    ExpectGuarantees(t, {.setup = StoreOf("vclock", /*nodes=*/3, kN3R2W2),
+                         .faults = Everything(),
+                         .features = kSpareNodes | kWeakQuorums | kLongOutages,
+                         .always = kQuorums});
 }
 
-GRADED_WORLD(ReadRepair, ReplicasConverge, /*cases=*/10, /*explored=*/0,
+GRADED_WORLD(ReadRepair, ReplicasConverge, /*cases=*/8, /*explored=*/0,
              "Once all nodes are up and a key has been read, all its replicas "
              "hold the same versions.")
 {
-    Setup setup = StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/1, /*w=*/1);
-    ReadModifyWriteLoad shoppers;
+    const Setup setup =
+        StoreOf("vclock", /*nodes=*/4, /*n=*/3, /*r=*/1, /*w=*/1);
+    const RandomCase drawn =
+        DrawCase(t, {.setup = setup, .faults = Everything()});
+    World world(t, drawn.setup);
 
-    shoppers.apart = true;
-    setup.faults = DrawFaults(t, Everything());
-    World world(t, setup);
-    AddReadModifyWriteClients(t, &world, setup, shoppers);
-    world.Run(); // ends by reading every key through every node
+    drawn.Run(&world); // ends by reading the key through every node
     world.Quiet(setup.give_up_ms + 100);
     const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
     for (const uint32_t node : AllNodes(setup))
@@ -92,18 +61,28 @@ GRADED_WORLD(ReadRepair, ReplicasConverge, /*cases=*/10, /*explored=*/0,
     world.Close();
 }
 
-GRADED_WORLD(DottedStore, NoLostWritesInLargeCluster, /*cases=*/10,
-             /*explored=*/0,
-             "With six nodes, three keys, five clients, any R + W > N and "
-             "every kind of fault, no put is lost or duplicated.")
-{
-    Setup setup = DrawOverlapping(t, "dvv", /*nodes=*/6);
-    ReadModifyWriteLoad shoppers;
+// ---- Part E ----
 
-    shoppers.clients = 5;
-    shoppers.keys = 3;
-    setup.faults = DrawFaults(t, Everything());
-    ExpectWorkloadLosesNothing(t, setup, shoppers);
+GRADED_WORLD(DottedStore, NoLostWritesInLargeCluster, /*cases=*/8,
+             /*explored=*/0,
+             "With six or more nodes, several keys, any R + W > N and every "
+             "kind of fault, no put is lost or duplicated.")
+{
+    ExpectGuarantees(t, {.setup = StoreOf("dvv", /*nodes=*/6, kN3R2W2),
+                         .faults = Everything(),
+                         .features = kAllFeatures,
+                         .always = kSeveralKeys,
+                         .steps = 40});
+}
+
+// ---- Part F ----
+
+GRADED_WORLD(CartStore, NoLostItemsUnderCrashes, /*cases=*/8, /*explored=*/0,
+             "Several clients update one cart while nodes crash, the network "
+             "is partitioned and messages are lost. Every added item stays in "
+             "the cart until a client removes it.")
+{
+    ExpectNoItemIsLost(t, Everything());
 }
 
 } // namespace

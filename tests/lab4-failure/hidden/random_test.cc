@@ -1,13 +1,7 @@
-// random_test.cc: tests that run random workloads on simulated clusters.
-#include "judge/support/bytes.h"
+// random_test.cc: hidden tests that run parts C and F on random cases.
 #include "lab4-failure/final_reads_fixture.h"
 #include "lab4-failure/gossip_fixture.h"
 #include "lab4-failure/handoff_fixture.h"
-#include "lab4-failure/peers_fixture.h"
-#include "lab4-failure/store_fixture.h"
-#include "simulator/ageing.h"
-#include "simulator/owned_message.h"
-#include "simulator/single_node.h"
 
 namespace judge
 {
@@ -25,38 +19,19 @@ void ExpectHintDeliveredAfterRestart(Trial &t)
     holder.node.Close();
 }
 
-GRADED_WORLD(
-    Membership, NoLostWritesInLargeClusters, /*cases=*/3, /*explored=*/0,
-    "No acknowledged put is lost in a nine-node cluster in which three nodes "
-    "join and two leave while every kind of fault occurs.")
-{
-    Setup setup = GossipStoreOf(/*nodes=*/9, /*first=*/6);
-    std::vector<AdminCommand> commands;
-
-    setup.faults = DrawFaults(t, EverythingAndJoins());
-    for (node_id who = 7; who <= 9; who++)
-        commands.push_back(DrawJoin(t, setup, who, /*until_ms=*/600));
-    for (const node_id who : {2, 5})
-        commands.push_back(DrawLeave(t, setup, who, /*until_ms=*/600));
-    ExpectNothingIsLostInTheEnd(
-        t, setup, Shoppers(/*clients=*/4, /*rounds=*/4, /*keys=*/3), commands);
-}
-
 // A node must also hand off its hints after it recovers from a crash.
 GRADED_WORLD(Handoff, CompletesDespiteRepeatedCrashes, /*cases=*/4,
              /*explored=*/100,
              "Every hint eventually reaches its owner, no matter how often "
              "the owner and the node that holds the hint crash.")
 {
-    Setup setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1);
-
     ExpectHintDeliveredAfterRestart(t);
-    setup.faults = DrawFaults(t, Everything());
-    setup.faults.crashes = true;
-    setup.faults.strike = 400;
     ExpectNothingIsLostInTheEnd(
-        t, setup,
-        Shoppers(/*clients=*/3, /*rounds=*/10, /*keys=*/12, /*pause_ms=*/30));
+        t, {.setup = SloppyStoreOf(/*nodes=*/5, /*n=*/3, /*r=*/1, /*w=*/1),
+            .faults = {.strike = 1, .crashes = true, .cuts = true},
+            .features = kBursts | kCarelessPuts,
+            .always = kSeveralKeys | kForwarding,
+            .steps = 60});
 }
 
 GRADED_WORLD(SloppyStore, NoLostWritesInLargeClusters, /*cases=*/6,
@@ -64,14 +39,11 @@ GRADED_WORLD(SloppyStore, NoLostWritesInLargeClusters, /*cases=*/6,
              "No acknowledged put is lost, even with more nodes, more "
              "clients and more faults.")
 {
-    Setup setup =
-        SloppyStoreOf(/*nodes=*/static_cast<uint32_t>(t.Between(7, 9)), /*n=*/3,
-                      /*r=*/2, /*w=*/2);
-
-    setup.faults = DrawFaults(t, Everything());
     ExpectNothingIsLostInTheEnd(
-        t, setup,
-        Shoppers(/*clients=*/5, /*rounds=*/8, /*keys=*/3, /*pause_ms=*/40));
+        t, {.setup = SloppyStoreOf(/*nodes=*/7, /*n=*/3, /*r=*/2, /*w=*/2),
+            .faults = Everything(),
+            .features = kAnyWorkload | kLongOutages,
+            .steps = 48});
 }
 
 // Exercises replicas and fallback nodes with a range of quorum sizes.
@@ -79,15 +51,24 @@ GRADED_WORLD(SloppyStore, SupportsArbitraryQuorumSizes, /*cases=*/9,
              /*explored=*/200,
              "No acknowledged put is lost, for any values of N, R and W.")
 {
-    const uint32_t n = static_cast<uint32_t>(t.Between(1, 5));
-    const auto w = static_cast<uint32_t>(t.Between(1, n));
-    const auto r = static_cast<uint32_t>(t.Between(1, n));
-    const auto nodes = static_cast<uint32_t>(t.Between(n, n + 2));
-    Setup setup = SloppyStoreOf(nodes, n, r, w);
-
-    setup.faults = DrawFaults(t, Everything());
     ExpectNothingIsLostInTheEnd(
-        t, setup, Shoppers(/*clients=*/3, /*rounds=*/4, /*keys=*/2));
+        t, {.setup = SloppyStoreOf(/*nodes=*/3, /*n=*/3, /*r=*/2, /*w=*/2),
+            .faults = Everything(),
+            .features = kSpareNodes | kWeakQuorums | kSeveralKeys |
+                        kForwarding | kCarelessPuts,
+            .always = kQuorums});
+}
+
+GRADED_WORLD(Membership, NoLostWritesInLargeClusters, /*cases=*/3,
+             /*explored=*/0,
+             "No acknowledged put is lost in a nine-node cluster in which "
+             "several nodes join and leave while every kind of fault occurs.")
+{
+    ExpectNothingIsLostInTheEnd(
+        t, {.setup = GossipStoreOf(/*nodes=*/9, /*first=*/6),
+            .faults = EverythingAndJoins(),
+            .features = kAnyWorkload,
+            .steps = 48});
 }
 
 } // namespace

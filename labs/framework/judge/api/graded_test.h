@@ -59,6 +59,25 @@ class Trial
     {
         return choices_.Turn(bound, state);
     }
+    // See Choices for these three functions.
+    uint64_t ChooseAs(uint64_t bound, uint64_t seeded)
+    {
+        return choices_.ChooseAs(bound, seeded);
+    }
+    uint64_t Unrecorded(uint64_t bound)
+    {
+        return choices_.Unrecorded(bound);
+    }
+    uint64_t Scaled(uint64_t size) const
+    {
+        return choices_.Scaled(size);
+    }
+    // Marks the start of a step that shrinking may delete. This call is needed
+    // only for steps that are drawn before any student code runs.
+    void BeginStep()
+    {
+        step_starts_.push_back({choices_.Taken().size(), /*bound=*/0});
+    }
     // Returns a number from `min` to `max`, inclusive.
     uint64_t Between(uint64_t min, uint64_t max)
     {
@@ -274,10 +293,16 @@ class Trial
         return ends_;
     }
     // Marks the end of the workload setup. A saved fault script records only
-    // the choices made before this call.
-    void RunBegins()
+    // the choices made before this call. `scripted` means that the run's faults
+    // overlap like those of a script, and not like random faults.
+    void RunBegins(bool scripted)
     {
         drawn_ = choices_.Taken().size();
+        scripted_ = scripted;
+    }
+    bool HasScriptedFaults() const
+    {
+        return scripted_;
     }
     size_t DrawnBeforeRun() const
     {
@@ -311,7 +336,8 @@ class Trial
     std::optional<Violation> violation_;
     std::optional<std::string> concerned_key_;
     std::optional<Unimplemented> unimplemented_;
-    bool tracing_ = false, hit_ = false, drew_faults_ = false;
+    bool tracing_ = false, hit_ = false, drew_faults_ = false,
+         scripted_ = false;
     std::string trace_head_, trace_, faults_, refusal_, awaited_;
     SeenEndStates *ends_ = nullptr;
     size_t drawn_ = 0;

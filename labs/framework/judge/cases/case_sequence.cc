@@ -19,7 +19,7 @@ Cases Cases::Schedules(size_t turns, uint64_t count)
 Choices Cases::One(bool schedules, uint64_t seed, uint64_t number)
 {
     return schedules ? Choices(ChoicesOf(TurnsOf(number)))
-                     : Choices(MixSeed(seed, number));
+                     : Choices(MixSeed(seed, number), number);
 }
 
 bool Cases::Next()

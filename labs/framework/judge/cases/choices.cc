@@ -5,7 +5,8 @@
 namespace judge
 {
 
-Choices::Choices(uint64_t seed) : source_(Source::Seed), random_(seed)
+Choices::Choices(uint64_t seed, uint64_t number)
+    : source_(Source::Seed), number_(number), random_(seed)
 {
 }
 
@@ -67,6 +68,12 @@ uint64_t Choices::Choose(uint64_t bound)
     }
     taken_.push_back(value);
     return value;
+}
+
+uint64_t Choices::ChooseAs(uint64_t bound, uint64_t seeded)
+{
+    return source_ == Source::Seed ? taken_.emplace_back(seeded % bound)
+                                   : Choose(bound);
 }
 
 uint64_t Choices::Turn(uint64_t bound, uint64_t state)

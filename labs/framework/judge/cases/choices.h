@@ -10,6 +10,7 @@
 // simplest alternative.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <random>
 #include <vector>
@@ -32,7 +33,10 @@ class TurnObserver
 class Choices
 {
   public:
-    explicit Choices(uint64_t seed);
+    static constexpr uint64_t kFullSizeCase = 3;
+
+    // `number` is the position of the case in its test (see Scaled).
+    explicit Choices(uint64_t seed, uint64_t number = kFullSizeCase);
     explicit Choices(std::vector<uint64_t> recorded);
     // `observer` may be null, and must outlive this object.
     Choices(std::vector<uint64_t> recorded, TurnObserver *observer);
@@ -44,6 +48,25 @@ class Choices
     static Choices AtBoundaries(uint64_t seed);
 
     uint64_t Choose(uint64_t bound); // result is in [0, bound); bound >= 1
+
+    // These three functions let a test shape the distribution of its seeded
+    // cases, while it records only their contents. The result of Unrecorded or
+    // Scaled may affect a case only through the `seeded` argument of ChooseAs.
+    //
+    // Like Choose, but returns `seeded` if the choices come from a seed.
+    uint64_t ChooseAs(uint64_t bound, uint64_t seeded);
+    // Returns a random number below `bound`, which is not a choice.
+    uint64_t Unrecorded(uint64_t bound)
+    {
+        return random_() % bound;
+    }
+    // Reduces a size in a test's first cases. Most bugs then fail a small case,
+    // which is quick to shrink.
+    uint64_t Scaled(uint64_t size) const
+    {
+        return size * (std::min(number_, kFullSizeCase) + 1) /
+               (kFullSizeCase + 1);
+    }
 
     // Makes a scheduling choice. A schedule enumerator tries every value of
     // such a choice. With any other source of choices, this is the same as
@@ -64,6 +87,7 @@ class Choices
     std::vector<uint64_t> script_, taken_;
     std::vector<uint8_t> bytes_;
     size_t bytes_read_ = 0;
+    uint64_t number_ = kFullSizeCase;
     std::mt19937_64 random_;
     TurnObserver *observer_ = nullptr;
 };

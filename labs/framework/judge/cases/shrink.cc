@@ -249,4 +249,30 @@ LowerChoices(std::vector<uint64_t> choices, int attempts, int *steps,
         .RunWithoutDeletions(steps);
 }
 
+SteppedCase ShrinkCase(SteppedCase best, int attempts, int *reductions,
+                       const std::function<bool(SteppedCase &)> &fails)
+{
+    const bool has_steps = !best.starts.empty();
+    const auto choices_fail = [&](std::vector<uint64_t> &choices) {
+        SteppedCase candidate = {choices, {}};
+        const bool failed = fails(candidate);
+
+        choices = candidate.choices;
+        return failed;
+    };
+    int others = 0;
+
+    if (has_steps)
+        best = DropSteps(best, attempts / 2, reductions, fails);
+    best.choices = Shrink(best.choices, attempts, &others, choices_fail);
+    if (has_steps)
+        best.choices =
+            LowerChoices(best.choices, attempts / 2, &others, choices_fail);
+    // Simpler inputs may have made more steps unnecessary.
+    if (has_steps && others > 0 && fails(best))
+        best = DropSteps(best, attempts / 4, reductions, fails);
+    *reductions += others;
+    return best;
+}
+
 } // namespace judge

@@ -46,4 +46,8 @@ struct SteppedCase {
 SteppedCase DropSteps(SteppedCase best, int attempts, int *reductions,
                       const std::function<bool(SteppedCase &)> &fails);
 
+// Combines the functions above. If the case has no steps, only calls Shrink.
+SteppedCase ShrinkCase(SteppedCase best, int attempts, int *reductions,
+                       const std::function<bool(SteppedCase &)> &fails);
+
 } // namespace judge

@@ -42,9 +42,7 @@ std::string DrawnLines(const std::string &test, const Outcome &outcome)
             text += Format(" {}", outcome.taken[k]);
         text += "\n";
     }
-    const auto script = LoadedFaultScript();
-    if (script != nullptr && !script->ReplaysRandomFaults() &&
-        outcome.refusal.empty())
+    if (outcome.has_scripted_faults)
         text += "scripted\n";
     return text;
 }

@@ -29,6 +29,7 @@ struct Outcome {
     // run began. `refusal` explains why the user's script was ignored, if it
     // was.
     bool draws_faults = false;
+    bool has_scripted_faults = false; // see Trial::RunBegins
     std::string faults, refusal;
     size_t drawn = 0;
     std::vector<StepStart> step_starts;

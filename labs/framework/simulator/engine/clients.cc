@@ -3,6 +3,7 @@
 #include "simulator/owned_message.h"
 #include "simulator/requests.h"
 
+#include <algorithm>
 #include <cassert>
 
 namespace judge::engine
@@ -33,7 +34,8 @@ void Clients::Schedule(int client)
     if (setup_.order == Order::Chosen)
         queue_.MakeReady(EventKind::Next, 0, client, client, state.depth + 1);
     else
-        queue_.At(queue_.Now() + state.operations.front().after_ms * kMs,
+        queue_.At(std::max(queue_.Now() + state.operations[0].after_ms * kMs,
+                           state.operations[0].not_before_ms * kMs),
                   EventKind::Next, 0, client);
 }
 
@@ -57,7 +59,7 @@ Clients::Next(int client, const std::function<bool(uint32_t node)> &is_up)
         if (is_up(node)) {
             state.operations.pop_front();
             unfinished_--; // Invoke increments it again
-            PutContext carried;
+            PutContext carried = {{}, next.context};
             const auto read = state.read.find(next.key);
             if (next.with_context && read != state.read.end())
                 carried = {read->second, contexts_[read->second]};

@@ -2,23 +2,56 @@
 
 #include "consistency/history.h"
 
+extern "C" {
+#include "wire/wire.h"
+}
+
 #include <algorithm>
 #include <utility>
 
 namespace judge::engine
 {
+namespace
+{
+
+bool Matches(const MessageRule &rule, uint64_t now_us, uint32_t from,
+             uint32_t to, std::string_view bytes)
+{
+    message decoded = {};
+
+    return now_us >= rule.from_ms * kMs && now_us < rule.until_ms * kMs &&
+           (rule.senders >> from & 1) && (rule.receivers >> to & 1) &&
+           (rule.kinds == 0 ||
+            (message_decode(&decoded, Slice(bytes)) == DYN_OK &&
+             rule.kinds & KindBit(decoded.kind)));
+}
+
+void Apply(const MessageRule &rule, uint64_t now_us, MessageFaults *faults)
+{
+    if (faults->lost || rule.fate == MessageRule::Lost)
+        *faults = {.lost = true, .copied_us = {}};
+    else if (rule.fate == MessageRule::Copied)
+        faults->copied_us = rule.delay_ms * kMs;
+    else
+        faults->late_us = rule.fate == MessageRule::Held
+                              ? rule.until_ms * kMs - now_us
+                              : rule.delay_ms * kMs;
+}
+
+} // namespace
 
 FaultSchedule::FaultSchedule(Trial &t, const Faults &faults, EventQueue &queue,
                              const TraceLog &trace)
-    : t_(t), queue_(queue), trace_(trace), script_(faults.script),
+    : t_(t), queue_(queue), trace_(trace),
+      script_(faults.script != nullptr ? faults.script : faults.planned),
       // A script replaces the random faults.
-      random_(script_ != nullptr ? Faults{} : faults)
+      random_(faults.script != nullptr ? Faults{} : faults)
 {
 }
 
 void FaultSchedule::BeginFaultPhase(uint32_t nodes)
 {
-    t_.RunBegins();
+    t_.RunBegins(script_ != nullptr && !script_->ReplaysRandomFaults());
     if (random_.strike > 0)
         queue_.At(random_.tick_ms * kMs, EventKind::FaultTick, 0, 0);
     if (script_ == nullptr)
@@ -35,17 +68,21 @@ void FaultSchedule::BeginFaultPhase(uint32_t nodes)
 
 // ---- Faults of single messages ----
 
-MessageFaults FaultSchedule::OfMessage(uint64_t number)
+MessageFaults FaultSchedule::OfMessage(uint64_t number, uint32_t from,
+                                       uint32_t to, std::string_view bytes)
 {
     if (healing_)
         return {};
     const bool is_scripted =
         script_ != nullptr && script_->messages.contains(number);
-    const MessageFaults faults =
+    MessageFaults faults =
         is_scripted ? script_->messages.at(number) : DrawMessageFaults();
 
     if (is_scripted)
         faulted_messages_.insert(number);
+    for (const MessageRule &rule : random_.rules)
+        if (Matches(rule, queue_.Now(), from, to, bytes))
+            Apply(rule, queue_.Now(), &faults);
     RecordMessageFaults(number, faults);
     return faults;
 }

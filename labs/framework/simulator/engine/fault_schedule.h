@@ -68,9 +68,10 @@ class FaultSchedule
 
     // ---- Faults of single messages ----
 
-    // Returns the faults to apply to a message, either from the script or drawn
-    // at random.
-    MessageFaults OfMessage(uint64_t number);
+    // Returns the faults to apply to a message, which come from the script, the
+    // rates and the rules.
+    MessageFaults OfMessage(uint64_t number, uint32_t from, uint32_t to,
+                            std::string_view bytes);
     // See World::HasFaultedMessage.
     bool HasFaultedMessage(uint64_t number) const
     {
@@ -109,6 +110,10 @@ class FaultSchedule
     bool RunsScript() const
     {
         return runs_script_;
+    }
+    bool RunsPlannedFaults() const
+    {
+        return random_.planned != nullptr;
     }
     bool ReplaysRandomFaults() const
     {

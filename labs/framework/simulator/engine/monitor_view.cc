@@ -26,6 +26,15 @@ bool MonitorView::HasLastingFault() const
     return network_.IsObstructed();
 }
 
+bool MonitorView::IsLinkHealthy(node_id a, node_id b) const
+{
+    for (const node_id id : {a, b})
+        if (const Node &node = nodes_[id - 1];
+            !node.IsUp() || node.paused || node.processor.Slowdown() > 1)
+            return false;
+    return network_.IsHealthy(a - 1, b - 1) && network_.IsHealthy(b - 1, a - 1);
+}
+
 void MonitorView::Break(const BrokenRule &broken)
 {
     Violation violation = t_.ViolationOf(broken.rule, broken.seen);

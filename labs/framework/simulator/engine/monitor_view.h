@@ -60,6 +60,7 @@ class MonitorView final : public MonitoredCluster
         return nodes_[node - 1].values;
     }
     bool HasLastingFault() const override;
+    bool IsLinkHealthy(node_id a, node_id b) const override;
     uint64_t MessageFaultsEndUs() const override
     {
         return network_.MessageFaultsEndUs();

@@ -25,7 +25,8 @@ Network::Network(Trial &t, const Setup &setup, EventQueue &queue,
                  FaultSchedule &faults, Observers &observers)
     : t_(t), setup_(setup), queue_(queue), faults_(faults),
       observers_(observers), sent_(setup.nodes),
-      cut_(size_t(setup.nodes) * setup.nodes), cut_at_(setup.nodes)
+      cut_(size_t(setup.nodes) * setup.nodes), link_faults_end_us_(cut_.size()),
+      cut_at_(setup.nodes)
 {
 }
 
@@ -48,8 +49,13 @@ void Network::Transmit(InFlight sent, Moment departs, uint32_t slowdown)
         return;
     }
     const uint64_t base_latency = LatencyUs(sent.bytes);
-    const MessageFaults faults = faults_.OfMessage(number);
+    const MessageFaults faults =
+        faults_.OfMessage(number, sent.from, sent.to, sent.bytes);
+    uint64_t &link_faults_end_us =
+        link_faults_end_us_[sent.from * setup_.nodes + sent.to];
+
     if (faults.lost) {
+        link_faults_end_us = std::max(link_faults_end_us, queue_.Now() + 1);
         ExtendMessageFaults(queue_.Now());
         RecordStep(StepRecorder::Kind::Action, "drop", sent);
         observers_.Log("lose").Number("m", number).Whole("why", "loss");
@@ -67,8 +73,11 @@ void Network::Transmit(InFlight sent, Moment departs, uint32_t slowdown)
         PutInFlight(std::move(copy), {due_us, departs.depth});
     }
     const uint64_t latency = (base_latency + faults.late_us) * slowdown;
-    if (latency != base_latency)
+    if (latency != base_latency) {
+        link_faults_end_us =
+            std::max(link_faults_end_us, departs.time_us + latency);
         ExtendMessageFaults(departs.time_us + latency);
+    }
     PutInFlight(std::move(sent), {departs.time_us + latency, departs.depth});
     StepRecorder *const recorder = observers_.Recorder();
     if (recorder && faults.copied_us) {

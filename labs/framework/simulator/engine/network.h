@@ -101,6 +101,13 @@ class Network
     {
         return cut_[from * setup_.nodes + to];
     }
+    // Returns whether a link is not cut, has no delayed message in flight, and
+    // has not lost a message at this instant.
+    bool IsHealthy(uint32_t from, uint32_t to) const
+    {
+        return !IsCut(from, to) &&
+               link_faults_end_us_[from * setup_.nodes + to] <= queue_.Now();
+    }
     // Cuts the links, and schedules an EndCut event at time `until`. Passing
     // the event's ID to LinksOf returns the links to restore.
     void CutUntil(Links links, uint64_t until);
@@ -148,6 +155,7 @@ class Network
     uint64_t next_number_ = 1, lost_hash_ = 0, message_faults_end_us_ = 0;
     std::vector<uint64_t> sent_; // the number of messages sent by each node
     std::vector<bool> cut_;      // indexed by from * setup_.nodes + to
+    std::vector<uint64_t> link_faults_end_us_; // indexed like cut_
     std::vector<std::optional<uint64_t>> cut_at_;
     std::vector<Links> cuts_;
     bool held_ = false;

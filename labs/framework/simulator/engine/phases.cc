@@ -96,6 +96,7 @@ void ReadAll(Simulation &sim)
     std::set<std::string> keys;
     std::vector<uint32_t> honest;
     const size_t before = history.size();
+    size_t reads = 0;
 
     for (const Operation &operation : history)
         keys.insert(operation.key);
@@ -103,8 +104,12 @@ void ReadAll(Simulation &sim)
         if (sim.nodes[i].lie == ByzantineMode::None)
             honest.push_back(i);
     for (const std::string &key : keys)
-        for (const uint32_t i : honest) {
-            sim.nodes.Submit(sim.clients.Invoke(-1, i, false, key, ""));
+        for (size_t i = 0;
+             i < std::min<size_t>(honest.size(), sim.setup.final_readers);
+             i++) {
+            const uint32_t node = honest[reads++ % honest.size()];
+
+            sim.nodes.Submit(sim.clients.Invoke(-1, node, false, key, ""));
             Drain(sim, "every request gets a reply");
         }
     const size_t afterwards = history.size();
@@ -148,6 +153,11 @@ void RunPhases(Simulation &sim)
     Drain(
         sim,
         "every request gets a reply, at the latest once all faults have ended");
+    // A generated case delays messages for so long that the final reads would
+    // otherwise miss their effects.
+    if (sim.setup.faults.planned != nullptr)
+        while (sim.Step(sim.network.MessageFaultsEndUs()))
+            continue;
     SeenEndStates *const ends =
         sim.setup.order == Order::Chosen ? sim.t.EndsToSkip() : nullptr;
     if (sim.setup.read_at_the_end &&

@@ -2,6 +2,7 @@
 
 #include "consistency/value_tracking.h"
 #include "simulator/engine/script_target.h"
+#include "simulator/engine/wipe_safety.h"
 #include "simulator/monitors/monitor_list.h"
 #include "simulator/node_hosts/call_recorder.h"
 #include "simulator/tracing/trace_message.h"
@@ -19,7 +20,7 @@ Simulation::Simulation(Trial &trial, const Setup &initial)
     if (observers.Trace().On())
         BeginTrace(&observers.Trace(), t.TraceHead(), NodeOf(setup, 0), ids);
     if (t.IsMonitored())
-        observers.SetMonitors(MonitorsFor(setup.program, view_));
+        observers.SetMonitors(MonitorsFor(setup, view_));
     for (const auto &[node, ms] : setup.ahead_ms)
         nodes.Skew(node, ms);
     // A scenario cannot express handlers that take time.
@@ -212,7 +213,9 @@ void Simulation::ApplyScriptedFault(const ScheduledFault &fault)
     AdvanceTo(fault.time);
     if (fault.line == nullptr)
         ScriptedFaults().End(fault.number);
-    else
+    else if (!faults.RunsPlannedFaults() || !fault.line->Has("wipe") ||
+             IsSafeToWipe(fault.line->nodes.listed.at(0) - 1, setup, nodes,
+                          clients))
         ScriptedFaults().Apply(*fault.line, fault.number,
                                [this] { return random_faults_.AnyNode() + 1; });
 }

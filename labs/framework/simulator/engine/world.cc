@@ -3,8 +3,10 @@
 
 #include "judge/cases/schedule_enumerator.h"
 #include "simulator/engine/phases.h"
-
 #include "simulator/node_hosts/call_recorder.h"
+#include "simulator/node_hosts/student_placement.h"
+#include "simulator/owned_message.h"
+#include "simulator/tracing/trace_message.h"
 
 namespace judge
 {
@@ -80,6 +82,32 @@ int World::Invoke(const Operation &operation, const std::string &context)
         {operation.context_of,
          operation.context_of ? ContextOf(*operation.context_of) : context},
         operation.is_local));
+}
+
+void World::InjectOldVersion(const std::string &key, uint64_t counter)
+{
+    engine::Simulation &sim = *simulation_;
+    const std::vector<node_id> owners =
+        PlacementOf(sim.nodes.SetupOf(0)).Owners(key, sim.setup.n);
+    const uint32_t writer = owners.back() % sim.setup.nodes;
+    const engine::Event put = sim.clients.Invoke(-1, writer, true, key, "old");
+    const std::string store = BytesOf({MESSAGE_STORE, uint64_t{1} << 62, key,
+                                       version{counter, writer + 1}, "old"});
+
+    sim.observers.StopRecorder(); // a scenario cannot invent messages
+    sim.clients.Abandon(writer, put.id, {NowUs(), 0});
+    for (const node_id owner : owners) {
+        if (owner == writer + 1)
+            continue;
+        const uint64_t number = sim.network.NewNumber();
+        TraceLog::Line line = sim.observers.Log("send", writer);
+
+        line.Number("to", owner).Number("m", number);
+        if (Trace().On())
+            LogMessage(&line, Slice(store));
+        sim.network.PutInFlight({writer, owner - 1, store, number},
+                                {NowUs(), 0});
+    }
 }
 
 bool World::IsPending(int op) const

@@ -91,6 +91,9 @@ class MonitoredCluster
     // Returns whether a link is cut or held, or a node is paused, is slow, or
     // has a full disk or a stopped clock.
     virtual bool HasLastingFault() const = 0;
+    // Returns whether no fault affects the two nodes or their messages to each
+    // other at this instant.
+    virtual bool IsLinkHealthy(node_id a, node_id b) const = 0;
     virtual uint64_t MessageFaultsEndUs() const = 0; // see engine/network.h
 
     // Records the violation in the trace and fails the test.

@@ -16,9 +16,10 @@ bool monitors_disabled = false;
 
 } // namespace
 
-std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
+std::vector<std::unique_ptr<Monitor>> MonitorsFor(const Setup &setup,
                                                   MonitoredCluster &cluster)
 {
+    const std::string &program = setup.program;
     const bool is_register = Speaks(program, PROTOCOL_REGISTER);
     const bool is_store = protocol_has_contexts(FactsOf(program).protocol);
     std::vector<std::unique_ptr<Monitor>> monitors;
@@ -37,6 +38,10 @@ std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
         add(RepairMonitors());
     if (is_register || is_store)
         add({DeadlineMonitor(), RetryMonitor()});
+    // Lab 4 has no such budget.
+    if (setup.checks_latency &&
+        (is_register || Speaks(program, PROTOCOL_VERSIONS)))
+        add({LatencyMonitor()});
     if (HasInvariants(program))
         add({InvariantMonitor()});
     return monitors;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "simulator/monitors/monitor.h"
+#include "simulator/setup.h"
 
 #include <memory>
 #include <string>
@@ -10,9 +11,9 @@
 namespace judge
 {
 
-// Creates the monitors for `program`, except for those that --unmonitored
+// Creates the monitors for a cluster, except for those that --unmonitored
 // names. Programs that belong to no lab have no monitors.
-std::vector<std::unique_ptr<Monitor>> MonitorsFor(const std::string &program,
+std::vector<std::unique_ptr<Monitor>> MonitorsFor(const Setup &setup,
                                                   MonitoredCluster &cluster);
 
 // Disables all monitors in this process. Programs that only take measurements

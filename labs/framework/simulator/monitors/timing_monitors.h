@@ -14,6 +14,7 @@ namespace judge
 constexpr uint64_t kTimingSlackMs = 20;
 
 MonitorKind DeadlineMonitor(); // in timing_deadlines.cc
+MonitorKind LatencyMonitor();  // in timing_latency.cc
 MonitorKind RetryMonitor();    // in timing_retries.cc
 
 // Returns whether `node` must coordinate the put in a message that it received,

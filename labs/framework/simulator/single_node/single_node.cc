@@ -265,21 +265,6 @@ SentMessages SingleNode::Tell(node_id from, const OwnedMessage &message,
     return Settle(host_->Message(now_ms_, from, Slice(bytes), &decoded));
 }
 
-SentMessages SingleNode::TellEach(node_id from,
-                                  const std::vector<OwnedMessage> &messages)
-{
-    SentMessages sent;
-    std::optional<int> replied;
-
-    for (const OwnedMessage &message : messages) {
-        replied_.reset();
-        Append(&sent, Tell(from, message));
-        replied = replied ? replied : replied_;
-    }
-    replied_ = replied;
-    return sent;
-}
-
 SentMessages SingleNode::Wait(uint64_t ms)
 {
     return FireTimers(ms, SIZE_MAX);
