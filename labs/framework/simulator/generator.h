@@ -34,8 +34,11 @@ enum Feature : uint32_t {
     kBursts = 1 << 10,       // many concurrent requests
     kForwarding = 1 << 11,   // puts at nodes that are not replicas of the key
     kCarelessPuts = 1 << 12, // puts with an old context, or with none
+    // With plain vector clocks, lets several clients put a key through the same
+    // coordinator. Correct code can then lose writes (coordinator.h).
+    kSharedCoordinators = 1 << 13,
     // ---- Faults ----
-    kLongOutages = 1 << 13, // outages of many timeouts, and permanent cuts
+    kLongOutages = 1 << 14, // outages of many timeouts, and permanent cuts
 };
 using Features = uint32_t;
 
@@ -44,12 +47,12 @@ constexpr Features kAnyCluster =
 constexpr Features kAnyWorkload = kSeveralKeys | kUnusualKeys | kUnusualValues |
                                   kRepeatedValues | kBursts | kForwarding |
                                   kCarelessPuts;
-// Every feature that preserves overlapping quorums.
+// Every feature under which a program keeps its strongest guarantee.
 constexpr Features kAllFeatures = kAnyCluster | kAnyWorkload | kLongOutages;
 
 // The limits of a test's cases. The generator also respects the assumptions of
-// the program. For example, it never lets two clients put a key through the
-// same coordinator if the program uses plain vector clocks.
+// the program. For example, each put follows a get if the program uses plain
+// vector clocks.
 struct Preset {
     // The smallest cluster. With f > 0, that many nodes are Byzantine.
     Setup setup;

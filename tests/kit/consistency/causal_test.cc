@@ -41,7 +41,38 @@ Finding Check(const History &history, uint64_t sees_all_from = 0)
     return NothingIsLost(history, {sees_all_from});
 }
 
+Verdict CheckWithRepeats(const History &history)
+{
+    return NothingIsLost(history, {.allows_repeats = true}).verdict;
+}
+
 // ---- Hand-written histories ----
+
+TEST(Causal, ConcurrentPutsOfOneValueAreSiblings)
+{
+    const auto ending_with = [](const Values &values) {
+        return CheckWithRepeats(
+            {Put(1, "a", 1, 2), Put(2, "a", 3, 4), GetAll(3, values, 5, 6)});
+    };
+
+    EXPECT_EQ(ending_with({"a", "a"}), Verdict::Holds);
+    EXPECT_EQ(ending_with({"a"}), Verdict::Broken);
+    EXPECT_EQ(ending_with({"a", "a", "b"}), Verdict::Broken);
+}
+
+TEST(Causal, ARepeatedValueMayHaveBeenReplaced)
+{
+    const auto ending_with = [](const Values &values) {
+        return CheckWithRepeats({Put(1, "a", 1, 2), Get(2, "a", 3, 4),
+                                 PutAfter(3, "a", 2, 5, 6), Get(4, "a", 7, 8),
+                                 PutAfter(5, "b", 4, 9, 10),
+                                 GetAll(6, values, 11, 12)});
+    };
+
+    EXPECT_EQ(ending_with({"b"}), Verdict::Holds);
+    EXPECT_EQ(ending_with({"a"}), Verdict::Broken);
+    EXPECT_EQ(ending_with({}), Verdict::Broken);
+}
 
 TEST(Causal, AcceptsConcurrentSiblings)
 {

@@ -145,7 +145,7 @@ class CaseBuilder
                 put.node = replicas[put.node % replicas.size()];
             put.no_failover = true;
         }
-        if (program_.plain_clocks)
+        if (program_.plain_clocks && !Has(kSharedCoordinators))
             client = WriterOf(key, put.node);
         if (is_careful || step.kind == Step::Update)
             Issue(client, GetVia(NodeAt(step.others), key));

@@ -110,17 +110,10 @@ Setup DrawSetup(Trial &t, Settings *settings, Setup setup)
 
 std::vector<std::string> DrawKeys(Settings *settings)
 {
-    // A node might use these for its own records.
-    const std::string reserved[] = {std::string(1, '\0'),
-                                    "\xf1",
-                                    "\xf2",
-                                    "\xf3",
-                                    "\xff",
-                                    "kx",
-                                    "counter",
-                                    "epoch",
-                                    "boot",
-                                    "meta"};
+    using namespace std::string_literals;
+    // A node might use these keys for its own records.
+    const std::string reserved[] = {"\0"s, "\xf1",    "\xf2",  "\xf3", "\xff",
+                                    "kx",  "counter", "epoch", "boot", "meta"};
     const auto pairs = uint32_t(CollidingPairs().size());
     const uint32_t style = settings->Number(kUnusualKeys, pairs + 4);
     std::vector<std::string> keys = CollidingKeys(kMaxKeys);

@@ -58,10 +58,12 @@ class Proposer
         const uint64_t count = max - Roll(max / 2 + 1);
 
         while (steps_.size() < count && now_ms_ < horizon_ms) {
+            const uint64_t node = RandomNode(), key = Roll(keys_);
+
             if (!moves_.empty() && Chance(fault_percent_))
-                AddMove(moves_[Roll(moves_.size())]);
+                AddMove(moves_[Roll(moves_.size())], node, key);
             else
-                AddRequest(RandomNode(), Roll(keys_), Chance(put_percent_));
+                AddRequest(node, key, Chance(put_percent_));
             // Much goes wrong just after a fault has ended.
             gap_ms_ += Roll(8) == 0 && fault_end_ms_ > now_ms_
                            ? fault_end_ms_ - now_ms_
@@ -262,7 +264,8 @@ class Proposer
     }
 
     // Adds several outages of the same nodes, with requests on their side.
-    // These are either one node, or all nodes that do not own the key. The requests' node may restart between the outages.
+    // These are either one node, or all nodes that do not own the key. The node
+    // that receives the requests may restart between the outages.
     void AddRepeatedOutage(uint64_t node, uint64_t key)
     {
         uint64_t side = ~ReplicaSet(key) & AllNodes();
@@ -285,10 +288,8 @@ class Proposer
         }
     }
 
-    void AddMove(uint64_t move)
+    void AddMove(uint64_t move, uint64_t node, uint64_t key)
     {
-        const uint64_t node = RandomNode(), key = Roll(keys_);
-
         switch (move) {
         case PartialRequest:
             return AddPartialRequest(node, key, Roll(2) == 0);
