@@ -95,7 +95,7 @@ GRADED_WORLD(Register, IsLinearizableWhenRequestsTimeOut, /*cases=*/24,
 }
 
 // Catches mistakes that need a particular combination of cluster, workload and faults.
-GRADED_WORLD(RegisterSizes, IsLinearizableInAnyCluster, /*cases=*/60,
+GRADED_WORLD(RegisterSizes, IsLinearizableInAnyCluster, /*cases=*/100,
              /*explored=*/60,
              "The register is linearizable and meets its liveness budget in "
              "any cluster with R + W > N, under any workload and any faults.")

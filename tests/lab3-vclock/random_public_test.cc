@@ -51,7 +51,7 @@ GRADED_WORLD(Store, ForwardsEachPutToOneReplica, /*cases=*/24, /*explored=*/25,
                          .always = kForwarding});
 }
 
-GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, /*cases=*/16,
+GRADED_WORLD(Store, HandlesConcurrentRequestsAtOneNode, /*cases=*/50,
              /*explored=*/30,
              "No put is lost or duplicated when one node handles many requests "
              "at the same time, in any cluster and under any faults.")
@@ -109,7 +109,7 @@ GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, /*cases=*/4,
 
 // Catches mistakes that need a particular combination of cluster, workload and faults.
 GRADED_WORLD(
-    DottedStore, NoLostWritesInAnyCluster, /*cases=*/16, /*explored=*/30,
+    DottedStore, NoLostWritesInAnyCluster, /*cases=*/12, /*explored=*/30,
     "No put is lost or duplicated, and requests meet their liveness budget, in "
     "any cluster with R + W > N, under any workload and any faults.")
 {

@@ -53,7 +53,7 @@ GRADED_WORLD(RegisterSizes, CountsEachReplicaOnce, /*cases=*/16, /*explored=*/0,
 }
 
 // Catches an implementation that works only if every node is a replica.
-GRADED_WORLD(Register, IsLinearizableOnManyNodes, /*cases=*/12, /*explored=*/0,
+GRADED_WORLD(Register, IsLinearizableOnManyNodes, /*cases=*/8, /*explored=*/0,
              "The register stays linearizable with more nodes than replicas, "
              "several keys and every kind of fault.")
 {

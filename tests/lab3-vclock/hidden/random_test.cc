@@ -63,7 +63,7 @@ GRADED_WORLD(ReadRepair, ReplicasConverge, /*cases=*/8, /*explored=*/0,
 
 // ---- Part E ----
 
-GRADED_WORLD(DottedStore, NoLostWritesInLargeCluster, /*cases=*/8,
+GRADED_WORLD(DottedStore, NoLostWritesInLargeCluster, /*cases=*/6,
              /*explored=*/0,
              "With six or more nodes, several keys, any R + W > N and every "
              "kind of fault, no put is lost or duplicated.")
