@@ -94,7 +94,8 @@ GRADED_WORLD(Register, IsLinearizableWhenRequestsTimeOut, /*cases=*/24,
                          .features = kLongOutages});
 }
 
-// Catches mistakes that need a particular combination of cluster, workload and faults.
+// Catches mistakes that need a particular combination of cluster, workload and
+// faults.
 GRADED_WORLD(RegisterSizes, IsLinearizableInAnyCluster, /*cases=*/100,
              /*explored=*/60,
              "The register is linearizable and meets its liveness budget in "

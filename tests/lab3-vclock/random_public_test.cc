@@ -1,4 +1,5 @@
-// random_public_test.cc: public tests that run parts C, E and F on random cases.
+// random_public_test.cc: public tests that run parts C, E and F on random
+// cases.
 #include "lab3-vclock/cart_model.h"
 #include "simulator/power_failure.h"
 
@@ -107,7 +108,8 @@ GRADED_WORLD(DottedStore, HandlesConcurrentRequestsAtOneNode, /*cases=*/4,
                          .always = kBursts});
 }
 
-// Catches mistakes that need a particular combination of cluster, workload and faults.
+// Catches mistakes that need a particular combination of cluster, workload and
+// faults.
 GRADED_WORLD(
     DottedStore, NoLostWritesInAnyCluster, /*cases=*/12, /*explored=*/30,
     "No put is lost or duplicated, and requests meet their liveness budget, in "

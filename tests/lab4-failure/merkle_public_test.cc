@@ -52,8 +52,9 @@ MerkleNode ChooseNode(Trial &t, const std::string &key)
     return NodeOfKey(key, ChooseFrom(t, depths));
 }
 
-// Fills a tree, and interleaves updates of five keys with calls to `check`. Its
-// subtrees are on the paths to those keys, where cached hashes go stale.
+// Fills a tree, and interleaves updates of five keys with calls to `check`. The
+// subtrees passed to `check` are on the paths to those keys, where cached
+// hashes go stale.
 void CheckRandomUpdates(Trial &t,
                         void (*check)(MerkleTwin &, const MerkleNode &))
 {

@@ -54,9 +54,10 @@ struct RepairFinding : Finding {
 // outage.
 void ExpectRepairedWithin(World *world, uint64_t ms, uint64_t pause_ms,
                           const std::function<RepairFinding()> &check);
-// Checks that all owners of each key hold the same non-empty encoded set.
-// If the membership can change (gossip_ms > 0), also checks that only a key's
-// owners among `members` hold the key. If a node is `down`, it is ignored, and it may hold the only copy of a key.
+// Checks that all owners of each key hold the same non-empty encoded set. If
+// the membership can change (gossip_ms > 0), also checks that only a key's
+// owners among `members` hold the key. If a node is `down`, it is ignored, and
+// it may hold the only copy of a key.
 RepairFinding ReplicasAgree(const World &world, const Setup &setup,
                             const std::vector<uint32_t> &members,
                             const std::vector<std::string> &keys,

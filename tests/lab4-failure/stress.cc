@@ -3,8 +3,8 @@
 //
 //       lab4-stress --lab=FILE [--seed=1] [--cases=10000] [--jobs=1]
 //
-// Runs random clients and faults, including disk faults, on five to ten nodes. It
-// tries `cases` consecutive seeds, starting at `seed`, in each of four
+// Runs random clients and faults, including disk faults, on five to ten nodes.
+// It tries `cases` consecutive seeds, starting at `seed`, in each of four
 // configurations: sloppy quorums, strict quorums, anti-entropy, and changing
 // membership.
 //

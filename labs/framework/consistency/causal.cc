@@ -370,7 +370,8 @@ std::optional<Finding> BrokenWithRepeats(const History &history,
                 continue;
             const auto found = std::ranges::find(unmatched, put->value);
 
-            // A put that nothing can have replaced needs a value of its own.
+            // If no client has read this value, each put of it must be
+            // returned.
             if (!read.contains(put->value) && found != unmatched.end())
                 unmatched.erase(found);
             else if (!read.contains(put->value) ||

@@ -44,8 +44,9 @@ struct CausalRules {
 // is an acknowledged put that no successful get was required to see.
 //
 // Puts are identified by their values. Throws InfraError if two puts of a key
-// have the same value although the rules forbid it, or if a put's context does not come from a successful
-// get of the same key that returned before the put was invoked.
+// have the same value although the rules forbid it, or if a put's context does
+// not come from a successful get of the same key that returned before the put
+// was invoked.
 Finding NothingIsLost(const History &history, const CausalRules &rules);
 
 // Returns the value of `put` and the values of all puts that descend from it.

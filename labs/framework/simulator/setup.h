@@ -7,8 +7,8 @@
 namespace judge
 {
 
-// Returns the bit that selects a kind of message in a MessageRule. Several kinds
-// share each bit, so that the same rules apply to any protocol.
+// Returns the bit that selects a kind of message in a MessageRule. Several
+// kinds share each bit, so that the same rules apply to any protocol.
 constexpr uint32_t KindBit(uint32_t kind)
 {
     return 1u << kind % 8;

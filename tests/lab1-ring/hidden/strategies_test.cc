@@ -30,8 +30,8 @@ GRADED_PROPERTY(Table, DecodedRingRebalancesIdentically, 25,
 {
     Twin twin(t, ChooseConfig(t, RING_PARTITIONS));
     StudentRing copy(t, twin.ring.Encode());
-    // Few IDs occur, so former members often return. They are not part of the
-    // encoding, and must not influence later changes.
+    // IDs come from a small pool, so former members often rejoin. Former
+    // members are not encoded, and must not influence later changes.
     const auto change = [&] {
         const auto node = static_cast<node_id>(t.Choose(6));
 

@@ -232,5 +232,51 @@ GRADED_WORLD(Register, MeetsLivenessBudgetAtAnyAge, /*cases=*/0, /*explored=*/0,
     ExpectLivenessAtAnyAge(t, "register");
 }
 
+// Catches an implementation that reuses operation numbers after a restart, and
+// so matches an old reply to a new request.
+GRADED_WORLD(Register, IgnoresRepliesFromBeforeARestart, /*cases=*/1,
+             /*explored=*/0,
+             "After a restart, a node ignores replies to requests that it "
+             "sent before the crash.")
+{
+    const char *const rule =
+        "a node ignores replies to requests that it sent before a crash";
+    Setup setup = RegisterOf(/*nodes=*/4, /*n=*/3, /*r=*/2, /*w=*/2);
+    const std::vector<uint32_t> replicas = ReplicasOf(setup, "x");
+    const uint32_t other = OthersThan(setup, replicas)[0];
+
+    // Delay replies until after the coordinator has restarted. The first
+    // simulation delays "value" replies that report an unwritten key, and the
+    // second delays "stored" replies.
+    setup.latencies_us = {{MESSAGE_VALUE, {150 * 1000}}};
+    {
+        World world(t, setup);
+
+        world.BeginGet(other, "x");
+        world.Quiet(kSlackMs);
+        world.Crash(other);
+        const int put = world.BeginPut(replicas[0], "x", "a");
+        Await(&world, put, setup.give_up_ms);
+        ExpectReplyCode(&world, put, DYN_OK,
+                        "a put that reaches all replicas succeeds");
+        world.Restart(other);
+        const int get = world.BeginGet(other, "x");
+        world.Quiet(/*ms=*/500);
+        ExpectFound(&world, get, "a", rule);
+        world.Close();
+    }
+    setup.latencies_us = {{MESSAGE_STORED, {300 * 1000}}};
+    World world(t, setup);
+    world.BeginPut(other, "x", "a");
+    world.Quiet(kSlackMs);
+    world.Crash(other);
+    world.Restart(other);
+    const int put =
+        StartStalledPut(&world, setup, other, "x", "b", /*reached=*/{});
+    world.Quiet(/*ms=*/400);
+    ExpectPending(&world, put, rule);
+    world.Close();
+}
+
 } // namespace
 } // namespace judge

@@ -55,7 +55,7 @@ class Choices
     //
     // Like Choose, but returns `seeded` if the choices come from a seed.
     uint64_t ChooseAs(uint64_t bound, uint64_t seeded);
-    // Returns a random number below `bound`, which is not a choice.
+    // Returns a random number below `bound` without recording it as a choice.
     uint64_t Unrecorded(uint64_t bound)
     {
         return random_() % bound;

@@ -95,7 +95,7 @@ class CaseBuilder
         std::string value = ValueName(puts_++);
         const size_t size = style == Huge ? 70 * 1000 : 1500;
 
-        // Whether a wipe is safe is decided by values (Setup::held).
+        // The check that a wipe is safe needs unique values (Setup::held).
         if (style == Repeated && Has(kRepeatedValues) && !values.empty() &&
             preset_.faults.wipes == 0)
             value = values[values.size() - 1 - puts_ % 2 % values.size()];
@@ -153,8 +153,9 @@ class CaseBuilder
         Issue(client, put.WithContext());
     }
 
-    // In a store with siblings, each replica's first put claims to have read an
-    // old version by that replica. No other put can have used its counters yet.
+    // In a store with siblings, each replica's first put carries the context of
+    // an old version from that replica. At that point, no other put can have
+    // used the replica's counters.
     void AgeFirstKey()
     {
         const std::string &key = environment_.keys[0];

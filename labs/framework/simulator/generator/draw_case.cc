@@ -62,7 +62,7 @@ void DrawQuorums(Settings *settings, Setup *setup)
         return;
     setup->n = n;
     setup->r = r == 0 ? n / 2 + 1 : 1 + (r - 1) % n;
-    // The smallest overlapping W is the most likely to expose a bug.
+    // The smallest W with R + W > N is the most likely to expose a bug.
     setup->w = weak > 0          ? 1 + (weak - 1) % std::max(n - setup->r, 1u)
                : strong % 3 == 2 ? n - strong / 3 % setup->r
                                  : n + 1 - setup->r;

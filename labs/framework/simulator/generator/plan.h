@@ -64,7 +64,7 @@ enum ValueStyle { Short, Repeated, Empty, Binary, Large, Huge, kValueStyles };
 constexpr uint64_t kInbound = 1 << 8;
 constexpr uint64_t kMaxDetail = 2 * kInbound;
 
-// The part of a case that is drawn before its steps.
+// The settings of a case, which are drawn before its steps.
 struct Environment {
     Setup setup;
     std::vector<std::string> keys = {}; // kMaxKeys of them

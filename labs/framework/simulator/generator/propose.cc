@@ -12,7 +12,7 @@ namespace judge::generator
 namespace
 {
 
-// The moves other than a single step, which continue the numbers of Step::Kind.
+// Moves that generate several steps. Their values follow those of Step::Kind.
 enum Move : uint64_t {
     PartialRequest = Step::kKinds,
     CrashDuringRequest,
@@ -22,8 +22,7 @@ enum Move : uint64_t {
     kMoves
 };
 
-// The longest span of time on each scale is: none, a few messages, a few
-// retries, two timeouts, and many timeouts.
+// The orders of magnitude for gaps between steps and for durations of faults.
 enum Scale { Instant, Messages, Retries, Timeout, ManyTimeouts };
 
 class Proposer
@@ -64,14 +63,15 @@ class Proposer
                 AddMove(moves_[Roll(moves_.size())], node, key);
             else
                 AddRequest(node, key, Chance(put_percent_));
-            // Much goes wrong just after a fault has ended.
+            // Bugs often surface just after a fault ends.
             gap_ms_ += Roll(8) == 0 && fault_end_ms_ > now_ms_
                            ? fault_end_ms_ - now_ms_
                            : Span(gaps_);
             gap_ms_ =
                 std::min(gap_ms_, horizon_ms - std::min(now_ms_, horizon_ms));
         }
-        // If a wipe comes last, no request can repair its damage.
+        // Often end with a wipe, so that no later request can hide a missing
+        // repair.
         if (IsAllowed(preset_, Step::Wipe) && Roll(3) < 2) {
             gap_ms_ = Span(outages_);
             AddFault(Step::Wipe, RandomNode());
@@ -263,9 +263,9 @@ class Proposer
         }
     }
 
-    // Adds several outages of the same nodes, with requests on their side.
-    // These are either one node, or all nodes that do not own the key. The node
-    // that receives the requests may restart between the outages.
+    // Repeatedly isolates a group of nodes, and sends requests to one of them,
+    // which may restart between the outages. The group is either a single node,
+    // or all nodes that do not own the key.
     void AddRepeatedOutage(uint64_t node, uint64_t key)
     {
         uint64_t side = ~ReplicaSet(key) & AllNodes();
@@ -305,7 +305,7 @@ class Proposer
             return AddRepeatedOutage(node, key);
         default:
             AddFault(move, node);
-            // A fault matters most if a request meets it.
+            // A fault is most likely to expose a bug if it affects a request.
             if (Roll(2) == 0)
                 AddRequest(node, key, Chance(put_percent_));
         }

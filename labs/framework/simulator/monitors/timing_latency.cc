@@ -31,7 +31,8 @@ class Latency : public Monitor
         pending_.erase(operation.id);
     }
 
-    // A put whose outcome is unknown can only fail, at once or at its timeout.
+    // If the outcome of a forwarded put is unknown, the node may wait until the
+    // put times out.
     void OnReceive(node_id node, node_id, const message &message) override
     {
         if (message.kind == MESSAGE_FORWARDED &&
@@ -86,8 +87,8 @@ class Latency : public Monitor
                                   std::ranges::all_of(replicas, reaches)));
     }
 
-    // With masking quorums, a get may wait while a put of its key is in
-    // progress, which a failed put always is (masking.h).
+    // With masking quorums, a get may wait while a put of the same key is in
+    // progress. A failed put counts as in progress forever (masking.h).
     bool MayBeInconclusive(const Operation &get) const
     {
         return !get.is_put && FactsOf(config_.program).masks_faults &&
