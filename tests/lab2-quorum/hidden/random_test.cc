@@ -46,6 +46,7 @@ GRADED_WORLD(RegisterSizes, CountsEachReplicaOnce, /*cases=*/16, /*explored=*/0,
     Faults faults = Everything();
 
     faults.copy = 500;
+    faults.late_ms = 3; // duplicates arrive while their operation is pending
     ExpectGuarantees(t, {.setup = RegisterOf(/*nodes=*/3),
                          .faults = faults,
                          .features = kWeakQuorums | kTimers,
