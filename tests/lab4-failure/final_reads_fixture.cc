@@ -68,8 +68,7 @@ void ExpectRepairsWithout(World *world, const Setup &setup, uint32_t down)
     CutFromAll(world, down);
     AwaitDetectors(world, setup);
     if (setup.sloppy)
-        ExpectRepairedWithin(world, 30 * setup.handoff_ms, 0,
-                             [&] { return NoHintsRemain(*world, down); });
+        ExpectHintsDelivered(world, setup, 30 * setup.handoff_ms, down);
     if (setup.sync_ms > 0)
         ExpectReplicasAgree(world, setup, keys, down);
     JoinAll(world);

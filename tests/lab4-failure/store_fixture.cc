@@ -287,7 +287,8 @@ RepairFinding RemainingHint(node_id holder, const Entries &stored)
 }
 
 // Returns whether some hint has a version that its owner has never received.
-bool IsAnyHintUndelivered(const World &world, const Setup &setup)
+bool IsAnyHintUndelivered(const World &world, const Setup &setup,
+                          std::optional<uint32_t> down)
 {
     for (const uint32_t node : AllNodes(setup))
         for (const auto &[store_key, set] : world.Stored(node)) {
@@ -298,6 +299,8 @@ bool IsAnyHintUndelivered(const World &world, const Setup &setup)
                 static_cast<node_id>(FromBigEndian(store_key.substr(1, 4)));
             if (owner < 1 || owner > setup.nodes || owner == IdOf(node))
                 return true;
+            if (node == down || Node(owner) == down)
+                continue;
             const std::string key = store_key.substr(5);
             NodeCopy copy(NodeOf(setup, owner), world.Stored(Node(owner)));
             const auto held = [&] {
@@ -337,17 +340,18 @@ RepairFinding NoHintsRemain(const World &world, std::optional<uint32_t> down)
     return {};
 }
 
-void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms)
+void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms,
+                          std::optional<uint32_t> down)
 {
     for (uint64_t waited = 0;; waited += 50) {
-        RepairFinding finding = NoHintsRemain(*world);
+        RepairFinding finding = NoHintsRemain(*world, down);
 
         if (finding.verdict == Finding::Verdict::Holds)
             return;
         finding.text = Format("{} ms later, {}", ms, finding.text);
         if (waited >= ms) {
             // A hint that is delivered but never deleted does no harm.
-            if (IsAnyHintUndelivered(*world, setup))
+            if (IsAnyHintUndelivered(*world, setup, down))
                 finding.pattern = "lost write";
             else
                 finding.text += ". The owner has these versions, but the hint "

@@ -96,7 +96,8 @@ RepairFinding NoHintsRemain(const World &world,
                             std::optional<uint32_t> down = {});
 // Runs the simulation until no node has any hints. Fails the test if that takes
 // longer than `ms`.
-void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms);
+void ExpectHintsDelivered(World *world, const Setup &setup, uint64_t ms,
+                          std::optional<uint32_t> down = {});
 
 // Returns whether all modules that this cluster's nodes open are implemented.
 bool CanOpen(const Setup &setup);

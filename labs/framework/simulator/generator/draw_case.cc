@@ -20,6 +20,11 @@ class Settings
         : t_(t), allowed_(preset.features | preset.always),
           on_(preset.always | (preset.features & t.Unrecorded(1u << 31)))
     {
+        // These features make a failure harder to read, so the small cases at
+        // the start of a test omit them.
+        if (t.Scaled(preset.steps) < preset.steps)
+            on_ &=
+                ~(kUnusualKeys | kUnusualValues | kOldCounters | kClockOffsets);
     }
 
     Features On() const
@@ -44,7 +49,8 @@ class Settings
 
   private:
     Trial &t_;
-    const Features allowed_, on_;
+    const Features allowed_;
+    Features on_;
 };
 
 void DrawQuorums(Settings *settings, Setup *setup)
