@@ -21,9 +21,9 @@ SOURCES = f"{FOLDER}/sources"
 CXX_FOLDERS = """cluster cluster/soak cluster/stage consistency
     judge/api judge/calls judge/cases judge/support launcher launcher/interpreter
     runner runner/linking runner/output scenario shop shop/program simulator
-    simulator/engine simulator/messages simulator/monitors simulator/node_hosts
-    simulator/replay simulator/single_node simulator/test_support simulator/tracing
-    trace""".split()
+    simulator/engine simulator/generator simulator/messages simulator/monitors
+    simulator/node_hosts simulator/replay simulator/single_node simulator/test_support
+    simulator/tracing trace""".split()
 _JUDGE_SOURCE_PREFIXES = (
     "tests/",
     "labs/include/",

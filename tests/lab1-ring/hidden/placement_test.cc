@@ -145,8 +145,11 @@ GRADED_PROPERTY(Placement, MatchesModelWithPartitions, 22,
                 "Under strategies 2 and 3, every walk matches the definition "
                 "in ring.h after any sequence of joins and leaves.")
 {
-    const Twin first(t, ChoosePartitionsConfig(t));
+    Twin first(t, ChoosePartitionsConfig(t));
 
+    // A ring that ignores partitions is unfinished, and not wrong.
+    if (!IsStrategyImplemented(first))
+        t.ExpectCode(DYN_OK, DYN_ETODO, "ring_partition");
     CheckRandomCalls(t, {first, Twin(t, ChoosePartitionsConfig(t))},
                      Ties::Favour);
 }
