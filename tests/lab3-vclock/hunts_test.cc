@@ -45,14 +45,16 @@ HUNT(Race, LosesAWrite, /*cases=*/16, /*explored=*/3000, "race",
 }
 
 // Each of twelve replicas has its own client, so clocks get truncated. Some
-// replicas miss puts, and some have slow physical clocks.
-void SearchTruncation(Trial &t, const std::string &pattern)
+// replicas miss puts, and node 1's physical clock is `slow_ms` behind.
+void SearchTruncation(Trial &t, const std::string &pattern, int64_t slow_ms)
 {
+    Setup setup = StoreOf("vclock", /*nodes=*/12, /*n=*/12, /*r=*/7, /*w=*/6);
+
+    if (slow_ms > 0)
+        setup.ahead_ms[Node(1)] = -slow_ms;
     Search(
         t,
-        {.setup = StoreOf("vclock", /*nodes=*/12, /*n=*/12, /*r=*/7, /*w=*/6),
-         .faults = {.strike = 1, .cuts = true, .skew = true},
-         .steps = 100},
+        {.setup = setup, .faults = {.strike = 1, .cuts = true}, .steps = 100},
         pattern);
 }
 
@@ -60,17 +62,16 @@ HUNT(TruncatedStore, MakesAFalseConflict, /*cases=*/4, /*explored=*/3000,
      "part-d",
      "A get never returns a value together with a value that supersedes it.")
 {
-    SearchTruncation(t, "kept too long");
+    SearchTruncation(t, "kept too long", /*slow_ms=*/0);
 }
 
 // This search succeeds only if truncation drops the new version's own entry,
-// which siblings.h forbids. With that bug, between one run in 50 and one in 300
-// loses a write.
+// which siblings.h forbids.
 HUNT(TruncatedStore, LosesAWrite, /*cases=*/4, /*explored=*/600, "part-d",
      "Every acknowledged put is either returned by later gets or superseded "
      "by a client that had read it.")
 {
-    SearchTruncation(t, "lost write");
+    SearchTruncation(t, "lost write", /*slow_ms=*/1000);
 }
 
 } // namespace

@@ -47,7 +47,9 @@ GRADED_TEST(Buffer, RetainsPutDuringFlush,
     buffer.Put("tea", "white");
     buffer.Get("tea");
     buffer.Written();
+    t.Guards(Harm::StaleRead); // the disk holds only "green"
     buffer.Get("tea");
+    t.Guards(Harm::None);
     buffer.WriteOne();
     buffer.Get("tea");
     buffer.Next();

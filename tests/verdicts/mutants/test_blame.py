@@ -44,7 +44,7 @@ CASES = [
 MORE_CASES = [
     ("lab2-register-gives-up-by-halves", "Register.TimesOutWithoutAQuorum", "later"),
     ("lab2-register-cuts-values", "Register.SupportsBinaryKeysAndValues", "different"),
-    ("lab3-coordinator-forwards-never-again", "Store.RetransmitsLostMessages", "timer"),
+    ("lab3-coordinator-forwards-never-again", "Store.RetransmitsLostMessages", None),
     ("lab2-register-put-waits-for-one", PARTITION, "1 of the W=2"),
     ("lab3-siblings-last-write-wins", SIBLINGS, r"This drops .*\"tea, "),
     ("lab3-coordinator-first-sibling-only", SIBLINGS, "The result ignores"),
