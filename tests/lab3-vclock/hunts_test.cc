@@ -50,6 +50,9 @@ void SearchTruncation(Trial &t, const std::string &pattern, int64_t slow_ms)
 {
     Setup setup = StoreOf("vclock", /*nodes=*/12, /*n=*/12, /*r=*/7, /*w=*/6);
 
+    // Short timers keep the whole run within about a second.
+    setup.retry_ms = 5;
+    setup.give_up_ms = 50;
     if (slow_ms > 0)
         setup.ahead_ms[Node(1)] = -slow_ms;
     Search(
