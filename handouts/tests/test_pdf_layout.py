@@ -8,7 +8,13 @@ from pathlib import Path
 
 import pytest
 from weasyprint import HTML
-from weasyprint.formatting_structure.boxes import BlockBox, Box, TableCellBox, TextBox
+from weasyprint.formatting_structure.boxes import (
+    BlockBox,
+    Box,
+    ReplacedBox,
+    TableCellBox,
+    TextBox,
+)
 
 from handouts import build
 from labs.course.lab import Lab
@@ -35,7 +41,12 @@ def is_heading(box: Box) -> bool:
 
 
 def problems(page: Box) -> Iterator[str]:
-    last = texts(page)[-1:]
+    visible = set(texts(page))
+    last = [
+        box
+        for box in page.descendants()
+        if box in visible or isinstance(box, ReplacedBox)  # an image
+    ][-1:]
     for box in page.descendants():
         is_code = isinstance(box, BlockBox) and box.element_tag == "pre"
         if is_code and any(
